@@ -1,7 +1,7 @@
-//! A chapter's list of protocols, and where the code of each is.
+//! Registers a chapter's protocols.
 //!
-//! The code is part of the program. With the feature `split` it is in a chunk of WebAssembly instead, which the page fetches
-//! before the first run of that protocol. The names of a protocol are always there.
+//! By default their code is linked into the program. With the feature `split`, each protocol is a separate WebAssembly
+//! chunk, which the page fetches before the protocol's first run. Names and titles are available without a fetch.
 
 use std::fmt;
 use std::future::Future;
@@ -39,7 +39,7 @@ macro_rules! chapter {
             const { &[$($crate::listed!($chunk, $protocol $(, $connections)?)),*] }.to_vec()
         }
 
-        /// Their small systems for the explorer.
+        /// The explorer's models of this chapter's protocols.
         pub fn models() -> Vec<$crate::model::Model> {
             vec![$($($crate::chapter::$explored::<$protocol>(),)?)*]
         }
@@ -48,22 +48,19 @@ macro_rules! chapter {
 
 /// Starts and configures a protocol by its type.
 pub trait Registered: Protocol {
-    /// [`Run::start`].
     fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario> {
         Run::start(scenario)
     }
 
-    /// The protocol with the parameters of a scenario.
+    /// Builds the protocol from a scenario's parameters.
     fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
         lightcone_sim::validate::protocol(scenario)
     }
 
-    /// [`lightcone_sim::registry::start`].
     fn start_session(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
         lightcone_sim::registry::start::<Self>(scenario)
     }
 
-    /// Parameters as a scenario has them.
     fn params_json(params: &Self::Params) -> serde_json::Result<serde_json::Value> {
         serde_json::to_value(params)
     }
@@ -71,26 +68,25 @@ pub trait Registered: Protocol {
 
 impl<P: Protocol> Registered for P {}
 
-/// A line of a chapter's list.
+/// One protocol in a chapter's list.
 #[derive(Clone, Copy, Debug)]
 pub struct ChapterEntry {
-    /// The protocol; only its names, if its code is in a chunk.
+    /// The registry entry. Holds only names and the summary if the code is in a separate chunk.
     pub entry: ProtocolEntry,
-    /// The name of its chunk.
     pub chunk: &'static str,
-    /// Fetches the chunk, and gives the whole entry; `None`: the code is part of the program.
+    /// Fetches the chunk and returns the full entry; `None` if the code is linked into the program.
     pub fetch: Option<fn() -> Fetching<&'static ProtocolEntry>>,
 }
 
-/// What `=> explored` stands for.
+/// The function that `=> explored` in `chapter!` expands to.
 pub const fn explored<P: Searched>() -> Model {
     P::MODEL
 }
 
-/// A chunk on its way.
+/// A pending fetch of a chunk.
 pub type Fetching<T> = Pin<Box<dyn Future<Output = Result<T, NotFetched>>>>;
 
-/// A chunk did not come. Why stands in the browser's console; the next attempt begins anew.
+/// Fetching a chunk failed. The browser's console shows why. The fetch can be retried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotFetched;
 
@@ -112,7 +108,6 @@ impl From<wasm_split_helpers::SplitLoaderError> for NotFetched {
     }
 }
 
-/// The [`ChapterEntry`] of one line.
 #[cfg(not(feature = "split"))]
 #[doc(hidden)]
 #[macro_export]
@@ -122,7 +117,7 @@ macro_rules! listed {
     };
 }
 
-/// The [`ChapterEntry`] of one line. What is reached only through the function with the chunk's name lies in that chunk.
+/// Builds the `Listed` for one line of `chapter!`. Code reachable only from the function `$chunk` goes into that chunk.
 #[cfg(feature = "split")]
 #[doc(hidden)]
 #[macro_export]
@@ -162,7 +157,7 @@ macro_rules! entry {
     };
 }
 
-/// An entry that hands scenarios over connections on to another one.
+/// Builds an entry that delegates to `$connected` if a scenario asks for connections, and to `$plain` otherwise.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! or_connected {

@@ -1,4 +1,4 @@
-//! The words of atomic commitment: votes, decisions, and what clients call.
+//! Types shared by the atomic commit protocols: votes, decisions and client operations.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,12 +6,11 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
-/// What a participant says to the question whether it can commit.
+/// A participant's vote on whether to commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Vote {
-    /// It can, whatever happens to it from now on.
+    /// A promise that the participant can commit, even after a crash.
     Yes,
-    /// It cannot.
     No,
 }
 
@@ -24,12 +23,9 @@ impl fmt::Display for Vote {
     }
 }
 
-/// What becomes of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Decision {
-    /// It becomes permanent.
     Commit,
-    /// It never happened.
     Abort,
 }
 
@@ -42,14 +38,10 @@ impl fmt::Display for Decision {
     }
 }
 
-/// What clients call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Run a transaction; these participants will have to vote no.
-    Run {
-        /// Who votes no.
-        no: Vec<NodeId>,
-    },
+    /// Runs a transaction in which the participants in `no` vote no.
+    Run { no: Vec<NodeId> },
 }
 
 impl fmt::Display for Op {

@@ -1,30 +1,28 @@
-//! Channels that keep order, for protocols whose papers assume them over a network that does not.
+//! FIFO channels, for protocols whose papers assume them.
 //!
-//! Lamport's mutual exclusion (1978) and Chandy and Lamport's snapshots (1985) both assume that *for any two processes, the
-//! messages sent from one to the other are received in the order in which they are sent*, and that every message comes.
-//! Here messages overtake one another, come twice, and may be lost. So each is numbered on its channel, one that comes early
-//! waits for those before it, and a copy is not handled again. What is lost leaves a gap, and all behind it waits for ever,
-//! unless the channel repeats what was not acknowledged ([`Channels::new`]).
+//! Lamport's mutual exclusion (1978) and Chandy and Lamport's snapshots (1985) assume that all messages between two
+//! processes arrive, in the order sent. The simulated network reorders, duplicates and loses messages. So a channel
+//! numbers its messages, buffers those that arrive early, and drops duplicates. A lost message blocks its channel for
+//! ever, unless retransmission is on ([`Channels::new`]).
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// How many messages of one channel are repeated at a time, oldest first.
+/// The maximum number of messages that a channel retransmits at a time, oldest first.
 const REPEATED_AT_ONCE: usize = 4;
 
-/// What travels on a channel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Packet<M> {
     /// A message with its number on the channel, from 1.
     Numbered(u32, M),
-    /// All up to this number has come. Only where channels repeat.
+    /// A cumulative acknowledgement. Sent only if retransmission is on.
     Received(u32),
 }
 
 impl<M> Packet<M> {
-    /// The packet for a reader: as its message, which is described by `body`.
+    /// Describes the packet for display, using `body` for the payload.
     pub fn describe(&self, body: impl FnOnce(&M) -> MsgView) -> MsgView {
         match self {
             Packet::Numbered(_, message) => body(message),
@@ -46,9 +44,9 @@ pub struct Again;
 /// One node's ends of its channels.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Channels<M> {
-    /// After how long what was not acknowledged is repeated; 0: never.
+    /// The retransmission interval; 0: never retransmit.
     resend: Ns,
-    /// Whether one that comes early waits.
+    /// Whether messages that arrive out of order are held back.
     in_order: bool,
     outgoing: Map<NodeId, Outgoing<M>>,
     incoming: Map<NodeId, Incoming<M>>,
@@ -57,15 +55,15 @@ pub struct Channels<M> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Outgoing<M> {
     sent: u32,
-    /// Not acknowledged yet; empty where channels do not repeat.
+    /// Unacknowledged messages; empty if retransmission is off.
     open: Vec<(u32, M)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Incoming<M> {
-    /// All up to this number has come.
+    /// All messages up to this number have arrived.
     upto: u32,
-    /// What came before its turn.
+    /// Messages that arrived out of order.
     early: Map<u32, M>,
 }
 
@@ -82,14 +80,13 @@ impl<M> Default for Incoming<M> {
 }
 
 impl<M: Clone> Channels<M> {
-    /// Channels on which nothing has been sent. What is not acknowledged within `resend` of local time is sent again; 0:
-    /// nothing is acknowledged or repeated, as in the papers, and a lost message stops its channel. With `in_order` false
-    /// messages are handled as they come, which is the mistake that the papers' assumption rules out.
+    /// Creates channels that retransmit unacknowledged messages every `resend` of local time. With 0 there are no
+    /// acknowledgements or retransmissions, as in the papers, and a lost message blocks its channel. With `in_order`
+    /// false, messages are delivered on arrival, which deliberately breaks the papers' assumption.
     pub fn new(resend: Ns, in_order: bool) -> Channels<M> {
         Channels { resend, in_order, outgoing: Map::new(), incoming: Map::new() }
     }
 
-    /// Sends a message, after all that was sent to the same node before.
     pub fn send<P>(&mut self, to: NodeId, message: M, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Msg = Packet<M>, Timer: From<Again>>,
@@ -107,12 +104,11 @@ impl<M: Clone> Channels<M> {
         ctx.send(to, Packet::Numbered(number, message));
     }
 
-    /// Whether nothing waits to be acknowledged.
     fn is_idle(&self) -> bool {
         self.outgoing.values().all(|channel| channel.open.is_empty())
     }
 
-    /// A packet has come: the messages that are to be handled now, in order.
+    /// Handles a packet, and returns the messages that are ready for delivery, in order.
     pub fn receive<P>(&mut self, from: NodeId, packet: &Packet<M>, ctx: &mut Ctx<'_, P>) -> Vec<M>
     where
         P: Protocol<Msg = Packet<M>, Timer: From<Again>>,
@@ -144,7 +140,7 @@ impl<M: Clone> Channels<M> {
         }
     }
 
-    /// [`Again`] has fired: what was not acknowledged is repeated.
+    /// Retransmits unacknowledged messages. Call this when [`Again`] fires.
     pub fn repeat<P>(&mut self, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Msg = Packet<M>, Timer: From<Again>>,
@@ -157,14 +153,14 @@ impl<M: Clone> Channels<M> {
         ctx.set_timer_after(Again.into(), self.resend);
     }
 
-    /// How many messages wait for one that has not come.
+    /// The number of messages held back behind a gap.
     pub fn early(&self) -> usize {
         if self.in_order { self.incoming.values().map(|channel| channel.early.len()).sum() } else { 0 }
     }
 }
 
 impl<M: Clone> Incoming<M> {
-    /// Takes in a message, and gives out those whose turn it is.
+    /// Accepts a message, and returns the messages that are ready for delivery.
     fn take(&mut self, number: u32, message: &M, in_order: bool) -> Vec<M> {
         let mut ready = Vec::new();
         if number <= self.upto || self.early.contains_key(&number) {
@@ -188,7 +184,7 @@ impl<M: Clone> Incoming<M> {
 mod tests {
     use super::*;
 
-    /// What is handled at each arrival of these numbers.
+    /// Returns the messages delivered after each arrival.
     fn handled(numbers: &[u32], in_order: bool) -> Vec<Vec<u32>> {
         let mut channel = Incoming::default();
         numbers.iter().map(|&number| channel.take(number, &number, in_order)).collect()

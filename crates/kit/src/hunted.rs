@@ -19,7 +19,7 @@ pub const LEASES: Hazards = Hazards::ASYNCHRONOUS.without(&[Hazard::Drift, Hazar
 /// An asynchronous system in which a node that crashes stays down.
 pub const NO_RESTART: Hazards = Hazards::ASYNCHRONOUS.without(&[Hazard::Restart, Hazard::ClientRestart]);
 
-/// The faults that a protocol tolerates with a lease of this length; 0: it has none.
+/// The faults that a protocol tolerates with a lease of this length. A length of 0 means no lease.
 pub fn with_lease(lease: Ns) -> Hazards {
     if lease == Ns::ZERO { Hazards::ASYNCHRONOUS } else { LEASES }
 }
@@ -29,7 +29,7 @@ pub fn with_lease(lease: Ns) -> Hazards {
 /// Reads and writes of two keys.
 pub const REGISTERS: &[&str] = &["put x {c}00{n}", "get x", "get x", "put y {c}00{n}", "get y"];
 
-/// The same with appends, which show a command that is executed twice.
+/// Reads, writes and appends. An append reveals a command that is executed twice.
 pub const STORE: &[&str] = &["put x {c}.{n}", "append x {c}.{n}", "get x", "get x", "put y {c}.{n}", "get y"];
 
 /// Proposals of different values.
@@ -49,7 +49,7 @@ pub const TRANSACTIONS: &[&str] = &[
     "txn r x, r y",
 ];
 
-/// The same lists, with readers that keep their snapshot while writers commit.
+/// Transactions over two lists, with readers that keep their snapshot while writers commit.
 pub const SLOW_READERS: &[&str] = &[
     "txn append x {c}{n}, append y {c}{n}",
     "txn append y {c}{n}, append x {c}{n}",

@@ -1,5 +1,5 @@
-//! Hybrid logical clocks (Kulkarni, Demirbas, Madappa, Avva and Leone, *Logical Physical Clocks*, 2014): as close to the wall clock as
-//! that is right, and always later than all that was heard of.
+//! Hybrid logical clocks (Kulkarni, Demirbas, Madappa, Avva and Leone, *Logical Physical Clocks*, 2014). Timestamps
+//! stay close to the wall clock, and exceed every timestamp received.
 
 use std::fmt;
 
@@ -7,35 +7,33 @@ use lightcone_sim::time::LocalNs;
 
 use crate::readings::ms;
 
-/// A reading. Readings of one node only grow, and a message's receiver has a greater one than its sender had.
+/// A hybrid timestamp. A node's timestamps only grow, and a receive has a greater one than its send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Hybrid {
-    /// The greatest wall clock that was heard of (`l`).
+    /// The greatest wall clock reading seen so far (`l` in the paper).
     pub wall: LocalNs,
-    /// How many events have had that same reading before (`c`).
+    /// The logical counter that orders events with equal `wall` (`c` in the paper).
     pub count: u32,
 }
 
 impl Hybrid {
-    /// No reading is later.
     pub const MAX: Hybrid = Hybrid { wall: LocalNs::MAX, count: u32::MAX };
 
-    /// Something happens on this node, whose wall clock shows `now`.
+    /// Advances the clock for a local event at wall clock time `now`.
     pub fn tick(self, now: LocalNs) -> Hybrid {
         if now > self.wall { Hybrid { wall: now, count: 0 } } else { self.next() }
     }
 
-    /// A message with this reading arrives.
+    /// Advances the clock on receiving a message with timestamp `other`.
     pub fn hear(self, other: Hybrid, now: LocalNs) -> Hybrid {
         self.max(other).tick(now)
     }
 
-    /// The next possible reading.
+    /// The smallest timestamp greater than this one.
     pub fn next(self) -> Hybrid {
         Hybrid { count: self.count.saturating_add(1), ..self }
     }
 
-    /// The reading that comes just before.
     pub fn before(self) -> Hybrid {
         match self.count {
             0 => Hybrid { wall: self.wall.saturating_sub(1), count: u32::MAX },
@@ -43,7 +41,6 @@ impl Hybrid {
         }
     }
 
-    /// So much later by the wall clock.
     pub fn later(self, span: LocalNs) -> Hybrid {
         Hybrid { wall: self.wall.saturating_add(span), ..self }
     }

@@ -1,4 +1,6 @@
-//! What the protocols of several chapters share, and how a chapter lists its protocols ([`chapter!`]).
+//! Building blocks that the protocols of several chapters share: clients with retries, quorums, a replicated log,
+//! transactions, TCP-like connections and persistent collections. Read `chapter.rs` first: its [`chapter!`] macro
+//! registers a chapter's protocols. Then read the modules that your protocol needs.
 
 pub mod chapter;
 pub mod client;

@@ -1,69 +1,62 @@
 //! A list that is cheap to keep a copy of: nodes are copied every few steps, and their logs and queues may be long.
 //!
-//! It grows at its end and shrinks at its beginning. Its items lie on a [`Stack`], so copies share them; what was taken from the
-//! beginning stays there until the list is empty.
+//! Items are pushed at the back and popped at the front. They are stored in a [`Stack`], so clones share them. Popped
+//! items are freed only when the list becomes empty.
 //!
-//! The list is a thin layer over the stack, and the two were measured together: with `imbl::Vector` or `rpds::Vector` beneath
-//! both, a Raft run takes 1.14 or 1.19 times the instructions.
+//! The list is a thin layer over the stack, and the two were measured together: with `imbl::Vector` or `rpds::Vector`
+//! beneath both, a Raft run takes 1.14 or 1.19 times the instructions.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use crate::stack::Stack;
 
-/// A list of `T`. Copies share what they have in common.
+/// A persistent queue: clones share their common items.
 pub struct List<T> {
     items: Stack<T>,
-    /// How many items were taken from the beginning.
+    /// The number of items popped from the front, which `items` still holds.
     taken: usize,
 }
 
 impl<T> List<T> {
-    /// A list with nothing in it.
     pub fn new() -> List<T> {
         List { items: Stack::default(), taken: 0 }
     }
 
-    /// How many items it has.
     pub fn len(&self) -> usize {
         self.items.height() - self.taken
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The item with so many before it. Time: logarithmic in the number of those behind it.
+    /// Returns the item at an index, in time logarithmic in its distance from the back.
     pub fn get(&self, place: usize) -> Option<&T> {
         self.items.get(self.taken.checked_add(place)?)
     }
 
-    /// The last item.
     pub fn last(&self) -> Option<&T> {
         if self.is_empty() { None } else { self.items.last() }
     }
 
-    /// All items, first to last.
     pub fn iter(&self) -> Iter<'_, T> {
         Iter { list: self, from: 0, to: self.len() }
     }
 
-    /// A list of the first so many items.
+    /// Returns a list of the first `count` items.
     pub fn beginning(&self, count: usize) -> List<T> {
         let mut items = self.items.clone();
         items.truncate(self.taken.saturating_add(count));
         List { items, taken: self.taken }
     }
 
-    /// Puts an item at the end.
     pub fn push_back(&mut self, item: T) {
         self.items.push(item);
     }
 }
 
 impl<T: Clone> List<T> {
-    /// Takes the first item.
     pub fn pop_front(&mut self) -> Option<T> {
         let item = self.get(0)?.clone();
         self.taken += 1;
@@ -74,7 +67,6 @@ impl<T: Clone> List<T> {
     }
 }
 
-/// Goes over a list.
 pub struct Iter<'a, T> {
     list: &'a List<T>,
     from: usize,
@@ -181,7 +173,7 @@ mod tests {
         let mut state = 7_u32;
         for turn in 0..2_000_u32 {
             state = state.wrapping_mul(1_103_515_245).wrapping_add(12_345);
-            // It fills and empties in turn.
+            // Alternate between filling and draining the list.
             if (state >> 16) % 100 < if turn / 100 % 2 == 0 { 70 } else { 20 } {
                 list.push_back(turn);
                 expected.push_back(turn);

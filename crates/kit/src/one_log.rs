@@ -1,7 +1,7 @@
 //! Shared invariants of leader-based protocols in which all servers execute one log in order.
 //!
-//! A protocol says what a server shows of its log ([`OneLog`]). From that follow monitors for its runs, and properties for the
-//! search through all schedules.
+//! A protocol that exposes its servers' logs through [`OneLog`] gets monitors for its runs and properties for the
+//! explorer.
 
 use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Milestone, World};
@@ -21,36 +21,35 @@ pub use crate::compat::one_log::*;
 
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";
-/// What a leader has executed is in the log of every later leader.
+/// Every entry that a leader has executed is in the log of every later leader.
 pub const NOTHING_LOST: &str = "nothing executed is lost";
 
-/// What a server shows of the log.
+/// A server's log and progress, as the invariants see them.
 #[derive(Clone, Copy, Debug)]
 pub struct LogState<'a> {
-    /// All that it has, executed or not.
+    /// All entries, executed or not.
     pub log: &'a Log,
-    /// How far it has executed the log.
+    /// The index of the last executed entry.
     pub executed: Index,
-    /// The epoch that it leads, if it leads.
+    /// The epoch that the server leads; `None` if it is not a leader.
     pub leads: Option<u64>,
 }
 
 /// A protocol whose servers share one log.
 pub trait OneLog: Protocol {
-    /// What a server shows; `None`: it is down, or a client.
+    /// Returns a server's log and progress; `None` for a client or a node that is down.
     fn shown<'a>(state: Option<&'a Self::State>, stable: &'a Self::Stable) -> Option<LogState<'a>>;
 }
 
-/// Both monitors.
 pub fn monitors<P: OneLog>() -> Vec<Box<dyn Monitor<P>>> {
     vec![Box::<OneOrder>::default(), Box::<NothingLost>::default()]
 }
 
-/// Remembers what was executed first.
+/// Checks each executed command against the first one that any server executed at that index.
 #[derive(Clone, Debug, Default)]
 struct OneOrder {
     first: Stack<(Digest, String, NodeId, EventId)>,
-    /// How far each server had come.
+    /// Each server's last executed index.
     executed: Map<NodeId, Index>,
     told: Set<NodeId>,
 }
@@ -63,7 +62,7 @@ impl<P: OneLog> Monitor<P> for OneOrder {
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
         let node = seen.event.node;
         let Some(shown) = P::shown(seen.state, seen.stable) else { return };
-        // A server that has lost its memory executes all of it again.
+        // A server that has lost its memory executes the log again from the start.
         let before = self.executed.insert(node, shown.executed).unwrap_or_default().min(shown.executed);
         for index in before.0 + 1..=shown.executed.0 {
             let (Some(entry), Some(digest)) =
@@ -76,7 +75,7 @@ impl<P: OneLog> Monitor<P> for OneOrder {
                 self.first.push((digest, command, node, seen.event));
                 continue;
             };
-            // Digests cover all that was executed before, too: the first that differs is told.
+            // A digest covers all earlier entries too, so report only a node's first mismatch.
             if *first != digest && self.told.insert(node) {
                 let text =
                     format!("{node} executes {command} as number {index}, where {who} has executed {other}.");
@@ -86,7 +85,7 @@ impl<P: OneLog> Monitor<P> for OneOrder {
     }
 }
 
-/// Remembers how far each epoch's leader has executed the log.
+/// Checks that each leader's log contains the entries executed by the leaders of earlier epochs.
 #[derive(Clone, Debug, Default)]
 struct NothingLost {
     executed: Map<u64, (Index, Digest, EventId)>,
@@ -120,7 +119,7 @@ impl<P: OneLog> Monitor<P> for NothingLost {
     }
 }
 
-/// What a server's log makes true for ever.
+/// Returns a milestone (a permanent fact) for each entry that the server has executed, and one for a leader's progress.
 pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let Some(shown) = P::shown(local.state.as_ref(), &local.stable) else { return Vec::new() };
     let executed = |index: u64| {
@@ -138,7 +137,7 @@ pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     milestones
 }
 
-/// Whether each leader has in its log what leaders before it have executed.
+/// Checks that each leader's log holds every entry that earlier leaders executed.
 pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
     let executed = || world.milestones.iter().filter(|milestone| milestone.property == NOTHING_LOST);
     for (leader, local) in &world.nodes {
@@ -158,7 +157,7 @@ pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
     Ok(())
 }
 
-/// Entries of a log for a reader, each in the colour of its epoch.
+/// Returns up to `count` entries after index `before`, for display.
 pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem> {
     let last = log.last_index().0.min(before.saturating_add(count));
     let item = |index| {
@@ -169,7 +168,7 @@ pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem
     (before + 1..=last).filter_map(item).collect_vec()
 }
 
-/// A stretch of a server's log.
+/// Builds the view of up to `count` entries after index `before`.
 pub fn view(shown: Option<LogState<'_>>, before: u64, count: u64) -> LogView {
     let Some(LogState { log, executed, .. }) = shown else {
         return LogView { shared: Some(SharedUpTo::default()), ..LogView::default() };
@@ -178,29 +177,28 @@ pub fn view(shown: Option<LogState<'_>>, before: u64, count: u64) -> LogView {
     LogView { items: items(log, executed, before, count), length: log.last_index().0, shared }
 }
 
-/// The first keys and values of a state machine; a dash if there are none.
+/// Formats the first 20 keys and values of a state machine, or a dash if it is empty.
 pub fn values(machine: &Machine) -> String {
     machine.values().take(20).map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
 }
 
-/// What a node has learned, slot by slot, if it learns anything.
+/// Returns a node's log of learned commands; `None` if the node is not a learner.
 pub type Learned<P> =
     for<'a> fn(Option<&'a <P as Protocol>::State>, &'a <P as Protocol>::Stable) -> Option<&'a Log>;
 
-/// *Only a single value is chosen* (§2.1), in each slot: all learners of a slot learn the same value.
+/// *Only a single value is chosen* (*Paxos Made Simple*, §2.1), in each slot: all learners of a slot learn the same
+/// value.
 #[derive(Clone, Debug)]
 pub struct OneCommandASlot<P: Protocol> {
-    /// Where a node keeps what it has learned.
     log: Learned<P>,
-    /// What was learned first, slot 1 first.
+    /// The first command that any node learned in each slot, starting at slot 1.
     first: Stack<(Digest, String, NodeId, EventId)>,
-    /// How far each server had come.
+    /// Each server's last learned slot.
     known: Map<NodeId, Index>,
     told: Set<NodeId>,
 }
 
 impl<P: Protocol> OneCommandASlot<P> {
-    /// It watches the logs that this function finds.
     pub fn new(log: Learned<P>) -> OneCommandASlot<P> {
         OneCommandASlot { log, first: Stack::default(), known: Map::new(), told: Set::default() }
     }
@@ -226,7 +224,7 @@ impl<P: Protocol + Clone> Monitor<P> for OneCommandASlot<P> {
                 self.first.push((digest, command, node, seen.event));
                 continue;
             };
-            // Digests cover all slots before, too: the first that differs is told.
+            // A digest covers all earlier slots too, so report only a node's first mismatch.
             if *first != digest && self.told.insert(node) {
                 report.violated(
                     format!("{node} learns that {command} was chosen in slot {index}, where {who} has learned {other}."),

@@ -1,35 +1,34 @@
-//! Quorums: when enough servers have agreed. Pure functions, shared by the protocols of this chapter.
+//! Quorum arithmetic, as pure functions.
 //!
-//! All of them rest on one fact: any two majorities of the same servers have a member in common, and that one remembers.
+//! Safety rests on intersection: any two majorities of the same servers have a member in common.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-/// How many of so many servers are a majority.
 pub const fn majority(servers: usize) -> usize {
     servers / 2 + 1
 }
 
-/// The smallest quorum of a fast round, where two proposers can split the votes (Lamport, *Fast Paxos*, 2006, §3.1): any two of
-/// them and a quorum of another round have a member in common. With all but E and all but F of N servers, N > 2E + F.
+/// The smallest quorum of a fast round (Lamport, *Fast Paxos*, 2006, §3.1). Any two fast quorums and a classic quorum
+/// must intersect. For sizes N − E (fast) and N − F (classic), that means N > 2E + F.
 pub const fn fast_quorum(servers: usize, classic: usize) -> usize {
     (2 * servers).saturating_sub(classic) / 2 + 1
 }
 
-/// Who has to take part in a phase of Paxos. Quorums of different phases must meet, and that is all (Howard, Malkhi and Spiegelman,
+/// The quorum of a Paxos phase. Only quorums of different phases need to intersect (Howard, Malkhi and Spiegelman,
 /// *Flexible Paxos*, 2016).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Quorum {
     /// Any set of this many servers.
     Any(usize),
-    /// All servers of one row, in a grid with so many servers a row: A B C, then D E F. Each row meets each column.
+    /// One full row of a grid with this row length: for 3, A B C or D E F. Each row intersects each column.
     Row(usize),
-    /// All servers of one column of such a grid.
+    /// One full column of a grid with this row length.
     Column(usize),
 }
 
 impl Quorum {
-    /// Whether these servers, of so many, include a quorum.
+    /// Whether the servers for which `takes_part` holds include a quorum.
     pub fn is_among(self, servers: usize, takes_part: impl Fn(NodeId) -> bool) -> bool {
         let is_in = |place: usize| takes_part(NodeId::server(place as u16));
         match self {
@@ -42,18 +41,16 @@ impl Quorum {
     }
 }
 
-/// How a vote stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Vote {
-    /// So many have said no that it cannot be won.
+    /// Too many have voted no for a majority to be possible.
     Lost,
-    /// Those who have not answered decide.
+    /// The result depends on outstanding votes.
     Pending,
-    /// Enough have said yes.
     Won,
 }
 
-/// How a vote among these servers stands, where `answer` tells what each has said so far. A vote without voters is won.
+/// Tallies a majority vote. `answer` returns a voter's vote, if cast. A vote without voters is won.
 pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vote {
     let count = |what| voters.iter().filter(|&&voter| answer(voter) == Some(what)).count();
     let (yes, no) = (count(true), count(false));
@@ -66,7 +63,8 @@ pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vo
     }
 }
 
-/// The most that so many of these values reach: with 2, 5 and 3 and a quorum of two, 3. `None`: there are fewer.
+/// The highest value that at least `quorum` of the values reach: 3, for 2, 5, 3 and a quorum of two. `None` if there
+/// are too few values.
 pub fn reached_by<T: Ord>(values: Vec<T>, quorum: usize) -> Option<T> {
     nth_greatest(values.into_iter(), quorum)
 }
@@ -84,16 +82,16 @@ fn nth_greatest<T: Ord>(values: impl Iterator<Item = T>, n: usize) -> Option<T> 
     if greatest.len() == n { greatest.pop() } else { None }
 }
 
-/// The most that a majority of these servers has reached; `None`: there are no servers.
+/// The highest value that a majority of the voters has reached; `None` if there are no voters.
 pub fn reached<T: Ord>(voters: &Set<NodeId>, value: impl Fn(NodeId) -> T) -> Option<T> {
     nth_greatest(voters.iter().map(|&voter| value(voter)), majority(voters.len()))
 }
 
-/// Whether every quorum of so many servers of the one group has a member in common with every quorum of the other.
+/// Whether every quorum of one group intersects every quorum of the other. Each argument is (group, quorum size).
 pub fn always_meet(one: (&Set<NodeId>, usize), other: (&Set<NodeId>, usize)) -> bool {
     let ((one, size), (other, other_size)) = (one, other);
     let shared = one.iter().filter(|server| other.contains(*server)).count();
-    // Each quorum first takes those that the other group does not have.
+    // In the worst case, each quorum uses as few shared servers as possible.
     let needed = |group: &Set<NodeId>, size: usize| size.saturating_sub(group.len() - shared);
     needed(one, size) + needed(other, other_size) > shared
 }
@@ -115,7 +113,7 @@ mod tests {
         assert_eq!(reached_by(vec![2], 0), None);
     }
 
-    /// The rows of the paper's arithmetic: N > 2E + F, and no fewer will do.
+    /// Checks the bound of Fast Paxos, N > 2E + F, and that no smaller quorum satisfies it.
     #[test]
     fn fast_quorums_leave_out_as_many_as_the_bound_allows() {
         for servers in 1..=20 {
@@ -128,7 +126,7 @@ mod tests {
         assert_eq!([3, 4, 5, 7].map(|servers| fast_quorum(servers, majority(servers))), [3, 3, 4, 6]);
     }
 
-    /// Sets of servers, as bits.
+    /// `set` is a bit mask of servers.
     fn includes(quorum: Quorum, servers: usize, set: u32) -> bool {
         quorum.is_among(servers, |node| set >> node.number() & 1 == 1)
     }
@@ -162,7 +160,6 @@ mod tests {
         assert!(!meet(&[0], &[1]));
     }
 
-    /// All quorums, one by one, agree with the count.
     #[test]
     fn the_count_agrees_with_trying_all_quorums() {
         let subsets = |group: u16, size: usize| {

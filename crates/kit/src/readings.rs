@@ -1,4 +1,4 @@
-//! What the protocols about time have in common: how a reading of a clock is written, and what was acknowledged before what.
+//! Helpers for the protocols about time: formats clock readings, and tracks the real-time order of operations.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::sorted::Map;
@@ -21,20 +21,20 @@ pub fn signed(ns: LocalNs) -> String {
     format!("{}{}", if ns > 0 { "+" } else { "" }, ms(ns))
 }
 
-/// For monitors: the greatest of what had been acknowledged when an operation began. Each client has one operation under
-/// way at a time and begins them in the order in which it was asked.
+/// Tracks, for monitors, the greatest value acknowledged to any client before each operation began. Assumes that a
+/// client runs its operations one at a time, in order.
 #[derive(Clone, Debug)]
 pub struct RealTime<T> {
-    /// The greatest that was acknowledged, and where.
+    /// The greatest acknowledged value, and the event that acknowledged it.
     most: Option<(T, EventId)>,
     clients: Map<NodeId, OpenCalls<T>>,
 }
 
 #[derive(Clone, Debug)]
 struct OpenCalls<T> {
-    /// Of each operation that it was asked for and has not been told of, oldest first: the greatest before it.
+    /// The value of `most` at the start of each unanswered operation, oldest first.
     before: List<Option<(T, EventId)>>,
-    /// How many it has been told of.
+    /// The number of answered operations.
     told: u32,
 }
 
@@ -45,19 +45,19 @@ impl<T> Default for RealTime<T> {
 }
 
 impl<T: Clone + PartialOrd> RealTime<T> {
-    /// A client that is down has forgotten what it was asked for.
+    /// Drops the open operations of a client that is down.
     pub fn forget(&mut self, client: NodeId) {
         self.clients.remove(&client);
     }
 
-    /// A client is asked for an operation at this event.
+    /// Records the start of an operation.
     pub fn begins(&mut self, client: NodeId) {
         let before = self.most.clone();
         self.of(client).before.push_back(before);
     }
 
-    /// A client has been told of so many operations, and of the last one this. The greatest of what had been acknowledged
-    /// when that one began, if it has only now been told of it.
+    /// Records that a client has `told` answers, the latest with value `last`. If that answer is new, returns the
+    /// greatest value acknowledged before its operation began.
     pub fn acknowledged(&mut self, event: EventId, told: u32, last: &T) -> Option<(T, EventId)> {
         let client = self.of(event.node);
         if told <= client.told {

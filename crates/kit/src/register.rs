@@ -1,8 +1,8 @@
-//! Registers by key: what clients ask of them and are told, in the words by which histories are judged, and a client that
-//! several protocols share.
+//! Key-value registers: operations and results in the syntax that the history checker reads, and a client that several
+//! protocols share.
 //!
-//! A client asks one server at a time and waits. When no answer comes in time it gives up, and asks the next server for what
-//! it wants next: whether a write took effect, nobody can say then, and to ask again could write it twice.
+//! The client asks one server at a time. After a time-out it gives up, and sends its next operation to the next server.
+//! It does not retry, because a write may have taken effect and would be applied twice.
 
 use std::fmt::{self, Debug};
 use std::hash::Hash;
@@ -20,23 +20,18 @@ use crate::client::{Call, Caller, Calls, Fallback, Timeout};
 use crate::readings::RealTime;
 use crate::words::TextOr;
 
-/// How long a client waits for an answer.
+/// The client's time-out.
 pub const PATIENCE: Ns = Ns::ms(500);
 
-/// That timer in words.
 pub const DESCRIBE_PATIENCE: &str = "the client's patience";
 
-/// What a client wants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// To read a key's value.
     Get(EcoString),
-    /// To write it.
     Put(EcoString, EcoString),
 }
 
 impl Op {
-    /// What it is done to.
     pub fn key(&self) -> &EcoString {
         match self {
             Op::Get(key) | Op::Put(key, _) => key,
@@ -44,7 +39,7 @@ impl Op {
     }
 }
 
-/// Words that are answers, and so no values: a client that reads one could not tell.
+/// Reserved words of results. A read that returned one as a value would be ambiguous.
 const ANSWERS: [&str; 5] = ["nil", "ok", "failed", "refused", "aborted"];
 
 impl FromStr for Op {
@@ -74,16 +69,14 @@ impl fmt::Display for Op {
     }
 }
 
-/// What a client is told.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// It is written.
     Ok,
     /// The key's value; `None`: it was never written.
     Value(Option<EcoString>),
-    /// It is not done, and will not be: why.
+    /// The operation did not and will not take effect, for this reason.
     Refused(EcoString),
-    /// Nobody knows.
+    /// The client timed out. The operation may or may not have taken effect.
     NoAnswer,
 }
 
@@ -98,20 +91,18 @@ impl fmt::Display for Ret {
     }
 }
 
-/// The answer to an operation, as a message has it.
+/// A server's reply to an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answer<V> {
-    /// Which operation.
     pub id: OpId,
-    /// What the client is told.
     pub ret: Ret,
     /// The version that was read or written, if there is one. Clients keep it, and only monitors look at it.
     pub version: Option<V>,
 }
 
-/// A protocol whose servers keep registers, as far as its clients must know it.
+/// The interface that the shared client needs from a register protocol.
 pub trait Registers: Protocol<Op = Op, Ret = Ret> {
-    /// What tells a key's newer values from its older ones.
+    /// Orders the values of a key from older to newer.
     type Version: Clone + Debug + Ord + Hash + Send + Sync;
 
     /// The message with which a client asks for an operation.
@@ -120,45 +111,42 @@ pub trait Registers: Protocol<Op = Op, Ret = Ret> {
     /// The timer of a client that waits for an answer.
     fn patience() -> Self::Timer;
 
-    /// The client, if this is a client's memory.
     fn client(state: &Self::State) -> Option<&Client<Self::Version>>;
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client<V> {
-    /// What it was asked to do.
     pub calls: Calls<Op>,
-    /// What it was told last of each key.
+    /// The latest result for each key.
     pub told: Map<EcoString, LastAnswer<V>>,
 }
 
-/// What a client was told last of a key.
+/// The result of a client's latest operation on a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LastAnswer<V> {
-    /// How many of its operations on that key have ended.
+    /// The number of the client's operations on the key that have ended.
     count: u32,
-    /// Whether the last one was a read that was answered.
+    /// Whether the latest operation was a successful read.
     is_read: bool,
-    /// What it read or wrote; `None` where there was nothing, or no answer.
+    /// The version and value read or written; `None` if the key was unset or the operation did not succeed.
     pub value: Option<(V, EcoString)>,
 }
 
 impl<V> LastAnswer<V> {
-    /// What it wrote, if the last thing that it heard is that this is written.
+    /// The version and value written, if the latest operation was a successful write.
     pub fn written(&self) -> Option<&(V, EcoString)> {
         self.value.as_ref().filter(|_| !self.is_read)
     }
 }
 
 impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
-    /// A client that begins with the server of its own number: c1 with A, c2 with B.
+    /// Creates a client. Clients start at different servers: c1 at A, c2 at B, and so on.
     pub fn boot<P: Protocol>(ctx: &Ctx<'_, P>) -> Client<V> {
         let servers = ctx.server_count().max(1) as u16;
         Client { calls: Calls::new(NodeId::server(ctx.me().number() % servers)), told: Map::new() }
     }
 
-    /// A client takes a step. Answers, which each protocol has in a message of its own, are for [`Client::on_answer`].
+    /// Handles operations and time-outs. Messages are ignored: pass replies to [`Client::on_answer`].
     pub fn on<P: Registers<Version = V>>(&mut self, event: Event<'_, P>, ctx: &mut Ctx<'_, P>) {
         match event {
             Event::Op { id, op, at } => {
@@ -178,9 +166,8 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
         }
     }
 
-    /// An answer has come.
     pub fn on_answer<P: Registers<Version = V>>(&mut self, answer: &Answer<V>, ctx: &mut Ctx<'_, P>) {
-        // An answer that comes twice, or after its client has given up, is none.
+        // Ignore duplicate answers, and answers to calls that have timed out.
         if self.calls.current().is_some_and(|call| call.id == answer.id) {
             self.record(&answer.ret, answer.version.clone());
             self.answer(&(), answer.ret.clone(), ctx);
@@ -198,7 +185,6 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
         self.told.insert(op.key().clone(), LastAnswer { count, is_read, value: version.zip(value) });
     }
 
-    /// Its memory for the inspector.
     pub fn view(&self) -> View {
         let call = self.calls.current().map(|call| &call.op).text_or("none");
         let view = View::default()
@@ -228,7 +214,6 @@ impl<V, P: Registers<Version = V>> Caller<P> for Client<V> {
     }
 }
 
-/// A client's question, for a reader.
 pub fn describe_ask(op: &Op) -> MsgView {
     let (kind, sentence) = match op {
         Op::Get(key) => ("get", format!("What is {key}?")),
@@ -237,7 +222,6 @@ pub fn describe_ask(op: &Op) -> MsgView {
     MsgView { kind, label: op.to_string(), sentence, epoch: None, routine: false }
 }
 
-/// An answer, for a reader.
 pub fn describe_answer(ret: &Ret) -> MsgView {
     let (label, sentence) = match ret {
         Ret::Ok => ("ok".to_owned(), "It is written.".to_owned()),
@@ -249,12 +233,12 @@ pub fn describe_answer(ret: &Ret) -> MsgView {
     MsgView { kind: "answer", label, sentence, epoch: None, routine: false }
 }
 
-/// Clients that read as often as they write, each value another: what histories are judged best by.
+/// Equal shares of reads and writes. Written values are unique, which helps the history checker.
 fn usual_ops() -> Vec<WeightedOp> {
     ["put x {c}.{n}", "get x"].map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec()
 }
 
-/// Four seconds with so many clients and, if nobody says otherwise, three servers.
+/// The default scenario: four seconds of reads and writes, on three servers unless `nodes` is given.
 pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(protocol, nodes.unwrap_or(3)) };
     scenario.workload.clients = clients;
@@ -263,7 +247,7 @@ pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scena
     scenario
 }
 
-/// *No stale read*: whoever reads is told nothing older than what anybody had read or written before it was asked to.
+/// *No stale read*: a read returns no version older than one that any client had read or written before the read began.
 #[derive(Clone, Debug)]
 pub struct NoStaleRead<V>(Map<EcoString, RealTime<Option<(V, EcoString)>>>);
 

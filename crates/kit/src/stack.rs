@@ -1,24 +1,24 @@
-//! A stack that is cheap to keep a copy of and can be read at any place: what a replicated log is made of.
+//! A persistent random-access stack, which stores the replicated log.
 //!
-//! Myers, "An Applicative Random-Access Stack" (Information Processing Letters 17, 1983): each item knows the one below
-//! and one further down, chosen such that every place is reached in logarithmic time. Pushing allocates one small item
-//! and copies nothing; a copy of the stack is one count more.
+//! Myers, "An Applicative Random-Access Stack" (Information Processing Letters 17, 1983): each item points to the one
+//! below and to one further down, chosen so that any index is reached in logarithmic time. A push allocates one small
+//! item and copies nothing. A clone increments a reference count.
 //!
-//! Measured with wrappers instead, at `opt-level` 2: a Raft run of 50,000 events takes 1.14 times the instructions with
+//! Measured against library types at `opt-level` 2: a Raft run of 50,000 events takes 1.14 times the instructions with
 //! `imbl::Vector`, and 1.19 times with `rpds::Vector`. A Multi-Paxos run takes 1.03 and 1.05 times.
 
 use std::fmt;
 use std::sync::Arc;
 
-/// A stack of `T`. Copies share what they have in common.
+/// A persistent stack: clones share their common items.
 pub struct Stack<T>(Option<Arc<Item<T>>>);
 
 struct Item<T> {
     value: T,
-    /// How many items there are up to this one.
+    /// The number of items up to and including this one.
     height: usize,
     below: Option<Arc<Item<T>>>,
-    /// An item further down; `None` leads below all of them.
+    /// A skip pointer to an item further down; `None` points below the bottom item.
     jump: Option<Arc<Item<T>>>,
 }
 
@@ -34,17 +34,15 @@ fn share<T>(item: &Option<Arc<Item<T>>>) -> Option<Arc<Item<T>>> {
 }
 
 impl<T> Stack<T> {
-    /// How many items there are.
     pub fn height(&self) -> usize {
         height(&self.0)
     }
 
-    /// The item on top.
     pub fn last(&self) -> Option<&T> {
         Some(&self.0.as_ref()?.value)
     }
 
-    /// The item with so many below it. Time: logarithmic in its depth.
+    /// Returns the item at an index counted from the bottom, in time logarithmic in its depth.
     pub fn get(&self, place: usize) -> Option<&T> {
         let mut item = self.0.as_ref()?;
         if item.height <= place {
@@ -56,13 +54,12 @@ impl<T> Stack<T> {
         Some(&item.value)
     }
 
-    /// The items from one place up to another, this one not included. Time: that of one [`Stack::get`], and one step more
-    /// for each of them.
+    /// Returns the items in `from..to`. Costs one [`Stack::get`] plus one step per item.
     pub fn span(&self, from: usize, to: usize) -> Vec<&T> {
         self.map_span(from, to, |value| value)
     }
 
-    /// The same, with something made of each item.
+    /// Maps the items in `from..to`.
     pub fn map_span<'a, U>(&'a self, from: usize, to: usize, map: impl Fn(&'a T) -> U) -> Vec<U> {
         let count = to.min(self.height()).saturating_sub(from);
         if count == 0 {
@@ -81,13 +78,12 @@ impl<T> Stack<T> {
         items
     }
 
-    /// Puts an item on top.
     pub fn push(&mut self, value: T) {
         let (height, jump) = (self.height() + 1, share(self.next_jump()));
         self.0 = Some(Arc::new(Item { value, height, below: self.0.take(), jump }));
     }
 
-    /// Where the next item jumps to. Two leaps of one length are made one.
+    /// The skip pointer for the next item pushed. Two consecutive jumps of equal length merge into one.
     fn next_jump(&self) -> &Option<Arc<Item<T>>> {
         let Some(top) = &self.0 else { return &self.0 };
         let Some(middle) = &top.jump else { return &self.0 };
@@ -98,7 +94,6 @@ impl<T> Stack<T> {
         }
     }
 
-    /// Takes off all items but the lowest so many.
     pub fn truncate(&mut self, len: usize) {
         while let Some(item) = self.0.as_ref().filter(|item| item.height > len) {
             let next = item.above(len.saturating_sub(1)).filter(|_| len > 0).cloned();
@@ -108,7 +103,7 @@ impl<T> Stack<T> {
 }
 
 impl<T: PartialEq> Stack<T> {
-    /// Whether the highest so many items of both are equal.
+    /// Whether the top `count` items of both stacks are equal.
     pub fn ends_like(&self, other: &Stack<T>, count: usize) -> bool {
         let (mut one, mut two) = (&self.0, &other.0);
         for _ in 0..count {
@@ -126,7 +121,7 @@ impl<T: PartialEq> Stack<T> {
 }
 
 impl<T> Item<T> {
-    /// The lowest item that this one knows and that has so many below it, or more.
+    /// Takes one step down towards index `place`: by the skip pointer, unless that overshoots.
     fn above(&self, place: usize) -> Option<&Arc<Item<T>>> {
         match &self.jump {
             Some(jump) if jump.height > place => Some(jump),
@@ -136,7 +131,7 @@ impl<T> Item<T> {
 }
 
 impl<T> Drop for Stack<T> {
-    /// One after another: left to themselves, items would drop those below in calls as deep as the stack is high.
+    /// Drops items in a loop, because the default drop would recurse once per item.
     fn drop(&mut self) {
         let mut top = self.0.take();
         while let Some(item) = top.and_then(Arc::into_inner) {

@@ -1,8 +1,8 @@
-//! A switch between all nodes: [`Switched<P>`] sends what `P` sends by way of one node, which forwards packets one at a
-//! time and has room for so many (Kurose and Ross, *Computer Networking*, §1.4: queuing delay and packet loss).
+//! A network switch: [`Switched<P>`] routes all of `P`'s messages through one node, which forwards packets one at a
+//! time from bounded queues (Kurose and Ross, *Computer Networking*, §1.4: queuing delay and packet loss).
 //!
-//! The switch is node A, with a worldline of its own, for influence has to travel along something. It has a queue for
-//! each node that it forwards to. What comes to a full queue is dropped (tail drop), and nobody is told.
+//! The switch is node A, so that causality through it shows on a worldline. It has one queue per destination. A full
+//! queue drops new packets silently (tail drop).
 
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::list::List;
 
-/// The switch.
 pub const SWITCH: NodeId = NodeId::server(0);
 
 /// A protocol whose messages pass a switch.
@@ -27,13 +26,12 @@ pub struct Switched<P> {
     inside: P,
 }
 
-/// What the switch can do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Options {
-    /// How long it takes to forward a packet.
+    /// The time to forward one packet.
     pub service: Ns,
-    /// How many packets a queue has room for, the one that is being forwarded included.
+    /// The capacity of each queue in packets, including the one being forwarded.
     pub queue: u32,
 }
 
@@ -48,7 +46,7 @@ const MEANINGS: [Meaning; 2] = [
     ("queue", "how many packets each of its queues has room for"),
 ];
 
-/// A message on its way by the switch.
+/// A message with its original sender and final destination.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Packet<M> {
     from: NodeId,
@@ -56,7 +54,7 @@ pub struct Packet<M> {
     msg: M,
 }
 
-/// A node: the protocol inside, and, at the switch, its queues.
+/// A node's state: the inner protocol's state and, at the switch, the queues.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Port<S, M: Clone> {
     inside: S,
@@ -64,7 +62,6 @@ pub struct Port<S, M: Clone> {
     queues: Option<Queues<M>>,
 }
 
-/// What the switch holds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Queues<M: Clone> {
     waiting: Map<NodeId, List<Packet<M>>>,
@@ -72,10 +69,8 @@ struct Queues<M: Clone> {
     dropped: u64,
 }
 
-/// What a timer is for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
-    /// Something of the protocol inside.
     Inside(T),
     /// The next packet for that node is forwarded.
     Forward(NodeId),
@@ -84,7 +79,6 @@ pub enum Timer<T> {
 impl<P: Protocol> Switched<P> {
     const MEANINGS: [Meaning; 24] = joined(&MEANINGS, P::PARAMS);
 
-    /// A packet comes to the switch.
     fn enqueue(&self, queues: &mut Queues<P::Msg>, packet: &Packet<P::Msg>, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let to = packet.to;

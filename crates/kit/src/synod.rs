@@ -1,16 +1,16 @@
-//! The acceptor of Paxos as two rules, shared by the protocols that keep one for each thing to agree on (Lamport, *Paxos Made
+//! The two rules of a Paxos acceptor, shared by the protocols that run one acceptor per decision (Lamport, *Paxos Made
 //! Simple*, 2001, §2.2).
 
 use std::fmt;
 
 use lightcone_sim::ids::NodeId;
 
-/// What an acceptor must not forget. Ballots are whatever a protocol numbers its tries with.
+/// An acceptor's durable state, generic over the ballot and value types.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor<B, V> {
-    /// It accepts nothing below this ballot.
+    /// The highest ballot promised. Lower ballots are rejected.
     pub promised: B,
-    /// What it has accepted last, and in which ballot.
+    /// The last accepted ballot and value.
     pub accepted: Option<(B, V)>,
 }
 
@@ -40,12 +40,11 @@ impl<B: Ord + Copy, V> Acceptor<B, V> {
     }
 }
 
-/// A proposal's number: rounds first, and the proposer to make it no one else's (§2.5).
+/// A proposal number, ordered by round. The proposer makes it unique (§2.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ballot {
     /// The round, counted from 1.
     pub round: u32,
-    /// Whose it is.
     pub proposer: NodeId,
 }
 

@@ -1,12 +1,12 @@
-//! Maps and sets that are cheap to keep a copy of: nodes are copied every few steps, and some remember all that was ever done.
+//! Persistent maps and sets. Cloning must be cheap: a node's state is checkpointed every few steps, and may hold its
+//! whole history.
 //!
-//! They are treaps (Seidel and Aragon, *Randomized Search Trees*, Algorithmica 16, 1996): in the order of their keys from left
-//! to right, and in that of drawn ranks from the top down, which keeps them low. Copies share all nodes but those on the way to
-//! what is changed.
+//! They are treaps (Seidel and Aragon, *Randomized Search Trees*, Algorithmica 16, 1996): search trees by key and heaps
+//! by random rank, which keeps them shallow. An update copies only the path to the changed entry.
 //!
-//! Measured on Raft and Multi-Paxos at `opt-level` 2, the libraries cost about the same: `imbl::OrdMap` takes 0.95 to 0.97 times
-//! the instructions and 1.02 times the code, `rpds::RedBlackTreeMap` 1.01 to 1.06 and 1.01 times. But both need `K: Ord` to
-//! iterate, which [`TreeMap::iter`] does not, and `rpds` has no diff for [`TreeMap::news`].
+//! Measured on Raft and Multi-Paxos at `opt-level` 2, the libraries cost about the same: `imbl::OrdMap` takes 0.95 to
+//! 0.97 times the instructions and 1.02 times the code, `rpds::RedBlackTreeMap` 1.01 to 1.06 and 1.01 times. But both
+//! need `K: Ord` to iterate, which [`TreeMap::iter`] does not, and `rpds` has no diff for [`TreeMap::news`].
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -14,11 +14,11 @@ use std::hash::{Hash, Hasher};
 use std::mem::{replace, swap};
 use std::sync::Arc;
 
-/// A map in order of its keys. Copies share what they have in common.
+/// A persistent sorted map: clones share their unchanged nodes.
 pub struct TreeMap<K, V> {
     root: Link<K, V>,
     len: usize,
-    /// How many times something was inserted: ranks are drawn from that, so equal runs make equal trees.
+    /// The number of insertions so far. Ranks are derived from it, so the tree's shape is deterministic.
     inserted: u32,
 }
 
@@ -26,13 +26,13 @@ type Link<K, V> = Option<Arc<Node<K, V>>>;
 
 struct Node<K, V> {
     item: (K, V),
-    /// At least that of the nodes below.
+    /// The heap priority: at least that of both children.
     rank: u32,
-    /// What has smaller keys, and what has greater ones.
+    /// The left and right subtrees.
     below: [Link<K, V>; 2],
 }
 
-/// A rank that looks like chance.
+/// Derives a pseudo-random rank from the insertion count.
 fn rank(inserted: u32) -> u32 {
     let mixed = (inserted ^ inserted >> 16).wrapping_mul(0x7feb_352d);
     let mixed = (mixed ^ mixed >> 15).wrapping_mul(0x846c_a68b);
@@ -43,7 +43,7 @@ fn new_node<K, V>(item: (K, V), rank: u32, below: [Link<K, V>; 2]) -> Arc<Node<K
     Arc::new(Node { item, rank, below })
 }
 
-/// The node, or a copy of it in its place if others have it as well.
+/// Returns the node for mutation, cloning it first if it is shared.
 fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
     if Arc::strong_count(node) > 1 {
         let Node { item, rank, below: [less, more] } = &**node;
@@ -52,7 +52,7 @@ fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
     Arc::get_mut(node).expect("nobody else has this node")
 }
 
-/// Lifts the node below on this side above the one that is here.
+/// Rotates the child on `side` above the node at `link`.
 fn lift<K: Clone, V: Clone>(link: &mut Link<K, V>, side: usize) {
     let Some(upper) = link else { return };
     let gap = &mut own(upper).below[side];
@@ -80,14 +80,14 @@ fn insert<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, item: (K, V), rank: u
     before
 }
 
-/// Takes out a key that is there.
+/// Removes a key, which must be present.
 fn remove<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, key: &K) -> Option<V> {
     let node = own(link.as_mut()?);
     let side = match key.cmp(&node.item.0) {
         Ordering::Less => 0,
         Ordering::Greater => 1,
         Ordering::Equal => {
-            // It sinks to where nothing is below it.
+            // Rotate the node down until it is a leaf.
             let side = match &node.below {
                 [None, None] => {
                     let value = node.item.1.clone();
@@ -105,39 +105,32 @@ fn remove<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, key: &K) -> Option<V>
 }
 
 impl<K, V> TreeMap<K, V> {
-    /// A map with nothing in it.
     pub const fn new() -> TreeMap<K, V> {
         TreeMap { root: None, len: 0, inserted: 0 }
     }
 
-    /// How many keys it has.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Keys and values, in order.
     pub fn iter(&self) -> Iter<'_, K, V> {
         let mut iter = Iter { next: Vec::new() };
         iter.descend(&self.root);
         iter
     }
 
-    /// The keys, in order.
     pub fn keys(&self) -> impl Iterator<Item = &K> {
         self.iter().map(|item| item.0)
     }
 
-    /// The values, in order of their keys.
     pub fn values(&self) -> impl Iterator<Item = &V> {
         self.iter().map(|item| item.1)
     }
 
-    /// The greatest key with its value.
     pub fn get_max(&self) -> Option<&(K, V)> {
         let mut node = self.root.as_ref()?;
         while let Some(more) = &node.below[1] {
@@ -160,7 +153,6 @@ impl<K: Ord, V> TreeMap<K, V> {
         None
     }
 
-    /// The value of a key.
     pub fn get(&self, key: &K) -> Option<&V> {
         self.node(key).map(|node| &node.item.1)
     }
@@ -178,14 +170,14 @@ impl<K: Ord, V> TreeMap<K, V> {
         iter
     }
 
-    /// Whether it has a key.
     pub fn contains_key(&self, key: &K) -> bool {
         self.get(key).is_some()
     }
 }
 
 impl<K: Ord, V: PartialEq> TreeMap<K, V> {
-    /// What is here and not in an earlier copy, in order of the keys. Time: little if little has changed.
+    /// Returns the entries added or changed since the clone `before`, in key order. Skips shared subtrees, so small
+    /// changes are cheap.
     pub fn news(&self, before: &TreeMap<K, V>) -> Vec<(&K, &V)> {
         let mut news = Vec::new();
         add_news(&self.root, before, &mut news);
@@ -200,7 +192,7 @@ fn add_news<'a, K: Ord, V: PartialEq>(
 ) {
     let Some(node) = link else { return };
     let known = before.node(&node.item.0);
-    // Copies that share a node share all that is below it.
+    // A shared node means that its whole subtree is unchanged.
     if known.is_some_and(|known| Arc::ptr_eq(known, node)) {
         return;
     }
@@ -212,7 +204,6 @@ fn add_news<'a, K: Ord, V: PartialEq>(
 }
 
 impl<K: Ord + Clone, V: Clone> TreeMap<K, V> {
-    /// Gives a key a value, and hands back the one that it had.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.inserted = self.inserted.wrapping_add(1);
         let before = insert(&mut self.root, (key, value), rank(self.inserted));
@@ -220,9 +211,8 @@ impl<K: Ord + Clone, V: Clone> TreeMap<K, V> {
         before
     }
 
-    /// Takes a key out, and hands back its value.
     pub fn remove(&mut self, key: &K) -> Option<V> {
-        // Without this, what is not there would have the way to it copied.
+        // Avoid copying the search path for a missing key.
         if !self.contains_key(key) {
             return None;
         }
@@ -231,9 +221,8 @@ impl<K: Ord + Clone, V: Clone> TreeMap<K, V> {
     }
 }
 
-/// Goes over a map.
 pub struct Iter<'a, K, V> {
-    /// The nodes that come next and have what comes next on their greater side, the nearest last.
+    /// The stack of nodes whose item and right subtree are still to be visited.
     next: Vec<&'a Node<K, V>>,
 }
 
@@ -328,50 +317,44 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for TreeMap<K, V> {
     }
 }
 
-/// A set in order. Copies share what they have in common.
+/// A persistent sorted set: clones share their unchanged nodes.
 #[derive(PartialEq, Eq, Hash)]
 pub struct TreeSet<T>(TreeMap<T, ()>);
 
 impl<T> TreeSet<T> {
-    /// A set with nothing in it.
     pub const fn new() -> TreeSet<T> {
         TreeSet(TreeMap::new())
     }
 
-    /// How many it holds.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether it holds none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// All of it, in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.0.keys()
     }
 }
 
 impl<T: Ord + Clone> TreeSet<T> {
-    /// Whether it holds this.
     pub fn contains(&self, item: &T) -> bool {
         self.0.contains_key(item)
     }
 
-    /// Takes this in; whether it is new.
+    /// Returns whether the item is new.
     pub fn insert(&mut self, item: T) -> bool {
-        // Without this, the way to what is there would be copied.
+        // Check first, to avoid copying the path to an existing item.
         !self.contains(&item) && self.0.insert(item, ()).is_none()
     }
 
-    /// Takes this out; whether it was there.
     pub fn remove(&mut self, item: &T) -> bool {
         self.0.remove(item).is_some()
     }
 
-    /// What is in either of two. Time: that of inserting the smaller one.
+    /// Inserts the smaller set into the larger one.
     pub fn union(self, other: TreeSet<T>) -> TreeSet<T> {
         let (mut most, rest) = if self.len() < other.len() { (other, self) } else { (self, other) };
         for item in rest.iter() {

@@ -1,4 +1,4 @@
-//! How long nodes wait, as somebody has set it.
+//! Validates time-outs and intervals given as parameters.
 
 use lightcone_sim::time::Ns;
 
@@ -6,7 +6,7 @@ use lightcone_sim::time::Ns;
 const LEAST: Ns = Ns::ms(1);
 const MOST: Ns = Ns::s(3_600);
 
-/// Says which of these parameters cannot be a wait, if one cannot.
+/// Checks that each named duration is between 1 ms and an hour.
 pub fn check(waits: &[(&str, Ns)]) -> Result<(), String> {
     match waits.iter().find(|(_, wait)| !(LEAST..=MOST).contains(wait)) {
         Some((name, wait)) => Err(format!("{name} is {wait}; it must be from {LEAST} to an hour")),

@@ -1,10 +1,9 @@
-//! Text for readers, with a word where there is nothing to show.
+//! Formats options and lists, with a placeholder for the empty case.
 
 use std::fmt::Display;
 
 use itertools::Itertools;
 
-/// A value that may be missing, as text.
 pub trait TextOr {
     /// The value as text, or `none` if there is no value.
     fn text_or(self, none: &str) -> String;
@@ -16,7 +15,6 @@ impl<T: Display> TextOr for Option<T> {
     }
 }
 
-/// A list that may be empty, as text.
 pub trait JoinOr {
     /// The items with a separator between them, or `empty` if there are no items.
     fn join_or(self, separator: &str, empty: &str) -> String;

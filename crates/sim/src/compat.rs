@@ -1,6 +1,6 @@
 //! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
 //!
-//! Each module here holds the old names of the module that it is named after, which exports them.
+//! Each submodule holds old names, which the crate's module of the same name re-exports.
 
 use crate::ids::{EventId, MsgId, NodeId};
 use crate::trace::Trace;

@@ -1,7 +1,52 @@
-//! The deterministic core of Lightcone: `run = simulate(scenario)`, a pure function, natively and in wasm alike.
+//! The deterministic core of Lightcone: `run = simulate(scenario)` is a pure function, natively and in wasm.
 //!
-//! A [`scenario::Scenario`] says everything that decides a run; a [`run::Run`] is what happens; a
-//! [`session::Session`] is the same with the protocol's type forgotten, for those who only look.
+//! A [`scenario::Scenario`] holds everything that determines a run. A [`run::Run`] executes it and records a trace. A
+//! [`session::Session`] is a run with the protocol's type erased, for viewers. Read `protocol/mod.rs` first, for the
+//! trait that protocols implement, and then `engine/mod.rs`, for the event loop.
+//!
+//! ```
+//! use lightcone_sim::ids::{EventId, NodeId, Nodes};
+//! use lightcone_sim::protocol::{Ctx, Event, Protocol};
+//! use lightcone_sim::{run::Run, scenario::Scenario, time::Ns};
+//!
+//! const A: NodeId = NodeId::server(0);
+//! const B: NodeId = NodeId::server(1);
+//!
+//! struct Hello;
+//!
+//! impl Protocol for Hello {
+//!     type Params = ();
+//!     type State = ();
+//!     type Stable = ();
+//!     type Msg = &'static str;
+//!     type Timer = ();
+//!     type Op = String;
+//!     type Ret = String;
+//!     const NAME: &'static str = "hello";
+//!     const TITLE: &'static str = "Hello";
+//!     const SUMMARY: &'static str = "A greets B.";
+//!
+//!     fn new(_: (), _: Nodes) -> Result<Hello, String> {
+//!         Ok(Hello)
+//!     }
+//!
+//!     fn boot(&self, ctx: &mut Ctx<'_, Self>) {
+//!         if ctx.me() == A {
+//!             ctx.send(B, "hello");
+//!         }
+//!     }
+//!
+//!     fn on(&self, _: &mut (), _: Event<'_, Self>, _: &mut Ctx<'_, Self>) {}
+//! }
+//!
+//! let mut run = Run::<Hello>::start(Scenario::new("hello", 2)).unwrap();
+//! run.run_until(Ns::s(1), u64::MAX);
+//!
+//! // A's boot is concurrent with B's boot, and happens before B receives the message.
+//! let event = |node, index| EventId { node, index };
+//! assert!(run.trace().concurrent(event(A, 1), event(B, 1)));
+//! assert!(run.trace().happens_before(event(A, 1), event(B, 2)));
+//! ```
 
 pub mod base;
 pub mod causality;

@@ -1,6 +1,8 @@
-//! Runs that are only measured. They keep no trace and no vector clocks, so their memory follows the requests under way.
+//! Runs that are only measured. They keep no trace and no vector clocks, so their memory is proportional to the
+//! requests in flight.
 //!
-//! Such a run has the same events at the same times as a traced one. It tells an [`Observer`] of calls as they begin and end.
+//! Such a run has the same events at the same times as a traced one. It tells an [`Observer`] of calls as they begin
+//! and end.
 
 use std::collections::BTreeMap;
 
@@ -19,23 +21,19 @@ pub struct Blueprint(pub(crate) &'static Factory);
 /// A client's call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// Which.
     pub id: OpId,
-    /// When the client was asked for it, in true time.
+    /// The call's start, in true time.
     pub at: Ns,
-    /// Its first word, as a place in [`Measured::classes`].
+    /// The index of the operation's first word in [`Measured::classes`].
     pub class: usize,
 }
 
-/// Is told what happens in a measured run, in order of true time.
+/// Receives the events of a measured run, in order of true time.
 pub trait Observer {
-    /// A client was asked for a call.
     fn begun(&mut self, _call: Call) {}
 
-    /// A call returned.
     fn ended(&mut self, _call: Call, _now: Ns, _outcome: CallResult) {}
 
-    /// A node finished a request.
     fn served(&mut self, _node: NodeId, _now: Ns, _served: Served) {}
 
     /// A node took a step. `gauges` computes the gauges that hold until its next step or crash.
@@ -57,9 +55,9 @@ enum Run {
 }
 
 impl Measured {
-    /// The run of a session's scenario, from its beginning. A recording has none.
+    /// Starts a measured run of a session's scenario. Fails for a recording.
     ///
-    /// Slow disks and forged messages need what a node did earlier. With them the run is traced after all.
+    /// Falls back to a traced run if there are slow disks or forged messages, which need a node's history.
     pub fn of(session: &dyn Session) -> Result<Measured, BadScenario> {
         let (scenario, factory) = parts(session)?;
         let calls = Calls::new(&scenario);
@@ -69,19 +67,17 @@ impl Measured {
         }
     }
 
-    /// The same with the engine that traces. It gives the same numbers, in more time and memory.
+    /// Like `of`, but always keeps a trace. Gives the same numbers, using more time and memory.
     pub fn traced(session: &dyn Session) -> Result<Measured, BadScenario> {
         let (scenario, factory) = parts(session)?;
         let calls = Calls::new(&scenario);
         Ok(Measured { run: Run::Traced(Engine::start(scenario, factory)?), calls })
     }
 
-    /// Whether it keeps a trace.
     pub fn is_traced(&self) -> bool {
         matches!(self.run, Run::Traced(_))
     }
 
-    /// The scenario.
     pub fn scenario(&self) -> &Scenario {
         match &self.run {
             Run::Untraced(run) => &run.scenario,
@@ -89,7 +85,7 @@ impl Measured {
         }
     }
 
-    /// Computes further, at most so many events.
+    /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn run_until(&mut self, until: Ns, max_events: u64, observer: &mut dyn Observer) -> Progress {
         let mut watch = Watch { calls: &mut self.calls, observer };
         match &mut self.run {
@@ -98,7 +94,6 @@ impl Measured {
         }
     }
 
-    /// How many events there have been.
     pub fn events(&self) -> u64 {
         match &self.run {
             Run::Untraced(run) => run.events,
@@ -106,7 +101,6 @@ impl Measured {
         }
     }
 
-    /// The time that has been reached.
     pub fn reached(&self) -> Ns {
         match &self.run {
             Run::Untraced(run) => run.reached,
@@ -114,7 +108,7 @@ impl Measured {
         }
     }
 
-    /// What a node publishes at the time that has been reached. A node that is down publishes nothing.
+    /// A node's current gauges; empty while it is down.
     pub fn gauges(&self, node: NodeId) -> Vec<Gauge> {
         let machine = match &self.run {
             Run::Untraced(run) => &run.machine,
@@ -124,7 +118,7 @@ impl Measured {
         index.map_or(Vec::new(), |index| machine.gauges(machine.memory(index)))
     }
 
-    /// The requests that a node holds at the time that has been reached. Their `outcome` means nothing yet.
+    /// The requests that a node has not finished yet. Their `outcome` is meaningless.
     pub fn unfinished(&self, node: NodeId) -> Vec<Served> {
         self.scenario().node_set().index(node).map_or(Vec::new(), |index| match &self.run {
             Run::Untraced(run) => run.unfinished(index),
@@ -158,7 +152,6 @@ fn parts(session: &dyn Session) -> Result<(Scenario, &'static Factory), BadScena
     }
 }
 
-/// The calls under way.
 struct Calls {
     classes: Vec<String>,
     /// The class of each of the workload's operations.
@@ -189,16 +182,16 @@ impl Calls {
     }
 }
 
-/// Where an operation is written.
+/// The source of an operation.
 #[derive(Clone, Copy)]
 pub(crate) enum OpOrigin<'a> {
-    /// At this place of the workload.
+    /// An index into the workload's operations.
     Workload(usize),
-    /// In the script, with these words.
+    /// The text of a scripted operation.
     Script(&'a str),
 }
 
-/// What an engine tells of calls.
+/// Tracks open calls for an engine, and reports them to the observer.
 pub(crate) struct Watch<'a> {
     calls: &'a mut Calls,
     pub observer: &'a mut dyn Observer,

@@ -1,7 +1,6 @@
-//! Flaws that other simulators have, to be planted in this one: the test of the light-cone law must catch each. And ways
-//! to go wrong in taking over a run after an edit, which the test of that must catch.
+//! Deliberate engine bugs, which the tests of the light-cone law and of resuming after an edit must catch.
 //!
-//! Only with the feature `planted`; no page and no command line is built with it.
+//! Compiled only with the feature `planted`, which the page and the command line do not use.
 
 use crate::order::Key;
 use crate::scenario::Scenario;
@@ -14,18 +13,17 @@ pub use self::ReuseBug as Slip;
 pub enum Flaw {
     /// Latency and loss are drawn from one stream that the whole run shares.
     SharedStream,
-    /// What happens at one instant happens in the order in which it entered the queue.
+    /// Simultaneous events run in the order in which they were queued.
     TiesByInsertion,
     /// A copy is numbered among its sender's messages.
     CopiesConsumeIds,
-    /// What a node sent is recorded together with what became of it.
+    /// A message's fate is hashed with its sending event.
     FateInSend,
-    /// A script entry is known by its place in the list.
+    /// A script entry's ID is its position in the list.
     EntriesByPosition,
 }
 
 impl Flaw {
-    /// All of them.
     pub const ALL: [Flaw; 5] = [
         Flaw::SharedStream,
         Flaw::TiesByInsertion,
@@ -35,26 +33,25 @@ impl Flaw {
     ];
 }
 
-/// A way to take over too much, or the wrong thing, of a run before an edit.
+/// A deliberate bug in resuming a run after an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReuseBug {
-    /// The loop goes on a snapshot too late.
+    /// Resumes one snapshot too late.
     TooLate,
-    /// It goes on from the time of the edited entry, whatever was decided before.
+    /// Resumes at the edited entry's time, ignoring earlier decisions that the entry affects.
     FromTheEntry,
-    /// What became of what was still to come is not undone.
+    /// Keeps the old run's fates for pending messages and timers.
     FatesStay,
-    /// Monitors begin anew.
+    /// Resets the monitors instead of restoring them.
     MonitorsAfresh,
 }
 
 impl ReuseBug {
-    /// All of them.
     pub const ALL: [ReuseBug; 4] =
         [ReuseBug::TooLate, ReuseBug::FromTheEntry, ReuseBug::FatesStay, ReuseBug::MonitorsAfresh];
 }
 
-/// What the script asks for, in the order of the list for the engine that queues it so.
+/// Sorts keys by their position in the script if `Flaw::TiesByInsertion` is planted.
 pub(crate) fn by_list(flaw: Option<Flaw>, mut keys: Vec<Key>, scenario: &Scenario) -> Vec<Key> {
     if flaw == Some(Flaw::TiesByInsertion) {
         let place = |key: &Key| scenario.script.iter().position(|entry| entry.id.0 == key.id()[0]);

@@ -1,6 +1,4 @@
-//! A run of a scenario under a protocol whose types are known.
-//!
-//! All of the work is done by the engine, which does not know them; here are those of its answers that have them.
+//! A typed wrapper around the type-erased engine, which returns states and messages in the protocol's own types.
 
 use std::any::Any;
 use std::marker::PhantomData;
@@ -27,12 +25,11 @@ pub struct Run<P: Protocol> {
 }
 
 impl<P: Protocol> Run<P> {
-    /// A run in which nothing has happened yet, or what is wrong with the scenario.
+    /// Validates the scenario and creates a run with no events yet.
     pub fn start(scenario: Scenario) -> Result<Run<P>, BadScenario> {
         Engine::start(scenario, Factory::of::<P>()).map(Run::of)
     }
 
-    /// A run whose engine has a flaw.
     #[cfg(feature = "planted")]
     pub fn start_flawed(scenario: Scenario, flaw: crate::planted::Flaw) -> Result<Run<P>, BadScenario> {
         Engine::start_flawed(scenario, flaw, Factory::of::<P>()).map(Run::of)
@@ -42,61 +39,57 @@ impl<P: Protocol> Run<P> {
         Run { engine, protocol: PhantomData }
     }
 
-    /// A run of an edited scenario that takes over all that this one has decided before the edit's first effect; `None` if
-    /// there is nothing to take over. What it goes on to compute is what it would compute from the beginning.
+    /// Starts a run of an edited scenario, reusing this run's unaffected prefix; `None` if nothing can be reused. The
+    /// result is the same as running from the beginning.
     pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Run<P>>, BadScenario> {
         Ok(self.engine.resumed(scenario)?.map(Run::of))
     }
 
-    /// The same, done wrong; `None` if there is nothing to do wrong.
+    /// `resumed` with a planted bug, for tests. `None` if there is nothing to resume from.
     #[cfg(feature = "planted")]
     pub fn resumed_wrongly(&self, scenario: &Scenario, bug: crate::planted::ReuseBug) -> Option<Run<P>> {
         self.engine.resumed_wrongly(scenario, bug).map(Run::of)
     }
 
-    /// The scenario.
     pub fn scenario(&self) -> &Scenario {
         &self.engine.scenario
     }
 
-    /// What happened.
     pub fn trace(&self) -> &Trace {
         &self.engine.trace
     }
 
-    /// The protocol with its parameters.
     pub fn protocol(&self) -> &P {
         &cast::<Adapter<P>>(&*self.engine.machine.protocol).0
     }
 
-    /// What a message, a copy of it or a forged form of it says.
+    /// The payload of a message, copy or forgery.
     pub fn payload(&self, id: MsgId) -> Option<&P::Msg> {
         cast_some(self.engine.payload(id))
     }
 
-    /// What one of a client's operations asks, and what it was told if it has returned.
+    /// A client's operation, and its result if it has returned.
     pub fn asked(&self, id: OpId) -> Option<(&P::Op, Option<&P::Ret>)> {
         let (op, ret) = self.engine.op_and_result(id)?;
         Some((cast(op), cast_some(ret)))
     }
 
-    /// What a timer is for.
     pub fn timer_for(&self, id: TimerId) -> Option<&P::Timer> {
         cast_some(self.engine.timer_for(id))
     }
 
-    /// Computes further, at most so many events.
+    /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn run_until(&mut self, until: Ns, max_events: u64) -> Progress {
         self.engine.compute(until, max_events)
     }
 
-    /// Names of the monitors.
     pub fn monitor_names(&self) -> Vec<&'static str> {
         self.engine.monitors()
     }
 }
 
-/// All nodes of a run at a playhead that moves. Near steps cost one activation, far ones a few dozen a node.
+/// The states of all nodes at a movable playhead. A step forward replays one activation; a jump, up to a few dozen per
+/// node.
 pub struct Cursor<P: Protocol> {
     playback: Playback,
     protocol: PhantomData<fn() -> P>,
@@ -108,7 +101,7 @@ impl<P: Protocol> Cursor<P> {
         Cursor { playback: Playback::new(&run.engine), protocol: PhantomData }
     }
 
-    /// Moves to where all at or before `now` has happened.
+    /// Moves the playhead to just after the last event at or before `now`.
     pub fn seek(&mut self, run: &Run<P>, now: Key) {
         self.playback.seek(&run.engine, now);
     }
@@ -119,7 +112,6 @@ impl<P: Protocol> Cursor<P> {
         Some((cast_some(memory.state()), cast(memory.stable())))
     }
 
-    /// Whether a node stands still.
     pub fn is_paused(&self, run: &Run<P>, node: NodeId) -> bool {
         self.playback.node(&run.engine, node).is_some_and(|past| past.is_paused)
     }

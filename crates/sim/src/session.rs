@@ -1,4 +1,4 @@
-//! The object-safe facade between the generic core and whoever looks: page, command line, diagram.
+//! The object-safe interface to a run, used by the page, the command line and the diagram.
 
 use std::any::Any;
 
@@ -18,16 +18,15 @@ pub use crate::compat::session::*;
 
 /// One run of one scenario, whatever its protocol.
 pub trait Session {
-    /// The scenario.
     fn scenario(&self) -> &Scenario;
 
-    /// What happened, up to where it has been computed.
+    /// The trace computed so far.
     fn trace(&self) -> &Trace;
 
-    /// Computes further, at most so many events. Nothing already computed changes.
+    /// Advances the run to `until`, or by about `max_events` events if that comes first. Earlier events do not change.
     fn run_until(&mut self, until: Ns, max_events: u64) -> Progress;
 
-    /// Itself, for those who know its protocol.
+    /// For downcasting to the concrete run type.
     fn as_any(&self) -> &dyn Any;
 
     /// A node's state at a moment.
@@ -36,7 +35,7 @@ pub trait Session {
     /// At most `count` entries of a server's log after the first `before`, at a moment; `None`: it keeps no log.
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView>;
 
-    /// The pictures that the protocol describes of a node's state at a moment.
+    /// The protocol's pictures of a node's state at a moment.
     fn pictures(&self, _node: NodeId, _now: Key) -> Vec<Picture> {
         Vec::new()
     }
@@ -46,7 +45,7 @@ pub trait Session {
         Vec::new()
     }
 
-    /// The requests that a node finished in an event, with their waiting and working.
+    /// The requests that a node finished in an event, with their timings.
     fn served(&self, _event: EventId) -> Vec<Served> {
         Vec::new()
     }
@@ -56,23 +55,23 @@ pub trait Session {
         None
     }
 
-    /// What a [measured run](crate::measured::Measured) is made from; `None` in a recording.
+    /// The protocol factory for a [measured run](crate::measured::Measured); `None` in a recording.
     fn blueprint(&self) -> Option<Blueprint> {
         None
     }
 
-    /// What may happen next: messages under way and timers set, soonest first.
+    /// The messages in flight and the timers set at a moment, soonest first.
     fn pending(&self, now: Key) -> Vec<Pending>;
 
-    /// What an event did and why.
+    /// Describes an event, its effects and the reasons for them.
     fn explain(&self, event: EventId) -> Option<EventExplanation>;
 
-    /// What a log says of an event; `None` in a run of ours, which tells of an event by its cause.
+    /// A logged event's text; `None` in a simulated run.
     fn words(&self, _event: EventId) -> Option<&str> {
         None
     }
 
-    /// The words that stand beside an event in a picture. A sketch has them only where its author wrote a label.
+    /// The text drawn beside an event. In a sketch, only labelled events have one.
     fn caption(&self, event: EventId) -> Option<&str> {
         self.words(event)
     }
@@ -82,40 +81,39 @@ pub trait Session {
         &[]
     }
 
-    /// How long an event lasted, where a log tells: the spans of a trace are events, at their start.
+    /// The duration of a logged event that starts a span.
     fn lasted(&self, _event: EventId) -> Option<Ns> {
         None
     }
 
-    /// What else a log tells of an event, if it tells more than its words.
+    /// A logged event's span metadata, if it has any.
     fn span(&self, _event: EventId) -> Option<SpanView<'_>> {
         None
     }
 
-    /// The events that are parts of one, in order: the spans of a trace that it waited for.
+    /// The child spans of an event, in order.
     fn parts(&self, _event: EventId) -> Vec<EventId> {
         Vec::new()
     }
 
-    /// What a message says.
+    /// Describes a message for display.
     fn message(&self, id: MsgId) -> Option<MsgView>;
 
-    /// The numbers in a message that one could lie about, by name; none: nothing can be rewritten in it.
+    /// The numeric fields of a message that can be forged, by name.
     fn facts(&self, id: MsgId) -> Vec<(&'static str, i64)>;
 
-    /// Whether this is a form of a message that says something else than its sender said.
+    /// Whether this variant of a message has a forged or corrupted payload.
     fn is_forged(&self, id: MsgId) -> bool;
 
-    /// What a timer is for.
     fn timer(&self, id: TimerId) -> Option<String>;
 
-    /// What an operation asks, and what it was told if it has returned.
+    /// The text of an operation, and of its result if it has returned.
     fn op(&self, id: OpId) -> Option<(String, Option<String>)>;
 
     /// An epoch as the protocol's paper writes it.
     fn epoch_name(&self, epoch: u64) -> String;
 
-    /// A role, and its epoch if it has one that the paper has a name for: `leader 2`.
+    /// Formats a role with its epoch, if any: `leader 2`.
     fn role_words(&self, status: Status) -> String {
         let epoch = status.epoch.map(|epoch| self.epoch_name(epoch)).filter(|name| !name.is_empty());
         epoch.map_or_else(|| status.role.to_owned(), |epoch| [status.role, " ", &epoch].concat())
@@ -124,12 +122,12 @@ pub trait Session {
     /// Names of the invariants that are watched.
     fn monitors(&self) -> Vec<&'static str>;
 
-    /// What the protocol promises with the scenario's parameters; `None` in a recording.
+    /// The protocol's promises for the scenario's parameters; `None` in a recording.
     fn promises(&self) -> Option<Promises> {
         None
     }
 
-    /// SHA-256 over one event: what it was, when, its clocks, and what it sent and set; no message's fate.
+    /// SHA-256 of one event, with its clocks, messages and timers, but not the messages' fates.
     fn hash_of(&self, event: EventId) -> [u8; 32];
 
     /// SHA-256 over the trace up to each of these moments, which must come in order: equal natively and in wasm.
@@ -144,105 +142,87 @@ pub trait Session {
 /// A line across all lanes that parts the events into past and future.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CutLine {
-    /// Where it crosses each lane, in the order of the nodes. No event stands there.
+    /// The time at which the line crosses each lane, in node order. Never the time of an event on that lane.
     pub times: Vec<Ns>,
-    /// What its author calls it; may be empty.
+    /// May be empty.
     pub label: String,
-    /// Why it is inconsistent, if it is: a sentence about a message that it has as received but not as sent.
+    /// If the cut is inconsistent, a sentence about a message received before the cut but sent after it.
     pub flaw: Option<String>,
 }
 
-/// What a log tells of an event beside its words: a span of a trace has all of it.
+/// The metadata of a logged event, such as a tracing span has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SpanView<'a> {
-    /// How long it took.
     pub lasted: Option<Ns>,
-    /// The event of which it is a part.
+    /// The event of the parent span.
     pub parent: Option<EventId>,
-    /// Whether it failed.
     pub failed: bool,
-    /// What else is known, a line of `key=value` each.
+    /// One `key=value` per line.
     pub attributes: &'a str,
 }
 
 /// Whether a run has been computed as far as was asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// Yes.
     Done,
-    /// No: so many events were computed, and more remain.
+    /// The event limit was reached first.
     More,
 }
 
-/// Whether a node runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// It runs.
     Up,
-    /// It stands still.
     Paused,
-    /// It is down.
     Down,
 }
 
-/// A node at a moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeView {
-    /// Whether it runs.
     pub condition: Condition,
-    /// Its role and epoch, while it is not down.
+    /// `None` while the node is down.
     pub status: Option<Status>,
-    /// Its state; while it is down, what its disk holds is all there is, and this is `None`.
+    /// `None` while the node is down.
     pub view: Option<View>,
-    /// What its wall clock shows.
+    /// The node's wall clock reading.
     pub local: LocalNs,
-    /// How fast its clock runs, in parts per million beyond true.
+    /// The clock's drift relative to true time, in parts per million.
     pub drift_ppm: i64,
 }
 
-/// Something that may happen next.
+/// A message in flight or a timer that is set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pending {
-    /// What.
     pub what: PendingItem,
-    /// When, if nobody touches anything; `None`: it waits for the person.
+    /// The time of arrival or firing; `None` if it is held indefinitely.
     pub due: Option<Instant>,
-    /// Whether it will be lost on the way: dropped by chance or cut.
+    /// Whether the message will be dropped or cut off.
     pub doomed: bool,
-    /// What it says or is for.
+    /// The message's label or the timer's description.
     pub label: String,
-    /// The epoch it speaks for.
+    /// The message's epoch, which sets its colour.
     pub epoch: Option<u64>,
-    /// Routine noise that folds.
+    /// Whether this is a routine message, such as a heartbeat, which views may fold away.
     pub routine: bool,
 }
 
-/// A message or a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PendingItem {
-    /// A message under way.
-    Message {
-        /// Which.
-        id: MsgId,
-        /// To whom.
-        to: NodeId,
-    },
-    /// A timer that is set.
+    Message { id: MsgId, to: NodeId },
     Timer(TimerId),
 }
 
-/// An event told to a reader.
+/// An event's description for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EventExplanation {
     /// A few words: `got vote? 2 from D`.
     pub title: String,
-    /// What came in, as a sentence; empty if the title says all.
+    /// A sentence about the event's input; may be empty.
     pub sentence: String,
-    /// Why the node did what it did, in its own notes.
+    /// The handler's notes, which explain its decisions.
     pub notes: Vec<String>,
-    /// What it did, in order; the k-th is the k-th effect that a crash can fall behind.
+    /// The effects in order, numbered as `crash-inside` entries count them.
     pub effects: Vec<String>,
-    /// Whether the node crashed before all effects had happened.
+    /// Whether the node crashed inside this activation.
     pub cut_short: bool,
 }

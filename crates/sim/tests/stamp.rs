@@ -1,4 +1,4 @@
-//! The laws of logical clocks, held against sets of events on random histories.
+//! Checks the logical clocks against explicit sets of events, on random histories.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +9,9 @@ use lightcone_sim::stamp::dotted::{Dvv, DvvSet};
 use lightcone_sim::stamp::itc::Stamp;
 use lightcone_sim::stamp::version::{Dot, VersionVector};
 
-/// All that someone knows of, event by event: what every clock stands for.
+/// The set of events that a process knows: the reference model for every clock.
 type History = BTreeSet<u32>;
 
-/// Numbers by chance, the same for the same seed.
 struct Dice {
     chance: Chance,
     rolls: u32,
@@ -29,12 +28,12 @@ impl Dice {
     }
 }
 
-/// What sets say of how two lie to one another.
+/// The causal order of two histories, by set inclusion.
 fn relation(one: &History, other: &History) -> Relation {
     Relation::of(one.is_subset(other), other.is_subset(one))
 }
 
-/// Processes that come and go, with their stamps and what they really know; and all stamps that ever were.
+/// Processes that fork and join, each with its stamp and true history. `ever` keeps all past stamps.
 struct Population {
     alive: Vec<(Stamp, History)>,
     messages: Vec<(Stamp, History)>,
@@ -102,7 +101,7 @@ fn interval_tree_clocks_order_exactly_as_what_is_known_does() {
         }
         for (place, (stamp, history)) in population.ever.iter().enumerate() {
             assert!(stamp.is_normal(), "{stamp} is not in normal form");
-            // Every stamp with some of all others, those of the dead and of earlier times included.
+            // Compare each stamp with a random sample of all stamps, including old ones.
             for _ in 0..4 {
                 let (other, its) = &population.ever[dice.roll(population.ever.len())];
                 let is = stamp.compare(other);
@@ -155,7 +154,6 @@ fn who_owns_nothing_counts_nothing() {
     assert_eq!(told.to_string(), "(0,1)");
 }
 
-/// A vector of three counts.
 fn vector(dice: &mut Dice) -> VersionVector {
     (0..3).map(|by| Dot { by: NodeId::server(by), count: dice.roll(3) as u64 }).collect()
 }
@@ -216,7 +214,7 @@ fn version_vectors_of_clocks_are_what_is_known() {
 /// A write with all writes in its past, itself included.
 type Write = (u32, History);
 
-/// A replica as a set of DVVs, as a DVV set, and as what it should hold: writes that none of its writes has in its past.
+/// One replica in three forms: a list of DVVs, a `DvvSet`, and the expected set of writes that are not overwritten.
 #[derive(Clone, Default)]
 struct Replica {
     apart: Vec<Dvv>,
@@ -254,7 +252,7 @@ fn dotted_version_vectors_keep_exactly_what_nobody_has_overwritten() {
     for seed in 0..2_000 {
         let mut dice = Dice::new(seed);
         let mut replicas = vec![Replica::default(); 3];
-        // What clients have read, at some time and somewhere: they hold on to it.
+        // The context of each client's last read, which may be stale.
         let mut contexts: Vec<(VersionVector, History)> = vec![Default::default(); 4];
         let mut writes: Vec<Dvv> = Vec::new();
         let mut pasts: Vec<History> = Vec::new();

@@ -11,7 +11,7 @@ use super::{Call, Calls};
 #[non_exhaustive]
 pub enum Fallback {
     Same,
-    /// The next of the first so many servers.
+    /// The next server, round robin among the first `n` servers.
     Next(usize),
     /// The next server, as [`Calls::seek_leader`] chooses it. For clients that follow hints.
     SeekLeader,
@@ -42,9 +42,10 @@ impl<T> Timeout<T> {
     }
 }
 
-/// A client's memory, with the protocol's own request and timer. The protocol calls [`submit_call`](Caller::submit_call) for an
-/// operation, [`answer`](Caller::answer) or [`follow_hint`](Caller::follow_hint) for a reply, and [`retry`](Caller::retry) or
-/// [`give_up`](Caller::give_up) when the timer fires.
+/// Time-outs and retries for a client's state, using the protocol's own request message and timer. The protocol calls
+/// [`submit_call`](Caller::submit_call) for an operation, [`answer`](Caller::answer) or
+/// [`follow_hint`](Caller::follow_hint) for a reply, and [`retry`](Caller::retry) or [`give_up`](Caller::give_up) when
+/// the timer fires.
 pub trait Caller<P: Protocol> {
     /// The settings that the client needs: the protocol, its parameters, or `()`.
     type Config;

@@ -1,5 +1,6 @@
-//! The logic that clients share. [`Calls`] decides which call goes to which server. [`Caller`] adds time-out, retry and redirect,
-//! with the protocol's own messages and timers. [`Rotation`] makes sure that hints keep a client from no server.
+//! The logic that clients share. [`Calls`] decides which call goes to which server. [`Caller`] adds time-out, retry and
+//! redirect, with the protocol's own messages and timers. [`Rotation`] ensures that a client that follows leader hints
+//! eventually tries every server.
 
 mod caller;
 mod rotation;
@@ -13,12 +14,10 @@ pub use self::rotation::Rotation;
 use crate::list::List;
 use crate::replicated::{Op, Request, Serial};
 
-/// An operation that someone asked this client for.
+/// An operation submitted to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Call<O> {
-    /// Its identity, for the reply.
     pub id: OpId,
-    /// What to do.
     pub op: O,
     /// The server to ask first; `None`: the one that was asked last.
     pub at: Option<NodeId>,
@@ -36,17 +35,16 @@ pub struct Calls<O: Clone> {
 }
 
 impl<O: Clone> Calls<O> {
-    /// No calls yet; the first one goes to `server`.
+    /// Creates an empty queue. The first call goes to `server`.
     pub fn new(server: NodeId) -> Calls<O> {
         Calls { current: None, waiting: List::new(), server, rotation: Rotation::default() }
     }
 
-    /// Puts a call at the end of the queue.
     pub fn submit(&mut self, call: Call<O>) {
         self.waiting.push_back(call);
     }
 
-    /// [`Calls::submit`] and then [`Calls::start_next`], without the queue where nothing is under way or waits.
+    /// Equivalent to [`Calls::submit`] followed by [`Calls::start_next`], but bypasses the queue if the client is idle.
     pub fn submit_and_start(&mut self, call: Call<O>) -> Option<&Call<O>> {
         if self.current.is_some() || !self.waiting.is_empty() {
             self.submit(call);
@@ -56,7 +54,7 @@ impl<O: Clone> Calls<O> {
         Some(self.current.insert(call))
     }
 
-    /// Takes the next call under way, if none is and one waits. `None`: there is nothing to start.
+    /// Starts the first queued call. Returns `None` if a call is in progress or the queue is empty.
     pub fn start_next(&mut self) -> Option<&Call<O>> {
         if self.current.is_some() {
             return None;
@@ -66,22 +64,21 @@ impl<O: Clone> Calls<O> {
         Some(self.current.insert(call))
     }
 
-    /// The call under way.
     pub fn current(&self) -> Option<&Call<O>> {
         self.current.as_ref()
     }
 
-    /// How many calls wait behind the one under way.
+    /// The number of queued calls, excluding the current one.
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// The server that is being asked, or will be.
+    /// The server that the current or next call goes to.
     pub fn server(&self) -> NodeId {
         self.server
     }
 
-    /// Follows a hint, if it names one of so many servers and another than the one just asked. Tells whether it does.
+    /// Switches to the hinted server if it exists and is not the current one. Returns whether the server changed.
     pub fn redirect(&mut self, hint: Option<NodeId>, servers: usize) -> bool {
         match hint {
             Some(to) if to != self.server && !to.is_client() && usize::from(to.number()) < servers => {
@@ -92,13 +89,13 @@ impl<O: Clone> Calls<O> {
         }
     }
 
-    /// Goes on to the next of so many servers, after the last to the first.
+    /// Switches to the next server, round robin.
     pub fn try_next_server(&mut self, servers: usize) {
         let next = usize::from(self.server.number()) + 1;
         self.server = NodeId::server(if next < servers { next as u16 } else { 0 });
     }
 
-    /// Goes on to the next of so many servers, unless hints have led the client there too often: see [`Rotation`].
+    /// Switches to the next server, or to an untried one if the next has used up its retries: see [`Rotation`].
     pub fn seek_leader(&mut self, servers: usize) {
         self.try_next_server(servers);
         self.server = self.rotation.choose(self.server, (0..servers as u16).map(NodeId::server));
@@ -112,7 +109,7 @@ impl<O: Clone> Calls<O> {
         }
     }
 
-    /// Ends the call under way, and the search for a leader.
+    /// Ends the current call and resets the retry counts of the search for a leader.
     pub fn finish(&mut self) -> Option<Call<O>> {
         self.rotation = Rotation::default();
         self.current.take()

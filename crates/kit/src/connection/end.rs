@@ -1,4 +1,4 @@
-//! One end of a connection: what RFC 9293 §3.3.1 calls its transmission control block.
+//! One endpoint of a connection: the transmission control block of RFC 9293 §3.3.1.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
@@ -8,14 +8,11 @@ use lightcone_sim::time::Ns;
 use super::segment::{Number, Pair, Segment};
 use crate::list::List;
 
-/// How far an end has come with its handshake. An end that does not exist is CLOSED, and listens.
+/// The handshake state of an endpoint. A missing endpoint counts as CLOSED and accepts a SYN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
-    /// It has asked for a connection.
     SynSent,
-    /// It was asked for one, and has agreed.
     SynReceived,
-    /// Both know that both know.
     Established,
 }
 
@@ -29,38 +26,37 @@ impl Phase {
     }
 }
 
-/// One end of a connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct End<M: Clone> {
     pub(super) phase: Phase,
     pub(super) mine: Number,
-    /// Not known before the other end has spoken.
+    /// The peer's number for the connection; `None` until its SYN or SYN-ACK arrives.
     pub(super) yours: Option<Number>,
 
     /// The last message that the other end has acknowledged (SND.UNA − 1).
     pub(super) acked: u32,
-    /// The last one that was sent (SND.NXT − 1).
+    /// The highest sequence number sent (SND.NXT − 1).
     pub(super) sent: u32,
-    /// The last one that the other end has room for (SND.UNA + SND.WND − 1).
+    /// The highest sequence number within the peer's window (SND.UNA + SND.WND − 1).
     pub(super) limit: u32,
-    /// Messages from `acked + 1` on: what is unacknowledged, then what waits.
+    /// Messages from `acked + 1` on: first those in flight, then those not yet sent.
     pub(super) queue: List<M>,
-    /// All up to here was sent before the last time-out, and may be lost.
+    /// Messages up to this sequence number were sent before the last time-out, and may be lost.
     pub(super) recover: u32,
-    /// The retransmission time-out at present.
+    /// The current retransmission time-out.
     pub(super) rto: Ns,
-    /// How many retransmissions in a row were not answered.
+    /// The number of consecutive unanswered retransmissions.
     pub(super) tries: u32,
     /// Whether the retransmission timer is set.
     pub(super) timed: bool,
 
-    /// The last message that came, with all before it (RCV.NXT − 1).
+    /// The highest sequence number received without a gap (RCV.NXT − 1).
     pub(super) received: u32,
-    /// The last one that the application has read.
+    /// The highest sequence number that the application has read.
     pub(super) read: u32,
-    /// What has come and waits to be read.
+    /// Messages received in order but not yet read.
     pub(super) inbox: List<M>,
-    /// What came before its turn.
+    /// Messages received out of order, by sequence number.
     pub(super) early: Map<u32, M>,
     /// Whether the application is busy reading.
     pub(super) reading: bool,
@@ -88,39 +84,39 @@ impl<M: Clone> End<M> {
         }
     }
 
-    /// The connection's name, once both ends have one for it.
+    /// The connection's identifier; `None` until the peer's number is known.
     pub fn pair(&self) -> Option<Pair> {
         self.yours.map(|yours| Pair { mine: self.mine, yours })
     }
 
-    /// Whether a segment that names its connection so belongs to this one.
+    /// Whether an incoming segment that carries `pair` belongs to this connection.
     pub(super) fn is(&self, pair: Pair) -> bool {
         self.pair() == Some(pair.turned())
     }
 
-    /// How many messages are sent and unacknowledged.
+    /// The number of messages sent but not acknowledged.
     pub fn in_flight(&self) -> u32 {
         self.sent - self.acked
     }
 
-    /// How many messages wait to be sent.
+    /// The number of messages queued but not yet sent.
     pub fn waiting(&self) -> u32 {
         (self.queue.len() as u32).saturating_sub(self.in_flight())
     }
 
-    /// Whether the other end owes an answer: then the retransmission timer runs. It runs for a window that is shut as well,
-    /// to ask whether it has opened: what said so may be lost (RFC 9293 §3.8.6.1).
+    /// Whether a reply from the peer is outstanding, so that the retransmission timer must run. The timer also runs
+    /// while the window is closed, because the window update may be lost (RFC 9293 §3.8.6.1).
     pub(super) fn is_owed(&self) -> bool {
         self.phase != Phase::Established || !self.queue.is_empty()
     }
 
-    /// The segment that carries the message with this number, if it is kept here.
+    /// Builds the data segment for `seq`, if that message is still queued.
     pub(super) fn data(&self, seq: u32) -> Option<Segment<M>> {
         let msg = self.queue.get(seq.checked_sub(self.acked + 1)? as usize)?.clone();
         Some(Segment::Data { pair: self.pair()?, seq, msg })
     }
 
-    /// Takes note of an acknowledgement. Says whether it is news.
+    /// Drops the messages before `next` from the queue. Returns whether any were newly acknowledged.
     pub(super) fn acknowledged(&mut self, next: u32) -> bool {
         let acked = next.saturating_sub(1).min(self.sent);
         let news = acked > self.acked;
@@ -131,12 +127,12 @@ impl<M: Clone> End<M> {
         news
     }
 
-    /// The last message that there is room for. What is read at once takes no room.
+    /// The highest sequence number within the receive window. Messages that are read at once take no space.
     pub(super) fn room(&self, window: u32, reads_at_once: bool) -> u32 {
         window + if reads_at_once { self.received } else { self.read }
     }
 
-    /// Takes in a message that has come, in its place. Says why it does not, if it does not.
+    /// Buffers an incoming message. Returns an error unless the message is next in order.
     pub(super) fn take_in(&mut self, seq: u32, msg: &M, room: u32) -> Result<(), Refused> {
         if seq <= self.received || self.early.contains_key(&seq) {
             return Err(Refused::Known);
@@ -152,14 +148,12 @@ impl<M: Clone> End<M> {
         if seq > self.received { Err(Refused::Early) } else { Ok(()) }
     }
 
-    /// The next message for the application.
     pub(super) fn read(&mut self) -> Option<M> {
         let msg = self.inbox.pop_front()?;
         self.read += 1;
         Some(msg)
     }
 
-    /// For the inspector and for pictures.
     pub(super) fn summary(&self) -> Summary {
         let End { phase, mine, yours, sent, limit, received, .. } = *self;
         let (in_flight, waiting) = (self.in_flight(), self.waiting());
@@ -168,7 +162,7 @@ impl<M: Clone> End<M> {
     }
 }
 
-/// An end without its messages, so that its text is compiled once.
+/// An endpoint's counters. Not generic over the message type, so the formatting code is compiled once.
 pub(super) struct Summary {
     phase: Phase,
     mine: Number,
@@ -182,7 +176,7 @@ pub(super) struct Summary {
     early: usize,
 }
 
-/// What a node's connections hold, all of them together; `None`: it has no connection.
+/// Draws a node's buffered messages, summed over its connections; `None` if it has no connection.
 pub(super) fn picture(ends: &mut dyn Iterator<Item = Summary>) -> Option<Picture> {
     let held = ends.map(|end| [end.in_flight as usize, end.waiting as usize, end.early]);
     let counts = held.reduce(|sum, more| [0, 1, 2].map(|place| sum[place] + more[place]))?;
@@ -212,13 +206,13 @@ impl Summary {
     }
 }
 
-/// Why a message is not handed on now.
+/// The reason why an incoming message is not delivered to the application yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Refused {
-    /// It has come before.
+    /// The message is a duplicate.
     Known,
-    /// There is no room for it.
+    /// The message is beyond the receive window.
     NoRoom,
-    /// One before it is missing: it is kept until that comes.
+    /// The message is out of order, and is buffered until the gap is filled.
     Early,
 }

@@ -1,4 +1,5 @@
-//! What an end does: RFC 9293 §3.5 (handshake), §3.8 (retransmission, window) and §3.10.7 (arriving segments).
+//! An endpoint's state machine: RFC 9293 §3.5 (handshake), §3.8 (retransmission, window) and §3.10.7 (arriving
+//! segments).
 
 use std::fmt;
 
@@ -13,7 +14,7 @@ use super::usual::{ConnectionDefaults, Transport};
 use super::{Connected, Host, Timer};
 use crate::list::List;
 
-/// The retransmission time-out doubles up to so many times what it was at first.
+/// The cap on the retransmission time-out, as a multiple of its initial value.
 const MOST_BACKOFF: u64 = 16;
 
 type HostOf<P> = Host<<P as Protocol>::State, <P as Protocol>::Msg>;
@@ -35,9 +36,9 @@ fn fate(count: usize, resend: bool) -> String {
 }
 
 impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
-    /// The protocol inside sends a message.
+    /// Sends a message of the inner protocol, opening a connection if needed.
     pub(super) fn hand_in(&self, host: &mut HostOf<P>, to: NodeId, msg: P::Msg, ctx: &mut Ctx<'_, Self>) {
-        // Nobody needs a connection to itself.
+        // A node needs no connection to itself.
         if self.options.transport == Transport::Datagrams || to == ctx.me() {
             return ctx.send(to, Segment::Datagram(msg));
         }
@@ -71,7 +72,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         host.ends.insert(peer, end);
     }
 
-    /// Sends what may be sent: no more than the other end has room for.
+    /// Sends queued messages as far as the peer's window allows.
     fn flush(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         while end.phase == Phase::Established && end.sent < end.limit && end.waiting() > 0 {
@@ -90,7 +91,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.watch(peer, end, ctx);
     }
 
-    /// Lets the retransmission timer run while an answer is owed (RFC 6298 §5).
+    /// Keeps the retransmission timer running while a reply is outstanding (RFC 6298 §5).
     fn watch(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
         let is_owed = end.is_owed();
         if is_owed && !end.timed {
@@ -114,7 +115,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
     }
 
-    /// A segment arrives.
     pub(super) fn segment(
         &self,
         host: &mut HostOf<P>,
@@ -145,7 +145,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
     }
 
-    /// Someone asks for a connection.
     fn syn(&self, host: &mut HostOf<P>, from: NodeId, number: Number, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let agree = |end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>| {
@@ -160,7 +159,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
                 agree(&mut end, ctx);
                 host.ends.insert(from, end);
             }
-            // Both ask at once (figure 7 of the RFC).
+            // Simultaneous open (figure 7 of RFC 9293).
             Some(end) if end.phase == Phase::SynSent => agree(end, ctx),
             Some(end) if end.phase == Phase::SynReceived && end.yours == Some(number) => agree(end, ctx),
             Some(end) => {
@@ -175,7 +174,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
     }
 
-    /// Someone agrees to a connection.
     fn syn_ack(&self, host: &mut HostOf<P>, from: NodeId, pair: Pair, ctx: &mut Ctx<'_, Self>) {
         let end = match host.ends.get_mut(&from) {
             Some(end) if end.phase == Phase::SynSent && end.mine == pair.yours || end.is(pair) => end,
@@ -205,7 +203,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.restart(peer, end, ctx);
     }
 
-    /// The retransmission timer begins anew.
     fn restart(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
         if end.is_owed() {
             end.timed = false;
@@ -213,8 +210,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.watch(peer, end, ctx);
     }
 
-    /// The end that a segment of this connection is for. There may be none: what speaks of another connection is of
-    /// one that is over, and its other end is told so.
+    /// Returns the endpoint for an incoming segment, and marks it established. If the segment belongs to an unknown
+    /// connection, replies with a reset and returns `None`.
     fn belongs<'a>(
         &self,
         host: &'a mut HostOf<P>,
@@ -235,7 +232,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         let me = ctx.me();
         note(ctx, format_args!("{me} does not know {to}'s connection {}, and resets it.", pair.mine));
         ctx.send(to, Segment::Rst(pair.turned()));
-        // Whoever said that is there, and can soon be asked again (figure 9 of RFC 9293).
+        // The peer is reachable, so reset the back-off and retry the SYN soon (figure 9 of RFC 9293).
         if let Some(end) = host.ends.get_mut(&to)
             && end.phase == Phase::SynSent
         {
@@ -244,7 +241,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
     }
 
-    /// An acknowledgement.
     fn ack(&self, from: NodeId, end: &mut EndOf<P>, next: u32, limit: u32, ctx: &mut Ctx<'_, Self>) {
         let was_shut = end.limit <= end.acked;
         end.tries = 0;
@@ -253,8 +249,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         if news {
             end.rto = self.options.rto;
         }
-        // What was sent before the time-out and is still missing is sent again at once (RFC 6582), and so is what was
-        // sent to learn whether a window that was shut has opened.
+        // Retransmit at once after a partial acknowledgement following a time-out (RFC 6582), or when a closed window
+        // reopens with the probe still unacknowledged.
         let is_missing = news && end.acked < end.recover || was_shut && end.limit > end.acked;
         if is_missing && end.in_flight() > 0 {
             end.rto = self.options.rto;
@@ -266,7 +262,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.flush(from, end, ctx);
     }
 
-    /// A message. It is acknowledged when it has come, whether or not it is ever read.
+    /// Handles a data segment. The message is acknowledged on arrival, even if the application never reads it.
     fn data(&self, from: NodeId, end: &mut EndOf<P>, seq: u32, msg: &P::Msg, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let room = end.room(self.options.window, self.options.read == Ns::ZERO);
@@ -285,7 +281,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.send_ack(from, end, ctx);
     }
 
-    /// Hands on what has come in order: at once, or as fast as the application reads.
+    /// Delivers in-order messages to the inner protocol: at once, or at the pace set by `options.read`.
     fn read_on(&self, host: &mut HostOf<P>, from: NodeId, ctx: &mut Ctx<'_, Self>) {
         let pace = self.options.read;
         if pace == Ns::ZERO {
@@ -302,7 +298,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
     }
 
-    /// The application has read a message.
+    /// Handles the read timer: delivers one message, and tells the peer if that reopens the window.
     pub(super) fn reads(&self, host: &mut HostOf<P>, from: NodeId, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let Some(end) = host.ends.get_mut(&from) else { return };
@@ -319,7 +315,6 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.read_on(host, from, ctx);
     }
 
-    /// The retransmission timer fires.
     pub(super) fn time_out(&self, host: &mut HostOf<P>, peer: NodeId, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let Some(end) = host.ends.get_mut(&peer) else { return };
@@ -334,7 +329,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
             (Phase::SynSent, _) => Some(Segment::Syn(end.mine)),
             (Phase::SynReceived, Some(yours)) => Some(Segment::SynAck(Pair { mine: end.mine, yours })),
             _ => {
-                // Nothing is under way, and still the timer ran: the window is shut. Something is sent to learn whether it is.
+                // If nothing is in flight, the window is closed: send the next message as a window probe.
                 end.sent = end.sent.max(end.acked + 1);
                 end.recover = end.sent;
                 end.data(end.acked + 1)
@@ -353,7 +348,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         self.watch(peer, end, ctx);
     }
 
-    /// A connection is over. Of what was not acknowledged nobody here knows whether it has come.
+    /// Tears down a connection. Unacknowledged messages may or may not have arrived; they are resent if `resend` is
+    /// set.
     fn break_off(&self, host: &mut HostOf<P>, peer: NodeId, why: &str, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let Some(end) = host.ends.remove(&peer) else { return };

@@ -1,15 +1,16 @@
-//! Connections, as TCP has them (RFC 9293), for any protocol: [`Connected<P>`] carries what `P` sends in order and once,
-//! within one connection.
+//! TCP-like connections (RFC 9293) for any protocol. Within one connection, [`Connected<P>`] delivers `P`'s messages in
+//! order and without duplicates.
 //!
-//! A three-way handshake opens a connection when something is to be sent; both ends draw a number for it, so that
-//! segments of an older one are told apart. Messages are numbered, acknowledged cumulatively, and sent again when the
-//! retransmission time-out passes, which then doubles (RFC 6298). The receiver says how much room it has, and no more is
-//! sent: a slow reader shuts the window. After so many retransmissions without an answer the connection breaks, at this end
-//! alone: the other learns of it by its own time-outs, or when it speaks and is reset. What was unacknowledged then may
-//! have come or not. That is all that a connection promises: nothing is said about what the next one brings.
+//! The first send opens a connection with a three-way handshake. Both ends draw a random number for the connection, to
+//! recognise segments of older ones. Messages are numbered, acknowledged cumulatively, and retransmitted after a
+//! time-out that doubles each time (RFC 6298). The sender respects the receiver's window, so a slow reader stalls it.
 //!
-//! Unlike TCP it counts messages and not bytes, keeps the first time-out as it is set instead of measuring round trips,
-//! leaves out congestion control and orderly closing, and the window it announces never shrinks.
+//! After `retries` unanswered retransmissions the connection breaks, at this end only. The peer finds out by its own
+//! time-outs, or by a reset. Unacknowledged messages may or may not have arrived. There are no guarantees across
+//! connections.
+//!
+//! Differences from TCP: sequence numbers count messages, not bytes; the initial time-out is configured, not measured;
+//! there is no congestion control or orderly close; and the announced window never shrinks.
 
 mod end;
 mod machine;
@@ -35,7 +36,7 @@ pub use usual::{Alone, ConnectionDefaults, OnRequest, Options, OrDatagrams, Sett
 #[doc(hidden)]
 pub use crate::compat::connection::*;
 
-/// A protocol over connections, or over datagrams; `U` says what is usual.
+/// Runs `P` over connections or datagrams. `U` supplies the default options.
 #[derive(Debug)]
 pub struct Connected<P, U = Alone> {
     options: Options,
@@ -43,33 +44,30 @@ pub struct Connected<P, U = Alone> {
     usual: PhantomData<fn() -> U>,
 }
 
-/// How long a segment without a message is on the wire, in bytes.
+/// The size in bytes of a segment without a payload.
 const HEADER: u32 = 100;
 
-/// A node: the protocol inside, and its ends of connections.
+/// A node's state: the inner protocol's state and the node's connection endpoints.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Host<S, M: Clone> {
     inside: S,
     ends: Map<NodeId, End<M>>,
-    /// How many connections have broken here.
+    /// The number of connections that have broken at this node.
     broken: u32,
-    /// How many messages were given up with them.
+    /// The number of unacknowledged messages discarded when connections broke.
     given_up: u32,
 }
 
 impl<S, M: Clone> Host<S, M> {
-    /// This node's end of its connection with another, if there is one.
     pub fn end(&self, peer: NodeId) -> Option<&End<M>> {
         self.ends.get(&peer)
     }
 }
 
-/// What a timer is for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
-    /// Something of the protocol inside.
     Inside(T),
-    /// An answer from that node is late.
+    /// The retransmission time-out of the connection with this peer.
     Retransmission(NodeId),
     /// The application has read a message from that node.
     Read(NodeId),

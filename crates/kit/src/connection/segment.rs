@@ -1,11 +1,11 @@
-//! What the ends of a connection send each other (RFC 9293 §3.1), and how it is told.
+//! The segments that endpoints exchange (RFC 9293 §3.1), and their display text.
 
 use std::fmt;
 
 use lightcone_sim::protocol::MsgView;
 
-/// What one end calls a connection: a number that it draws afresh for every attempt, so that what is left of an older
-/// connection is known as such. It does what the initial sequence number does in TCP (RFC 9293 §3.4.1).
+/// One endpoint's number for a connection, drawn at random for each attempt so that stale segments can be recognised.
+/// Plays the role of TCP's initial sequence number (RFC 9293 §3.4.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Number(pub u16);
 
@@ -15,60 +15,52 @@ impl fmt::Display for Number {
     }
 }
 
-/// Both ends' numbers: the name of one connection. As it stands in a segment, the sender's comes first.
+/// Identifies a connection by the numbers of both endpoints. In a segment, `mine` is the sender's number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Pair {
-    /// Of whoever holds or sends this.
     pub mine: Number,
-    /// Of the other end.
     pub yours: Number,
 }
 
 impl Pair {
-    /// As the other end writes it.
+    /// Returns the pair from the peer's point of view.
     pub fn turned(self) -> Pair {
         Pair { mine: self.yours, yours: self.mine }
     }
 
-    /// The same at both ends: the connection's colour.
+    /// Selects the connection's colour. Both endpoints compute the same value.
     fn epoch(self) -> u64 {
         u64::from(self.mine.0) + u64::from(self.yours.0)
     }
 }
 
-/// One message of a layer of connections. Sequence numbers count messages, where TCP counts bytes, and begin at 1.
+/// A message of the connection layer. Sequence numbers start at 1 and count messages, not bytes as in TCP.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Segment<M> {
-    /// Outside all connections.
+    /// A message sent without a connection.
     Datagram(M),
-    /// Asks for a connection, which the sender calls so.
+    /// Requests a connection, with the sender's number for it.
     Syn(Number),
-    /// Agrees, and says what this end calls it.
+    /// Accepts a connection.
     SynAck(Pair),
-    /// Acknowledges all before `next`, and has room for all up to `limit`.
+    /// Acknowledges all messages before `next`.
     Ack {
-        /// The connection.
         pair: Pair,
         /// The sequence number that is expected next (RCV.NXT).
         next: u32,
-        /// The last one that there is room for: `next` and the window.
+        /// The highest sequence number within the receive window.
         limit: u32,
     },
-    /// Carries a message.
     Data {
-        /// The connection.
         pair: Pair,
-        /// The message's place in it.
         seq: u32,
-        /// The message.
         msg: M,
     },
-    /// There is no such connection here.
+    /// Reset: the sender does not know this connection.
     Rst(Pair),
 }
 
 impl<M> Segment<M> {
-    /// What it carries.
     pub(super) fn message(&self) -> Option<&M> {
         match self {
             Segment::Datagram(msg) | Segment::Data { msg, .. } => Some(msg),
@@ -76,7 +68,6 @@ impl<M> Segment<M> {
         }
     }
 
-    /// The same segment with another message in it.
     pub(super) fn carrying(&self, msg: M) -> Segment<M> {
         match *self {
             Segment::Data { pair, seq, .. } => Segment::Data { pair, seq, msg },
@@ -84,7 +75,8 @@ impl<M> Segment<M> {
         }
     }
 
-    /// For a reader, given how what it carries is told, and whether it has the colour of its connection.
+    /// Describes the segment for display. `inside` describes the payload; `has_colour` colours the segment by its
+    /// connection.
     pub(super) fn describe(&self, inside: impl Fn(&M) -> MsgView, has_colour: bool) -> MsgView {
         let described = match *self {
             Segment::Datagram(ref msg) => Segment::Datagram(inside(msg)),
@@ -99,7 +91,7 @@ impl<M> Segment<M> {
 }
 
 impl Segment<MsgView> {
-    /// The same once its message is described: so the words are compiled once.
+    /// The non-generic part of `describe`, split off so that it is compiled once.
     fn view(self, has_colour: bool) -> MsgView {
         let colour = |pair: Pair| has_colour.then(|| pair.epoch());
         let make_view = |kind, label: String, sentence: String, epoch, routine| MsgView {
@@ -129,7 +121,7 @@ impl Segment<MsgView> {
                 make_view("ACK", label, sentence, colour(pair), true)
             }
             Segment::Data { pair, seq, msg: view } => {
-                // First the message: where there is little room, only the first word is shown.
+                // The payload's label comes first: if space is short, only the first word is shown.
                 let sentence = format!("Number {seq} of this connection: {}", view.sentence);
                 let epoch = view.epoch.or_else(|| colour(pair));
                 make_view(view.kind, format!("{} [{seq}]", view.label), sentence, epoch, view.routine)

@@ -1,4 +1,4 @@
-//! How connections work, as it is set, and what is usual where nothing is said of it.
+//! Connection options and their defaults.
 
 use std::fmt::Debug;
 use std::marker::PhantomData;
@@ -7,36 +7,32 @@ use lightcone_sim::layer::Meaning;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// What carries messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Transport {
-    /// Connections, one between any two nodes that talk.
+    /// One connection for each pair of nodes that communicate.
     Connections,
-    /// Each message for itself, as the network takes it: the layer does nothing.
+    /// Messages go straight to the network: the layer does nothing.
     Datagrams,
 }
 
-/// How connections work.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Options {
-    /// What carries messages.
     pub transport: Transport,
-    /// The retransmission time-out at first (RFC 6298); it doubles with every retransmission, up to 16 times.
+    /// The initial retransmission time-out (RFC 6298). Doubles with every retransmission, up to 16 times this value.
     pub rto: Ns,
-    /// After so many retransmissions without an answer the connection breaks (R2 in RFC 9293 §3.8.3).
+    /// The number of unanswered retransmissions after which the connection breaks (R2 in RFC 9293 §3.8.3).
     pub retries: u32,
-    /// How many messages an end has room for that its application has not read.
+    /// The receive window, in unread messages.
     pub window: u32,
-    /// How long the application takes to read a message; 0: it reads at once.
+    /// The time that the application takes to read a message; 0: reads at once.
     pub read: Ns,
-    /// Whether what was unacknowledged is sent again on a new connection, as many an application does.
+    /// Whether a broken connection's unacknowledged messages are resent on a new connection, as many applications do.
     pub resend: bool,
 }
 
 impl Options {
-    /// Says which options are out of range, if any are.
     pub(super) fn check(&self) -> Result<(), String> {
         let most = Ns::s(3_600);
         if self.rto < Ns::us(1) || self.rto > most || self.read > most {
@@ -49,7 +45,6 @@ impl Options {
     }
 }
 
-/// What the options mean, by name.
 pub(super) const MEANINGS: [Meaning; 6] = [
     ("transport", "what carries messages: connections or datagrams"),
     ("rto", "the retransmission time-out at first, in ns"),
@@ -59,17 +54,17 @@ pub(super) const MEANINGS: [Meaning; 6] = [
     ("resend", "whether what was unacknowledged is sent again on a new connection"),
 ];
 
-/// For what a protocol is over connections: that decides what is usual.
+/// The default connection options for a kind of protocol.
 pub trait ConnectionDefaults: Clone + Debug + PartialEq + 'static {
-    /// What carries messages where nothing else is asked for.
+    /// The default for `Options::transport`.
     const TRANSPORT: Transport;
-    /// Whether what was unacknowledged is sent again on a new connection where nothing else is asked for.
+    /// The default for `Options::resend`.
     const RESEND: bool;
-    /// Whether segments have the colour of their connection. Not where colours are epochs of the protocol inside.
+    /// Whether segments are coloured by connection. False if colours show the inner protocol's epochs.
     const COLOURS: bool;
 }
 
-/// A protocol that is about connections.
+/// Defaults for a protocol that demonstrates connections.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Alone;
 
@@ -79,7 +74,7 @@ impl ConnectionDefaults for Alone {
     const COLOURS: bool = true;
 }
 
-/// A protocol that is about datagrams, for which connections are the other choice.
+/// Defaults for a protocol that demonstrates datagrams, and offers connections as an alternative.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OrDatagrams;
 
@@ -89,8 +84,8 @@ impl ConnectionDefaults for OrDatagrams {
     const COLOURS: bool = true;
 }
 
-/// A protocol that is about something else, where a scenario asks for connections. It stands losses by itself, and says
-/// again what still matters: to send all that was unacknowledged on a new connection would only bring it what is stale.
+/// Defaults for a protocol that uses connections only if a scenario asks for them. Such a protocol handles loss itself,
+/// so resending on a new connection would only deliver stale messages.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OnRequest;
 
@@ -100,7 +95,7 @@ impl ConnectionDefaults for OnRequest {
     const COLOURS: bool = false;
 }
 
-/// Options, as parameters of a layer.
+/// `Options` as layer parameters, with defaults from `U`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings<U>(pub Options, pub PhantomData<fn() -> U>);
 
@@ -118,7 +113,7 @@ impl<U: ConnectionDefaults> Default for Settings<U> {
     }
 }
 
-// Derived ones would ask the same of `U`.
+// Written by hand, because a derive would require `U: Serialize` and `U: Deserialize`.
 impl<U> Serialize for Settings<U> {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         self.0.serialize(to)

@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 
 use super::chunked::Chunked;
 
-/// Numbers that are due at times of the node's monotonic clock.
+/// IDs with deadlines on the node's monotonic clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Agenda {
     entries: Chunked<(Ns, u64), ()>,
@@ -23,12 +23,10 @@ impl Agenda {
         }
     }
 
-    /// Removes an entry, if it is there.
     pub fn remove(&mut self, due: Ns, id: u64) {
         self.is_changed |= due != Ns::NEVER && self.entries.remove((due, id)).is_some();
     }
 
-    /// Removes all entries.
     pub fn clear(&mut self) {
         (self.entries, self.is_changed) = (Chunked::default(), true);
     }

@@ -3,20 +3,20 @@
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
 
-/// How much of a pause is random.
+/// The part of a back-off pause that is random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Jitter {
-    /// Nothing: callers that failed together retry together.
+    /// No jitter: callers that failed together retry together.
     None,
-    /// Its second half.
+    /// The pause is between half and all of the back-off.
     Equal,
-    /// All of it.
+    /// The pause is between zero and the full back-off.
     Full,
 }
 
-/// The pause after so many failures: `first`, doubled for each further one, up to `most`. `draw` gives a number below its
-/// argument.
+/// Returns the pause before a retry: `first`, doubled for each further failure, capped at `most`, then jittered.
+/// `draw(n)` returns a random number below `n`.
 pub fn pause(first: Ns, most: Ns, jitter: Jitter, failures: u32, draw: impl FnOnce(u64) -> u64) -> Ns {
     let whole = first.0.saturating_mul(1 << failures.saturating_sub(1).min(63)).min(most.0);
     Ns(match jitter {

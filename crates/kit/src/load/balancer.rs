@@ -1,34 +1,30 @@
-//! How a caller picks one of several servers.
+//! Load balancing: picks one of several servers.
 
 use crate::digest::Digest;
 use serde::Deserialize;
 
-/// The rule by which a server is picked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pick {
     /// Round robin.
     Turn,
-    /// At random.
     Random,
-    /// The least loaded one. Chance breaks ties.
+    /// The least loaded server, with ties broken at random.
     Least,
     /// The less loaded of two random ones (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*, 1996).
     Two,
     /// By the request's key, with rendezvous hashing.
     Hash,
-    /// The first one: the others are spares.
+    /// The first eligible server. The others are spares.
     First,
 }
 
 /// The servers to pick from, numbered from 0.
 #[derive(Debug)]
 pub struct Candidates<W, L> {
-    /// How many there are.
     pub count: usize,
     /// A server's weight. With 0 it is never picked.
     pub weight: W,
-    /// A server's load.
     pub load: L,
 }
 

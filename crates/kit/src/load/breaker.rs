@@ -18,7 +18,6 @@ impl Breaker {
         Breaker { threshold, wait, failures: 0, next_trial: Ns::ZERO }
     }
 
-    /// Whether it fails calls.
     pub fn is_open(&self) -> bool {
         self.failures >= self.threshold
     }
@@ -32,7 +31,6 @@ impl Breaker {
         is_trial || !self.is_open()
     }
 
-    /// An attempt has ended.
     pub fn record(&mut self, is_success: bool, now: Ns) {
         if is_success {
             self.failures = 0;

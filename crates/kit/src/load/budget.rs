@@ -12,13 +12,13 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// A full bucket of so many tokens, to which each success adds so many millionths of one.
+    /// Creates a full bucket. Each success adds `earned_ppm` millionths of a token.
     pub fn new(tokens: u32, earned_ppm: u32) -> Budget {
         let most = u64::from(tokens) * TOKEN;
         Budget { balance: most, most, earned_ppm }
     }
 
-    /// A call has succeeded.
+    /// Credits a successful call.
     pub fn earn(&mut self) {
         self.balance = (self.balance + u64::from(self.earned_ppm)).min(self.most);
     }
@@ -28,7 +28,6 @@ impl Budget {
         self.balance.checked_sub(TOKEN).map(|rest| self.balance = rest).is_some()
     }
 
-    /// How many whole tokens there are.
     pub fn tokens(&self) -> usize {
         (self.balance / TOKEN) as usize
     }

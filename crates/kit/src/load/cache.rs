@@ -4,7 +4,7 @@ use lightcone_sim::time::Ns;
 
 use super::chunked::Chunked;
 
-/// Which keys are cached, and until when.
+/// An LRU set of keys with expiry times.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Cache {
     capacity: u32,
@@ -15,7 +15,6 @@ pub struct Cache {
 }
 
 impl Cache {
-    /// An empty cache with room for so many keys.
     pub fn new(capacity: u32) -> Cache {
         Cache { capacity, ..Cache::default() }
     }
@@ -26,7 +25,6 @@ impl Cache {
         expiry.map(|expiry| self.put(key, expiry)).is_some()
     }
 
-    /// Stores a key until this time.
     pub fn put(&mut self, key: u32, expiry: Ns) {
         if let Some((last_use, _)) = self.entries.remove(key) {
             self.by_use.remove(last_use);

@@ -29,29 +29,25 @@ impl<K, V> Default for Chunked<K, V> {
 }
 
 impl<K, V> Chunked<K, V> {
-    /// How many keys it has.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Keys and values, in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &(K, V)> {
         self.shared.iter().flat_map(|chunk| chunk.iter()).chain(&self.tail)
     }
 
-    /// The item with the least key.
     pub fn first(&self) -> Option<&(K, V)> {
         self.shared.front().map_or(&self.tail, |chunk| chunk).front()
     }
 }
 
 impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
-    /// The place of the chunk in which a key belongs. The tail comes after the shared ones.
+    /// The index of the chunk in which a key belongs. `shared.len()` stands for the tail.
     fn place(&self, key: K) -> usize {
         if self.shared.is_empty() {
             return 0;
@@ -63,7 +59,7 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         self.shared.get_mut(place).map_or(&mut self.tail, Arc::make_mut)
     }
 
-    /// The chunk of a key that is there, and its place in that chunk.
+    /// Returns the index of the key's chunk, and the key's index in that chunk.
     fn find(&self, key: K) -> Option<(usize, usize)> {
         let place = self.place(key);
         let chunk = self.shared.get(place).map_or(&self.tail, |chunk| chunk);
@@ -73,13 +69,12 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         Some((place, chunk.binary_search_by_key(&key, |item| item.0).ok()?))
     }
 
-    /// The value of a key, to change.
     pub fn get_mut(&mut self, key: K) -> Option<&mut V> {
         let (place, index) = self.find(key)?;
         Some(&mut self.chunk_mut(place)[index].1)
     }
 
-    /// Adds a key that is not there yet.
+    /// Inserts a key, which must not be present yet.
     pub fn insert(&mut self, key: K, value: V) {
         self.len += 1;
         let place = self.place(key);
@@ -105,18 +100,15 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         Some(item)
     }
 
-    /// Takes a key out, and returns its value.
     pub fn remove(&mut self, key: K) -> Option<V> {
         let (place, index) = self.find(key)?;
         self.take(place, index).map(|item| item.1)
     }
 
-    /// Takes out the item with the least key.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
         self.take(0, 0)
     }
 
-    /// Takes out the item with the greatest key.
     pub fn pop_last(&mut self) -> Option<(K, V)> {
         let key = self.iter().next_back()?.0;
         Some((key, self.remove(key)?))

@@ -1,5 +1,5 @@
-//! Policies for servers and callers under load. Each is a small value without a clock or chance of its own: the protocol
-//! passes in its local time and a way to draw numbers.
+//! Policies for servers and callers under load. None has its own clock or random generator: the protocol passes in its
+//! local time and a function that draws numbers.
 
 pub mod agenda;
 pub mod backoff;

@@ -1,19 +1,16 @@
-//! A queue with a discipline.
+//! A request queue that serves in FIFO, LIFO or deadline order.
 
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
 
 use super::chunked::Chunked;
 
-/// Which request is served next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Order {
-    /// The oldest.
     Fifo,
-    /// The newest.
     Lifo,
-    /// The one with the earliest deadline.
+    /// Earliest deadline first.
     Deadline,
 }
 
@@ -26,17 +23,14 @@ pub struct Queue<T> {
 }
 
 impl<T: Clone> Queue<T> {
-    /// An empty queue.
     pub fn new(order: Order) -> Queue<T> {
         Queue { order, items: Chunked::default(), arrivals: 0 }
     }
 
-    /// How many wait.
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
-    /// Whether none waits.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
@@ -46,7 +40,6 @@ impl<T: Clone> Queue<T> {
         self.items.iter().map(|item| &item.1)
     }
 
-    /// Adds a request.
     pub fn push(&mut self, item: T, deadline: Ns) {
         self.arrivals += 1;
         let urgency = if self.order == Order::Deadline { deadline } else { Ns::ZERO };

@@ -1,4 +1,4 @@
-//! A protocol's small system for the explorer, and how a question about it becomes a search.
+//! Models (small configurations of a protocol) for the explorer, and the code that builds a search from a question.
 
 mod query;
 mod settings;
@@ -17,10 +17,9 @@ pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
 #[doc(hidden)]
 pub use crate::compat::model::*;
 
-/// A protocol whose schedules can be searched. Most are so by being [`Modelled`]. The others need more: another network, or a
-/// search that leaves out schedules.
+/// A protocol whose schedules can be searched. Most protocols get this by implementing [`Modelled`]. Implement it
+/// directly for another network, or for a search that skips schedules.
 pub trait Searched {
-    /// Its small system.
     const MODEL: Model;
 }
 
@@ -31,45 +30,43 @@ impl<P: Modelled> Searched for P {
 /// A system that can be explored by name.
 #[derive(Clone, Copy, Debug)]
 pub struct Model {
-    /// The name of its protocol.
+    /// The protocol's name.
     pub name: &'static str,
-    /// One sentence on what it is.
     pub summary: &'static str,
-    /// The network that it is made for.
+    /// The default network.
     pub network: Network,
-    /// Its own settings.
+    /// The model's own settings, in addition to `FAULTS`.
     pub settings: &'static [Setting],
-    /// Settings that break a property, and the property, where the model says so.
+    /// Settings known to break a property, each with that property's name.
     pub broken_by: &'static [(&'static [(&'static str, u64)], &'static str)],
-    /// Makes the search of a question.
+    /// Builds the search for a question.
     pub ask: fn(Context<'_>) -> Result<Query, String>,
-    /// How a scenario of its protocol is searched; `None`: only the small system can be.
+    /// Options for searching from a user's scenario; `None` if only the model can be searched.
     pub of_runs: Option<ScenarioSearch>,
 }
 
-/// How a scenario that somebody looks at is searched.
+/// Options for a search that starts from a user's scenario instead of the model.
 #[derive(Clone, Copy, Debug)]
 pub struct ScenarioSearch {
-    /// The properties that are watched.
     pub properties: &'static [&'static str],
-    /// Whether clients' calls can be held to an object.
+    /// Whether the protocol has a sequential specification to check linearizability against.
     pub has_object: bool,
-    /// How many timers fire unless the question says it; `None`: as in the small system.
+    /// The default number of timers that may fire; `None`: the model's default.
     pub timers: Option<u8>,
-    /// How many operations each client calls unless the question says it.
+    /// The default number of operations per client.
     pub calls: u16,
-    /// Whether there are so many schedules that a first question is better about a few nodes.
+    /// Whether the state space grows so fast that a first search should use only a few nodes.
     pub grows: bool,
-    /// Makes the parameters of a scenario suit those few nodes.
+    /// Adapts a scenario's parameters to a reduced number of nodes (see `grows`).
     pub few: fn(&mut Scenario),
-    /// Why a question about a scenario would get a misleading answer, if it would.
+    /// Returns a reason to refuse the search, if its answer would be misleading.
     pub refusal: fn(&Scenario, &Watched) -> Option<&'static str>,
-    /// The protocol with a scenario's parameters and nodes.
+    /// Builds the protocol with a scenario's parameters and nodes.
     pub make: fn(&Scenario) -> Result<AnyModel, BadScenario>,
 }
 
 impl ScenarioSearch {
-    /// What suits most protocols.
+    /// The defaults, which suit most protocols.
     pub const fn usual<P: Explored>() -> ScenarioSearch {
         ScenarioSearch {
             properties: P::PROPERTIES,
@@ -89,7 +86,7 @@ fn any_model<P: Explored>(protocol: P, nodes: Nodes, narrowed: Option<Narrowed<P
 }
 
 impl Model {
-    /// The small system that a protocol brings, whether or not a chapter lists it.
+    /// The model that a protocol defines, whether or not a chapter lists it.
     pub const fn of<P: Modelled>() -> Model {
         Model {
             settings: P::SETTINGS,
@@ -111,20 +108,20 @@ impl Model {
         }
     }
 
-    /// The usual value of a setting.
+    /// The default value of a setting; 0 if the setting is unknown.
     pub fn usual(&self, setting: &str) -> u64 {
         let settings = self.settings.iter().chain(FAULTS);
         settings.into_iter().find(|(name, ..)| *name == setting).map_or(0, |(_, _, usual)| *usual)
     }
 
-    /// Puts a question to it, or says in a sentence what is wrong with the question.
+    /// Builds the search for a question, or returns a message saying why the question is invalid.
     pub fn ask(&self, question: &Question) -> Result<Query, String> {
         let settings = Settings::new(&question.set, self.settings)?;
         (self.ask)(Context { settings, network: question.network.unwrap_or(self.network), question })
     }
 }
 
-/// What a protocol says once and for all about what can be watched.
+/// A protocol's checkable properties, copied from its constants for non-generic code.
 struct Watchable {
     protocol: &'static str,
     properties: &'static [&'static str],
@@ -136,7 +133,7 @@ fn server_count(servers: u64) -> Result<u16, String> {
     u16::try_from(servers).map_err(|_| format!("there cannot be {servers} servers"))
 }
 
-/// A question with its settings read.
+/// A question with validated settings.
 pub struct Context<'a> {
     settings: Settings<'a>,
     network: Network,
@@ -144,28 +141,27 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// The setting of this name.
     pub fn number<T: TryFrom<u64> + std::fmt::Display>(&self, name: &str) -> Result<T, String> {
         self.settings.number(name)
     }
 
-    /// Gives the setting of a name, and 0 where there is none.
+    /// Returns a function that looks up a setting by name, with 0 for unknown names.
     fn reader(&self) -> impl Fn(&str) -> u64 {
         |name| self.number(name).unwrap_or_default()
     }
 
-    /// The variant whose number is set.
+    /// Returns the variant that the setting `variant` selects.
     pub fn variant<T: Copy>(&self, variants: &[T]) -> Result<T, String> {
         let number: usize = self.number("variant")?;
         variants.get(number).copied().ok_or_else(|| format!("there are variants 0 to {}", variants.len() - 1))
     }
 
-    /// The search, for so many servers and no clients.
+    /// Builds a search without clients.
     pub fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Query, String> {
         self.with_clients::<P>(params, servers, &[])
     }
 
-    /// The search, for so many servers and a client for each of these lists of operations.
+    /// Builds a search with one client for each list in `ops`.
     pub fn with_clients<P: Explored>(
         &self,
         params: P::Params,
@@ -175,7 +171,7 @@ impl Context<'_> {
         self.narrowed::<P>(params, servers, ops, None)
     }
 
-    /// The search through the small system that a protocol brings.
+    /// Builds a search of the system that `P::system` defines.
     fn own_system<P: Modelled>(&self) -> Result<Query, String> {
         let System { params, servers, calls } = P::system(&self.reader())?;
         self.narrowed::<P>(params, server_count(servers)?, &calls, None)
@@ -198,7 +194,7 @@ impl Context<'_> {
         self.query(watchable, (servers, ops), json, make, narrowed.map(|narrowed| narrowed.words))
     }
 
-    /// The part of [`Context::narrowed`] that is compiled once.
+    /// The non-generic part of [`Context::narrowed`], compiled once.
     fn query(
         &self,
         watchable: &Watchable,
@@ -246,7 +242,7 @@ fn base(protocol: &str, servers: u16, params: serde_json::Result<Value>) -> Scen
     base
 }
 
-/// What a question watches among all that a protocol can break or show, or a sentence on what there is.
+/// Resolves the property that a question names. The error lists the valid names.
 fn watched(
     question: &Question,
     properties: &[&str],

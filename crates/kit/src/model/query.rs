@@ -1,4 +1,4 @@
-//! A question on its way to an answer.
+//! Sets up and runs the search for a question.
 
 use lightcone_explore::story::ReplayError;
 use lightcone_explore::{
@@ -9,30 +9,29 @@ use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::scenario::Scenario;
 
-/// A search, its protocol forgotten.
+/// A search with its protocol type erased.
 pub trait Exploring {
-    /// Goes on from at most so many states.
+    /// Continues the search, expanding at most `states` states.
     fn run(&mut self, states: u64) -> Result<Progress, TooBig>;
 
-    /// What has been found out so far.
     fn report(&self) -> Report;
 
-    /// Which parts of a state keep growing, the worst first.
+    /// The parts of the state that keep growing, worst first.
     fn growing(&self) -> Vec<Growth> {
         Vec::new()
     }
 
-    /// What happens on the way to what was found, a line each.
+    /// Describes the path to a finding, one line per step.
     fn story(&self, found: &Counterexample) -> Vec<String>;
 
-    /// The scenario in which what was found happens.
+    /// Builds a scenario that reproduces a finding.
     fn scenario(&self, found: &Counterexample) -> Result<Scenario, ReplayError>;
 
     /// The properties that are watched and must never break.
     fn properties(&self) -> Vec<&'static str>;
 }
 
-/// A search, and the scenario whose protocol it goes through.
+/// A search, with the base scenario for replaying its findings.
 struct ActiveSearch {
     search: AnySearch,
     base: Scenario,
@@ -65,7 +64,6 @@ impl Exploring for ActiveSearch {
     }
 }
 
-/// What happens, a line each.
 fn lines(path: &[Choice], words: &dyn Fn(Intervention) -> String) -> Vec<String> {
     let line = |choice: &Choice| match choice.crash_after {
         Some(after) => format!("{}; a crash inside, after {after} effects", words(choice.deed)),
@@ -74,7 +72,7 @@ fn lines(path: &[Choice], words: &dyn Fn(Intervention) -> String) -> Vec<String>
     path.iter().map(line).collect()
 }
 
-/// Those of a protocol's properties that are watched and must never break.
+/// Returns the watched properties that must never break.
 fn watched_among(properties: &[&'static str], watched: &Watched) -> Vec<&'static str> {
     let all = properties.iter().copied().chain([LINEARIZABLE, NEVER_STUCK]);
     match watched {
@@ -85,44 +83,37 @@ fn watched_among(properties: &[&'static str], watched: &Watched) -> Vec<&'static
     }
 }
 
-/// A question, put to a model.
+/// A search that is ready to run.
 pub struct Query {
-    /// The search.
     pub search: Box<dyn Exploring>,
-    /// What is assumed, in words.
+    /// The search's assumptions, as text for the user.
     pub assumed: Vec<String>,
 }
 
-/// All of a question that needs none of the protocol's types.
+/// The configuration of a search, independent of the protocol's types.
 pub struct Setup {
-    /// The scenario from which a path that was found is played.
+    /// The base scenario for replaying a finding.
     pub base: Scenario,
-    /// Its servers and clients.
     pub nodes: Nodes,
-    /// What the network does.
     pub network: Network,
-    /// What may go wrong.
     pub budgets: Budgets,
     /// The operations of each client.
     pub calls: Vec<Vec<String>>,
-    /// What is watched.
     pub watched: Watched,
     /// All properties of the protocol.
     pub properties: &'static [&'static str],
     /// Whether messages that would change nothing stay under way.
     pub idle_waits: bool,
-    /// How clocks advance, if they do.
+    /// Limits on how clocks advance; `None`: clocks stand still.
     pub ticks: Option<Ticks>,
     /// Whether messages arrive before timers that were set after they were sent.
     pub is_synchronous: bool,
-    /// When to give up.
     pub limits: Limits,
-    /// How the search goes about it.
     pub strategy: Strategy,
 }
 
 impl Setup {
-    /// The search through a model's states, from a moment of a run if there is one. `narrowed` says which schedules are left out.
+    /// Builds the search, starting from `start` if given. `narrowed` describes the schedules that are skipped.
     pub fn query(
         self,
         mut model: AnyModel,

@@ -1,17 +1,17 @@
-//! What is asked about a model.
+//! Questions about a model, and their settings.
 
 use std::fmt::Display;
 
 use lightcone_explore::{Budgets, Limits, Network, Strategy, Ticks};
 use lightcone_sim::time::Ns;
 
-/// By how much a clock goes on at a time.
+/// The time by which one tick advances a clock.
 pub const UNIT: Ns = Ns::ms(1);
 
-/// A setting: its name, what it means, and its usual value.
+/// A setting's name, help text and default value.
 pub type Setting = (&'static str, &'static str, u64);
 
-/// What may happen, and what may go wrong, as settings that every model has.
+/// The settings that every model has: fault budgets and timing assumptions.
 pub const FAULTS: &[Setting] = &[
     ("drops", "messages that may be lost", 0),
     ("duplicates", "messages that may be doubled", 0),
@@ -31,32 +31,28 @@ pub const FAULTS: &[Setting] = &[
     ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 1),
 ];
 
-/// What is asked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Question {
-    /// Settings, as (name, value).
     pub set: Vec<(String, String)>,
     /// The network, if not the model's own.
     pub network: Option<Network>,
     /// The one property to watch; `None`: all.
     pub property: Option<String>,
-    /// When to give up.
     pub limits: Limits,
-    /// How the search goes about it.
     pub strategy: Strategy,
 }
 
-/// A setting's value: a number, or the name that its meaning gives to one, as in `0 none, 1 no-halt`.
+/// Parses a setting's value: a number, or a name that the help text `meaning` lists, as in `0 none, 1 no-halt`.
 fn read(value: &str, meaning: &str) -> Option<u64> {
     let named = |choice: &str| {
         let (number, name) = choice.trim().split_once(' ')?;
-        // Runs call the variant that leaves out no rule `correct`.
+        // Accept `correct` as an alias of `none`: scenarios use that name for the unmodified protocol.
         (name == value || (name, value) == ("none", "correct")).then(|| number.parse().ok())?
     };
     value.parse().ok().or_else(|| meaning.split([':', ',', ';']).find_map(named))
 }
 
-/// The settings of a question, held against those that a model has.
+/// A question's settings, validated against the model's.
 #[derive(Debug)]
 pub struct Settings<'a> {
     set: &'a [(String, String)],
@@ -64,7 +60,7 @@ pub struct Settings<'a> {
 }
 
 impl<'a> Settings<'a> {
-    /// The settings, or one sentence on the first that is wrong.
+    /// Validates the settings. The error describes the first invalid one.
     pub(super) fn new(
         set: &'a [(String, String)],
         known: &'static [Setting],
@@ -87,12 +83,12 @@ impl<'a> Settings<'a> {
         self.known.iter().chain(FAULTS).find(|(other, ..)| *other == name)
     }
 
-    /// The number that is set, or the usual one.
+    /// Returns a setting's value, or its default.
     pub fn number<T: TryFrom<u64> + Display>(&self, name: &str) -> Result<T, String> {
         let usual = self.find(name);
         let set = self.set.iter().rev().find(|(other, _)| other == name);
         let set = set.zip(usual).and_then(|((_, value), (_, meaning, _))| read(value, meaning));
-        // A lease ends by a clock, so that clocks go on where there is one.
+        // A lease expires only if clocks advance, so with a lease `ticks` defaults to 1.
         let ticks = if name == "ticks" && self.has_lease()? { Some(1) } else { None };
         let value: u64 = set.or(ticks).or(usual.map(|(_, _, usual)| *usual)).unwrap_or(0);
         T::try_from(value).map_err(|_| format!("`{name}` cannot be {value}: that is too large"))
@@ -102,7 +98,7 @@ impl<'a> Settings<'a> {
         Ok(self.known.iter().any(|(name, ..)| *name == "lease") && self.number::<u64>("lease")? > 0)
     }
 
-    /// How clocks go on.
+    /// Returns the limits on clock ticks; `None` if clocks stand still.
     pub(super) fn ticks(&self, clients: bool) -> Result<Option<Ticks>, String> {
         let ticks = Ticks { most: self.number("ticks")?, unit: UNIT, apart: self.number("apart")?, clients };
         if ticks.most == 0 && self.has_lease()? {
@@ -111,7 +107,6 @@ impl<'a> Settings<'a> {
         Ok(Some(ticks).filter(|ticks| ticks.most > 0))
     }
 
-    /// What may go wrong.
     pub(super) fn budgets(&self) -> Result<Budgets, String> {
         Ok(Budgets {
             drops: self.number("drops")?,

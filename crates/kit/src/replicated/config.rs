@@ -1,6 +1,6 @@
-//! Configurations: which servers count, and what may follow on what (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4).
+//! Cluster configurations and safe membership changes (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4).
 //!
-//! Pure functions: what a leader does with them is in `membership.rs`. Names and cases are those of etcd's Raft.
+//! Pure functions: the leader's side is in Raft's `membership.rs`. Names and cases are those of etcd's Raft.
 //!
 //! | change | why it is safe |
 //! |---|---|
@@ -14,14 +14,14 @@ use lightcone_sim::sorted::Set;
 
 use crate::quorum::{self, Vote, majority};
 
-/// Which servers belong to the cluster, and which of them count.
+/// The cluster's voters and learners.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Config {
-    /// Those whose majority decides: C<sub>new</sub>, while there are two.
+    /// The voting servers. In a joint configuration, C<sub>new</sub>.
     pub voters: Set<NodeId>,
-    /// In a joint configuration those whose majority has to agree, too: C<sub>old</sub>. Otherwise empty.
+    /// The voters of C<sub>old</sub> in a joint configuration. Otherwise empty.
     pub outgoing: Set<NodeId>,
-    /// Those that get the log and do not count (§4.2.1).
+    /// Servers that receive the log but do not vote (§4.2.1).
     pub learners: Set<NodeId>,
     /// Voters of C<sub>old</sub> that are to be learners when the joint configuration ends.
     pub learners_next: Set<NodeId>,
@@ -29,32 +29,27 @@ pub struct Config {
     pub auto_leave: bool,
 }
 
-/// One change of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Change {
-    /// The server counts from now on.
     AddServer(NodeId),
-    /// The server gets the log, and does not count.
+    /// Adds a server that receives the log but does not vote.
     AddLearner(NodeId),
-    /// The server belongs to the cluster no more.
     RemoveServer(NodeId),
 }
 
-/// Why a configuration cannot follow.
+/// The reason why a configuration change is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refused {
-    /// Nobody would be left to vote.
     NoVoters,
     /// More than one voter would come or go, without a joint configuration.
     SeveralVoters,
-    /// It is joint, and has to be left first.
+    /// The current configuration is joint, and must be left first.
     Joint,
-    /// It is not joint, so that nothing is to be left.
+    /// There is no joint configuration to leave.
     NotJoint,
 }
 
 impl Config {
-    /// These servers, all of which vote.
     pub fn of(voters: impl IntoIterator<Item = NodeId>) -> Config {
         Config { voters: voters.into_iter().collect(), ..Config::default() }
     }
@@ -64,22 +59,21 @@ impl Config {
         !self.outgoing.is_empty()
     }
 
-    /// Whether this server's vote counts.
     pub fn is_voter(&self, server: NodeId) -> bool {
         self.voters.contains(&server) || self.outgoing.contains(&server)
     }
 
-    /// All that get the log.
+    /// All servers that receive the log: voters and learners.
     pub fn members(&self) -> Set<NodeId> {
         [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().copied().collect()
     }
 
-    /// How a vote stands: it has to be won in both halves of a joint configuration.
+    /// Tallies a vote. A joint configuration needs a majority in both halves.
     pub fn vote(&self, answer: impl Fn(NodeId) -> Option<bool>) -> Vote {
         quorum::vote(&self.voters, &answer).min(quorum::vote(&self.outgoing, &answer))
     }
 
-    /// The most that a quorum has reached; `None`: nobody votes.
+    /// The highest value that a quorum has reached; `None` if there are no voters.
     pub fn reached<T: Ord>(&self, value: impl Fn(NodeId) -> T) -> Option<T> {
         let incoming = quorum::reached(&self.voters, &value);
         match quorum::reached(&self.outgoing, &value) {
@@ -88,19 +82,19 @@ impl Config {
         }
     }
 
-    /// Whether quorums of the two have a member in common, whichever they are.
+    /// Whether every quorum of this configuration intersects every quorum of `other`.
     pub fn always_meets(&self, other: &Config) -> bool {
         let halves = |config: &Config| {
             [&config.voters, &config.outgoing].map(|half| (half.clone(), majority(half.len())))
         };
         let (mine, others) = (halves(self), halves(other));
-        // A quorum of a joint configuration holds one of each half: it is enough if one of them always meets.
+        // A joint quorum contains a majority of each half, so one pair of halves that always intersect is enough.
         let all = mine.iter().flat_map(|one| others.iter().map(move |other| (one, other)));
         all.filter(|(one, other)| !one.0.is_empty() && !other.0.is_empty())
             .any(|(one, other)| quorum::always_meet((&one.0, one.1), (&other.0, other.1)))
     }
 
-    /// The configuration after these changes, of which one at most is about a voter (§4.1).
+    /// Applies changes that add or remove at most one voter (§4.1).
     pub fn simple(&self, changes: &[Change]) -> Result<Config, Refused> {
         if self.is_joint() {
             return Err(Refused::Joint);
@@ -140,7 +134,7 @@ impl Config {
                 }
                 Change::AddLearner(server) => {
                     next.remove(server);
-                    // Who still votes in the old half cannot be a learner yet.
+                    // A server that still votes in the old half cannot be a learner yet.
                     let is_voter = next.outgoing.contains(&server);
                     let learners = if is_voter { &mut next.learners_next } else { &mut next.learners };
                     learners.insert(server);
@@ -175,17 +169,18 @@ impl fmt::Display for Config {
     }
 }
 
-/// What an operator asks for at once.
+/// The membership changes of one operator request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Changes {
-    /// In the order in which they are made.
+    /// Applied in order.
     pub changes: Vec<Change>,
-    /// Whether the cluster goes into a joint configuration, and stays there until somebody asks it to leave.
+    /// Whether the cluster enters a joint configuration and stays there until `leave-joint`.
     pub stays_joint: bool,
 }
 
 impl Changes {
-    /// `add-server D`, `add-learner D`, `remove-server A`, or several of them; with `joint` before them, until `leave-joint`.
+    /// Parses one or more of `add-server D`, `add-learner D` and `remove-server A`. The prefix `joint` sets
+    /// `stays_joint`.
     pub fn of_words(words: &[&str]) -> Option<Changes> {
         let (stays_joint, words) = match words {
             ["joint", words @ ..] => (true, words),
@@ -216,7 +211,7 @@ impl Changes {
         }
     }
 
-    /// As an entry shows it: `+D −A`.
+    /// The short form shown in a log entry: `+D −A`.
     pub fn short(&self) -> String {
         let short = |change: &Change| match change {
             Change::AddServer(server) => format!("+{server}"),
@@ -226,7 +221,6 @@ impl Changes {
         self.changes.iter().map(short).collect::<Vec<_>>().join(" ")
     }
 
-    /// The servers that it is about.
     pub fn servers(&self) -> impl Iterator<Item = NodeId> {
         self.changes.iter().map(|change| match *change {
             Change::AddServer(server) | Change::AddLearner(server) | Change::RemoveServer(server) => server,

@@ -1,5 +1,4 @@
-//! What a replicated log holds: entries, the commands in them, and snapshots that stand for them. Sections are those of
-//! Raft's paper.
+//! The entries, commands and snapshots of a replicated log. Section numbers refer to the Raft paper.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -11,7 +10,7 @@ use lightcone_sim::time::Ns;
 use super::{Config, Machine, Op, Record};
 use crate::digest::Digest;
 
-/// A number with a meaning of its own, that cannot be mistaken for another.
+/// Declares a `u64` newtype.
 macro_rules! number {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -19,12 +18,11 @@ macro_rules! number {
         pub struct $name(pub u64);
 
         impl $name {
-            /// The one after.
             pub const fn next(self) -> $name {
                 $name(self.0.saturating_add(1))
             }
 
-            /// The one before; 0 has none and stays.
+            /// Saturates at 0.
             pub const fn prev(self) -> $name {
                 $name(self.0.saturating_sub(1))
             }
@@ -63,98 +61,89 @@ number! {
 /// One entry of the log: a command, and the term in which a leader received it (Figure 2, `log[]`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Entry {
-    /// The leader's term when it received the command.
     pub term: Term,
-    /// What to do.
     pub command: Command,
 }
 
-/// What an entry tells the state machine to do.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
-    /// Nothing: a new leader's first entry (§8).
+    /// A new leader's first entry (§8).
     NoOp,
-    /// A client's request.
     Client(Arc<Request>),
-    /// Nothing to the state machine: from here on, other servers belong to the cluster (dissertation, §4).
+    /// A membership change (dissertation, §4). Does not change the stored values.
     Members(Arc<Members>),
-    /// Nothing to the state machine: it belongs to a protocol above the log.
+    /// An entry of a higher-level protocol. The state machine ignores it.
     Record(Record),
 }
 
-/// A change of the cluster's configuration, as it stands in logs.
+/// The log entry of a configuration change.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
     /// The configuration from this entry on.
     pub config: Config,
-    /// Who asked for the change.
+    /// The request that caused the change.
     pub request: Arc<Request>,
-    /// The term whose leader was asked. Later ones may finish the change, but have nobody to answer.
+    /// The term whose leader accepted the request. Later leaders may finish the change, but do not reply.
     pub accepted: Term,
 }
 
 impl Members {
-    /// Whether the change that was asked for is made with this entry, and not with one that a leader adds by itself.
+    /// Whether this entry completes the requested change. False if the leader has yet to leave the joint configuration
+    /// by itself.
     pub fn is_done(&self) -> bool {
         !self.config.auto_leave
     }
 }
 
-/// The last configuration in the part of a log that is discarded; `None`: that with which the cluster began.
+/// The last configuration in the discarded part of a log; `None`: the initial configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LastMembers(pub Option<Arc<Members>>);
 
 impl Hash for LastMembers {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Where nobody comes or goes, snapshots have the hashes that they had before anybody could.
+        // `None` adds nothing, which keeps the hashes of runs without membership changes compatible.
         if let Some(members) = &self.0 {
             members.hash(state);
         }
     }
 }
 
-/// A client's request, as it travels, stands in logs, and is told from its own repetitions.
+/// A client's request, in messages and log entries. `client` and `serial` identify duplicates.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// Who asks.
     pub client: NodeId,
-    /// Which of the client's requests it is (§8).
+    /// The client's serial number for this request (§8).
     pub serial: Serial,
-    /// The operation that the client was asked for.
     pub id: OpId,
-    /// What to do.
     pub op: Op,
 }
 
-/// What the leader's monotonic clock showed when it sent a call, for its lease; the answer brings it back.
+/// The leader's monotonic clock when it sent an RPC. The reply echoes it, for the lease. `None` without leases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sent(pub Option<Ns>);
 
 impl Hash for Sent {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Where there are no leases, messages have the hashes that they had before there were any.
+        // `None` adds nothing, which keeps the hashes of runs without leases compatible.
         if let Some(at) = self.0 {
             at.hash(state);
         }
     }
 }
 
-/// What a state machine holds after it has executed the log up to an entry (§7).
+/// The state machine after executing the log up to `last_included_index` (§7).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Snapshot {
-    /// The last entry that it stands for.
     pub last_included_index: Index,
-    /// Term of that entry.
     pub last_included_term: Term,
-    /// Keys, values and clients' sessions.
     pub machine: Machine,
-    /// Ghost data: the digest of the log that it stands for.
+    /// Ghost data, for monitors only: the digest of the entries that the snapshot replaces.
     pub digest: Digest,
     /// "The latest configuration in the log as of last included index" (§7).
     pub members: LastMembers,
 }
 
-/// What an entry says, for a log: `x=1`.
+/// Formats a command for display in a log: `x=1`.
 pub fn command_text(command: &Command) -> String {
     match command {
         Command::NoOp => "no-op".to_owned(),

@@ -13,16 +13,16 @@ use crate::digest::Digest;
 use crate::replicated::{Command, Entry, Index, Members, Op, Snapshot, Term};
 use crate::stack::Stack;
 
-/// A server's log. Copies share what they have in common; adding an entry takes constant time. Its beginning may have been
-/// discarded ([`Log::discard_to`]): then what came before is in a snapshot.
+/// A server's log. Clones share their common entries, and appending takes constant time. A prefix may have been
+/// discarded in favour of a snapshot ([`Log::discard_to`]).
 #[derive(Clone, Debug, Default)]
 pub struct Log {
     /// The last entry that was discarded; 0 if none was.
     discarded: Index,
-    /// Term and digest of that entry.
+    /// Term and digest of the last discarded entry.
     before: Tip,
     slots: Stack<Slot>,
-    /// Term and digest of the last entry, at hand.
+    /// Cached term and digest of the last entry.
     tip: Tip,
     /// Changes of the cluster's members in the log, and the last one before it, each with its index.
     members: Stack<(Index, Arc<Members>)>,
@@ -70,7 +70,7 @@ impl Log {
         self.discarded
     }
 
-    /// Discards the entries up to an index that the log reaches: a snapshot stands for them.
+    /// Discards the entries up to and including `index`, after a snapshot. Does nothing if the log is shorter.
     pub fn discard_to(&mut self, index: Index) {
         let (Some(term), Some(digest)) = (self.term_at(index), self.digest_at(index)) else { return };
         let mut kept = Stack::default();
@@ -100,7 +100,7 @@ impl Log {
         changes.find(|(at, _)| *at <= index)
     }
 
-    /// Where an entry stands among those that are kept.
+    /// Converts a log index to a position in `slots`; `None` if the entry was discarded.
     fn place(&self, index: Index) -> Option<usize> {
         usize::try_from(index.0.checked_sub(self.discarded.0 + 1)?).ok()
     }
@@ -110,7 +110,6 @@ impl Log {
         self.tip.term
     }
 
-    /// Digest of the whole log.
     pub fn last_digest(&self) -> Digest {
         self.tip.digest
     }
@@ -119,12 +118,11 @@ impl Log {
         self.slots.get(self.place(index)?)
     }
 
-    /// The entry at an index, if there is one.
     pub fn get(&self, index: Index) -> Option<&Entry> {
         self.slot(index).map(|slot| &slot.entry)
     }
 
-    /// The term of the entry at an index, if there is one and it is known; 0 before the first.
+    /// The term at `index`, or 0 for index 0. `None` past the end, or before the last discarded entry.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         match index {
             Index(0) => Some(Term(0)),
@@ -134,7 +132,7 @@ impl Log {
         }
     }
 
-    /// Digest of the log up to an index, if it reaches there and that is known.
+    /// The digest of the log up to `index`. `None` past the end, or before the last discarded entry.
     pub fn digest_at(&self, index: Index) -> Option<Digest> {
         match index {
             Index(0) => Some(Digest::default()),
@@ -144,12 +142,11 @@ impl Log {
         }
     }
 
-    /// Whether the log up to an index is known to be another one than that with this digest.
+    /// Whether the log up to `index` is known not to match `digest`. False if that digest was discarded.
     pub fn differs_at(&self, index: Index, digest: Digest) -> bool {
         index >= self.discarded && self.digest_at(index) != Some(digest)
     }
 
-    /// Adds an entry at the end.
     pub fn append(&mut self, entry: Entry) {
         let digest = self.tip.digest.after(entry.term, &entry.command);
         self.tip = Tip { term: entry.term, digest };
@@ -181,8 +178,7 @@ impl Log {
         self.slots.map_span(from, from.saturating_add(limit as usize), |slot| slot.entry.clone())
     }
 
-    /// The first of the entries that lead up to `index` in one and the same term, looking no further back than to
-    /// just after `floor`.
+    /// The index of the first entry after `floor` that has the same term as the entry at `index`.
     pub fn first_of_term(&self, index: Index, floor: Index) -> Index {
         let term = self.term_at(index);
         let mut first = index;
@@ -205,7 +201,7 @@ impl Digest {
         Digest::default().after(Term::default(), command)
     }
 
-    /// The digest of a log whose digest was `self` before this entry came.
+    /// Extends a log's digest by one entry.
     pub fn after(self, term: Term, command: &Command) -> Digest {
         let term = self.word(term.0);
         match command {

@@ -12,40 +12,20 @@ use lightcone_sim::sorted::Map;
 use crate::replicated::{Changes, Request, Serial};
 use crate::tree::TreeMap;
 
-/// How an absent value is written. No key can be set to it.
+/// The text for an absent value. No key can be set to it.
 pub const NIL: &str = "nil";
 
-/// What a client can ask for. Keys and values are words without spaces.
+/// A client operation. Keys and values contain no spaces.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     /// `get x`: the value of a key.
-    Get {
-        /// Which.
-        key: EcoString,
-    },
+    Get { key: EcoString },
     /// `put x 1`: sets a key.
-    Put {
-        /// Which.
-        key: EcoString,
-        /// To what.
-        value: EcoString,
-    },
+    Put { key: EcoString, value: EcoString },
     /// `append x 1`: puts text at the end of a key's value.
-    Append {
-        /// Which.
-        key: EcoString,
-        /// What.
-        value: EcoString,
-    },
+    Append { key: EcoString, value: EcoString },
     /// `cas x 1 2`: sets a key from `old` to `new`, if it is `old`; `nil` is the value of a key never set.
-    Cas {
-        /// Which.
-        key: EcoString,
-        /// What it must be.
-        old: EcoString,
-        /// What it then becomes.
-        new: EcoString,
-    },
+    Cas { key: EcoString, old: EcoString, new: EcoString },
     /// `add-server D`, `add-learner D`, `remove-server A`, or several of them: changes who belongs to the cluster.
     Members(Changes),
     /// `leave-joint`: ends a joint configuration that was asked for with `joint`.
@@ -65,7 +45,6 @@ impl Op {
         }
     }
 
-    /// Whether the operation changes nothing.
     pub fn is_read(&self) -> bool {
         matches!(self, Op::Get { .. })
     }
@@ -114,14 +93,11 @@ impl FromStr for Op {
     }
 }
 
-/// What a client is told.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// Done.
     Ok,
-    /// A key's value, if it has one.
     Value(Option<EcoString>),
-    /// A `cas` found another value than it wanted.
+    /// A `cas` did not find the expected value.
     Failed,
 }
 
@@ -135,25 +111,25 @@ impl fmt::Display for Ret {
     }
 }
 
-/// What the state machine answers to a request.
+/// The state machine's answer to a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ApplyResult {
-    /// It was executed, now or when it came first.
+    /// The request's result; for a duplicate, the cached result.
     Done(Ret),
-    /// It was not executed: the client's session is past this number. Only a client that has lost its disk, and with
-    /// it its count, gets to see this in time.
+    /// Not executed, because the session has already used this serial number. Only a client that lost its counter with
+    /// its disk is still waiting for this answer.
     Stale {
         /// The latest number executed.
         latest: Serial,
     },
 }
 
-/// The key-value store, and a session for each client. Copies share what they have in common.
+/// The key-value store, and a session for each client. Clones share structure.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Machine {
     values: TreeMap<EcoString, EcoString>,
     sessions: Arc<Map<NodeId, Session>>,
-    /// Ghost data: the last request that was executed a second time. Sessions are there so that there is none.
+    /// Ghost data, for monitors only: the last request that was executed twice. Sessions should prevent that.
     repeated: Option<(NodeId, Serial)>,
 }
 
@@ -173,7 +149,7 @@ impl Machine {
         self.executed(request).unwrap_or_else(|| self.execute_again(request))
     }
 
-    /// Executes a request, whether or not it was executed before: what a state machine without sessions does.
+    /// Executes a request even if it is a duplicate, as a state machine without sessions would.
     pub fn execute_again(&mut self, request: &Request) -> ApplyResult {
         let ret = self.perform(&request.op);
         self.record(request, ret)
@@ -190,7 +166,7 @@ impl Machine {
         ApplyResult::Done(ret)
     }
 
-    /// What the session of the request's client already knows about it; `None` if it is new.
+    /// Looks the request up in its client's session; `None` if the request is new.
     pub fn executed(&self, request: &Request) -> Option<ApplyResult> {
         let session = self.sessions.get(&request.client)?;
         if request.serial > session.serial {
@@ -202,7 +178,6 @@ impl Machine {
         }
     }
 
-    /// Forgets whose requests were executed.
     pub fn forget_sessions(&mut self) {
         self.sessions = Arc::default();
     }
@@ -212,7 +187,7 @@ impl Machine {
         self.repeated
     }
 
-    /// What a read finds; whatever is none finds nothing.
+    /// Evaluates a `get`. Any other operation returns no value.
     pub fn read(&self, op: &Op) -> Ret {
         match op {
             Op::Get { key } => Ret::Value(self.values.get(key).cloned()),
@@ -243,7 +218,7 @@ impl Machine {
                     Ret::Failed
                 }
             }
-            // Changes that can be made never come here: they are entries of another kind.
+            // Valid membership changes never get here: they are logged as `Command::Members`.
             Op::Members(_) | Op::LeaveJoint => Ret::Failed,
         }
     }
@@ -254,7 +229,7 @@ impl Machine {
     }
 }
 
-/// The key-value store that clients are promised, without any log.
+/// The sequential specification of the key-value store.
 pub fn store(contents: &mut Contents, op: &Op) -> Ret {
     let value_of = |contents: &Contents, key: &str| contents.get(key).cloned();
     match op {
@@ -275,7 +250,7 @@ pub fn store(contents: &mut Contents, op: &Op) -> Ret {
             contents.insert(key.to_string(), new.to_string());
             Ret::Ok
         }
-        // Who serves the store is not part of it.
+        // Membership changes do not affect the store's contents.
         Op::Members(_) | Op::LeaveJoint => Ret::Ok,
     }
 }

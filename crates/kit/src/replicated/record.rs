@@ -1,4 +1,4 @@
-//! Records that a higher-level protocol writes to a replicated log. The log keeps it, and does not know what it says.
+//! Opaque records that a higher-level protocol writes to a replicated log.
 
 use std::any::Any;
 use std::fmt::{self, Debug, Display};
@@ -8,9 +8,9 @@ use std::sync::Arc;
 use ecow::EcoString;
 use lightcone_sim::hash::PortableHasher;
 
-/// An entry of a protocol above the log. So the log is compiled once, for all of them.
+/// A log entry of a higher-level protocol, type-erased so that the log is compiled only once.
 ///
-/// It is one pointer, because every entry of every log is as large as the largest kind.
+/// Kept to one pointer, because the largest variant of `Command` sets the size of every entry.
 #[derive(Clone)]
 pub struct Record(Arc<Contents>);
 
@@ -22,7 +22,6 @@ struct Contents {
 }
 
 impl Record {
-    /// An entry that says this.
     pub fn new<T: Display + Hash + Send + Sync + 'static>(what: T, epoch: Option<u64>) -> Record {
         let text = EcoString::from(what.to_string());
         let mut hasher = PortableHasher::default();
@@ -30,17 +29,16 @@ impl Record {
         Record(Arc::new(Contents { digest: hasher.finish(), what: Box::new(what), text, epoch }))
     }
 
-    /// What it says, for the protocol that wrote it.
+    /// Returns the contents, if they have type `T`.
     pub fn get<T: 'static>(&self) -> Option<&T> {
         self.0.what.downcast_ref()
     }
 
-    /// The same number for equal entries.
     pub fn digest(&self) -> u64 {
         self.0.digest
     }
 
-    /// The epoch whose colour it has.
+    /// The epoch that determines the entry's colour.
     pub fn epoch(&self) -> Option<u64> {
         self.0.epoch
     }

@@ -10,24 +10,23 @@ use lightcone_sim::sorted::Map;
 use crate::list::List;
 use crate::tree::TreeMap;
 
-/// How long a key is at most.
+/// The maximum length of a key.
 const KEY_LENGTH: usize = 16;
 
 /// An item's key: a word.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(EcoString);
 
-/// What is read or locked: one item, or, by a predicate, all that there are or will be whose keys begin alike.
+/// The target of a read or lock: one item, or a predicate that covers all present and future keys with a prefix.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Items {
-    /// `x`.
+    /// A single key: `x`.
     One(Key),
-    /// `t*`: a predicate.
+    /// All keys with this prefix: `t*`.
     All(EcoString),
 }
 
 impl Items {
-    /// Whether an item is one of them.
     pub fn has(&self, key: &Key) -> bool {
         match self {
             Items::One(one) => one == key,
@@ -35,7 +34,7 @@ impl Items {
         }
     }
 
-    /// What these are, of all that there is.
+    /// Returns the matching entries of `all`.
     pub fn among(&self, all: &TreeMap<Key, Value>) -> Seen {
         let found: Vec<(&Key, &Value)> = match self {
             Items::One(key) => all.get(key).map(|value| (key, value)).into_iter().collect_vec(),
@@ -44,7 +43,7 @@ impl Items {
         found.into_iter().map(|(key, value)| (key.clone(), value.clone())).collect()
     }
 
-    /// What they are about: see [`Key::part`].
+    /// The key or prefix without trailing digits: see [`Key::part`].
     pub fn about(&self) -> &str {
         match self {
             Items::One(key) => key.part().0,
@@ -52,7 +51,7 @@ impl Items {
         }
     }
 
-    /// Whether something can be one of these and one of those.
+    /// Whether some key could match both.
     pub fn meet(&self, others: &Items) -> bool {
         match (self, others) {
             (Items::One(key), items) | (items, Items::One(key)) => items.has(key),
@@ -64,7 +63,7 @@ impl Items {
 }
 
 impl Key {
-    /// On which of so many servers it is, from 0: where items are spread over several. Neighbours in the alphabet are apart.
+    /// The index of the server that stores this key. Alphabetically adjacent keys go to different servers.
     pub fn shard(&self, servers: u16) -> u16 {
         let sum: usize = self.0.bytes().map(usize::from).sum();
         (sum % usize::from(servers.max(1))) as u16
@@ -72,7 +71,7 @@ impl Key {
 }
 
 impl Key {
-    /// What it is about, and which part of that it is, from 1: `ann2` is the second part of `ann`.
+    /// Splits the key into a base name and a part number: `ann2` gives `("ann", 2)`. The default part is 1.
     pub fn part(&self) -> (&str, u16) {
         let about = self.0.trim_end_matches(|c: char| c.is_ascii_digit());
         (about, self.0[about.len()..].parse().unwrap_or(1).max(1))
@@ -116,22 +115,21 @@ impl fmt::Display for Items {
     }
 }
 
-/// What an item is. One that was never written is not there.
+/// An item's value. Items that were never written are absent from the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
-    /// A register.
     Number(i64),
     /// A list, to which transactions append.
     List(List<i64>),
 }
 
 impl Value {
-    /// As a number; a list has none.
+    /// Returns the number, or 0 for a list.
     pub fn number(&self) -> i64 {
         if let Value::Number(number) = self { *number } else { 0 }
     }
 
-    /// With one more element; what was no list becomes one.
+    /// Appends an element. A number is replaced by a new list.
     pub fn with(self, element: i64) -> Value {
         let mut list = if let Value::List(list) = self { list } else { List::new() };
         list.push_back(element);
@@ -150,13 +148,13 @@ impl fmt::Display for Value {
     }
 }
 
-/// What was seen of some items.
+/// The keys and values that a read returned.
 pub type Seen = Map<Key, Value>;
 
-/// An integrity constraint over the sum of items: `x + y >= 0`. What is not there counts nothing.
+/// An integrity constraint over the sum of items: `x + y >= 0`. Missing items count as 0.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Constraint {
-    /// Whether to subtract, and what.
+    /// The terms of the sum; `true` subtracts the term.
     terms: Vec<(bool, Items)>,
     relation: Relation,
     bound: i64,
@@ -170,12 +168,10 @@ enum Relation {
 }
 
 impl Constraint {
-    /// What it speaks of.
     pub fn items(&self) -> impl Iterator<Item = &Items> {
         self.terms.iter().map(|(_, items)| items)
     }
 
-    /// The sum.
     pub fn sum<'a>(&self, seen: impl Iterator<Item = (&'a Key, &'a Value)>) -> i64 {
         seen.fold(0, |sum, (key, value)| {
             let terms = self.terms.iter().filter(|(_, items)| items.has(key));
@@ -186,7 +182,6 @@ impl Constraint {
         })
     }
 
-    /// Whether it is so.
     pub fn holds<'a>(&self, seen: impl Iterator<Item = (&'a Key, &'a Value)>) -> bool {
         let sum = self.sum(seen);
         match self.relation {

@@ -1,20 +1,20 @@
-//! The little language in which transactions are written: `txn r x, if x >= 10, w x -10`.
+//! The small language in which transactions are written: `txn r x, if x >= 10, w x -10`.
 //!
-//! | step | what it does |
+//! | step | effect |
 //! |---|---|
-//! | `r x`, `r t*` | reads an item; or, by a predicate, all items whose keys begin with `t` |
-//! | `fetch x` | moves the transaction's one cursor to an item and reads it |
+//! | `r x`, `r t*` | reads an item, or all items whose keys begin with `t` |
+//! | `fetch x` | moves the transaction's cursor to an item and reads it |
 //! | `lock x` | reads an item in order to write it (`SELECT … FOR UPDATE`) |
-//! | `w x 5` | writes |
-//! | `w x +5`, `w x -5` | writes so much more or less than this transaction has seen in `x` |
+//! | `w x 5` | writes a value |
+//! | `w x +5`, `w x -5` | writes relative to the value that this transaction last saw in `x` |
 //! | `append z 3` | appends to a list, in one step |
-//! | `if x + y >= 10` | gives up, if that is not so of what this transaction has seen |
-//! | `wait 50ms` | thinks, by the client's own clock |
-//! | `commit` | ends the transaction, of which nothing is written yet, and goes on in another one |
-//! | `abort` | gives up |
+//! | `if x + y >= 10` | aborts unless this holds for the values that this transaction has seen |
+//! | `wait 50ms` | sleeps, by the client's clock |
+//! | `commit` | commits the transaction, which must not have written yet, and starts another |
+//! | `abort` | aborts |
 //!
-//! Behind the last step the transaction commits. An operation with `commit` in it is one thing to the application, and so it is in a
-//! history; to the store it is two.
+//! The transaction commits after its last step. An operation that contains `commit` is one operation in the history,
+//! but two transactions in the store.
 
 use std::fmt;
 use std::str::FromStr;
@@ -27,50 +27,40 @@ use super::items::{Constraint, Items, Key};
 #[doc(hidden)]
 pub use crate::compat::txn_language::*;
 
-/// How long the text of a transaction is at most.
+/// The maximum length of a transaction's text, in bytes.
 const LONGEST: usize = 400;
 
-/// A transaction, as a client is asked for it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    /// Its steps.
     pub steps: Vec<Step>,
 }
 
-/// One step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
-    /// Reads.
     Read(ReadMode, Items),
-    /// Writes.
     Write(Key, Amount),
-    /// Appends to a list.
     Append(Key, i64),
-    /// Goes on only if this is so.
+    /// Aborts unless the constraint holds.
     If(Constraint),
-    /// Thinks for so long.
     Wait(Ns),
-    /// Does the rest in another transaction.
+    /// Commits, and runs the remaining steps in a new transaction.
     Commit,
-    /// Gives up.
     Abort,
 }
 
-/// In which way something is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ReadMode {
-    /// As the isolation level has it.
+    /// An ordinary read at the store's isolation level.
     Plainly,
-    /// Through the cursor, which moves there.
+    /// Moves the cursor to the item and reads it.
     ByCursor,
-    /// In order to write it.
+    /// As in `SELECT … FOR UPDATE`.
     ForUpdate,
-    /// In a transaction that writes nothing, where the store lets such read what was.
+    /// A snapshot read by a read-only transaction, in stores that offer it.
     LookingBack,
 }
 
 impl ReadMode {
-    /// The word for it.
     pub fn verb(self) -> &'static str {
         match self {
             ReadMode::Plainly | ReadMode::LookingBack => "r",
@@ -80,12 +70,10 @@ impl ReadMode {
     }
 }
 
-/// What is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Amount {
-    /// This.
     To(i64),
-    /// So much more than was seen.
+    /// Relative to the value that the transaction last saw.
     By(i64),
 }
 
@@ -107,7 +95,7 @@ impl FromStr for Op {
                 return Err(format!("`{step}` needs to know `{unseen}`: read it before"));
             }
         }
-        // What a first transaction wrote would stay, should the second be aborted.
+        // The first transaction's writes would remain if the second one aborted.
         let last = steps.iter().rposition(|step| *step == Step::Commit).unwrap_or(0);
         if let Some(step) = steps[..last].iter().find(|step| step.writes()) {
             return Err(format!("`{step}` must come after `commit`: before it a transaction only reads"));
@@ -117,7 +105,7 @@ impl FromStr for Op {
 }
 
 impl Op {
-    /// Whether it only reads.
+    /// Whether the transaction neither writes nor locks for update.
     pub fn writes_nothing(&self) -> bool {
         !self.steps.iter().any(|step| step.writes() || matches!(step, Step::Read(ReadMode::ForUpdate, _)))
     }
@@ -128,7 +116,7 @@ impl Step {
         matches!(self, Step::Write(..) | Step::Append(..))
     }
 
-    /// What it must have seen.
+    /// The items whose values this step needs from earlier steps.
     fn looks_at(&self) -> Vec<Items> {
         match self {
             Step::Write(key, Amount::By(_)) => vec![Items::One(key.clone())],
@@ -137,7 +125,7 @@ impl Step {
         }
     }
 
-    /// What its transaction knows from then on.
+    /// The items whose values the transaction knows after this step.
     fn touches(&self) -> Option<Items> {
         match self {
             Step::Read(_, items) => Some(items.clone()),
@@ -192,7 +180,7 @@ impl fmt::Display for Step {
             Step::If(constraint) => write!(f, "if {constraint}"),
             Step::Wait(span) => {
                 let text = span.to_string().replace(' ', "");
-                // Rounded for people: what it would then no longer be is written out.
+                // `Display` rounds, so fall back to nanoseconds if the text does not parse back exactly.
                 if text.parse() == Ok(*span) {
                     write!(f, "wait {text}")
                 } else {

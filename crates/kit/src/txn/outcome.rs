@@ -1,4 +1,4 @@
-//! What a transaction asks of a store, and what comes of it.
+//! A transaction's requests to the store, and their results.
 
 use std::fmt;
 
@@ -13,23 +13,17 @@ use crate::words::TextOr;
 #[doc(hidden)]
 pub use crate::compat::txn_outcome::*;
 
-/// What a transaction asks the store for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// To read.
     Read(ReadMode, Items),
-    /// To write this.
     Write(Key, i64),
-    /// To append this to a list.
     Append(Key, i64),
-    /// To end, and keep what was written.
     Commit,
-    /// To end, and take back what was written.
     Abort,
 }
 
 impl Request {
-    /// Does it to these items, where nobody else does anything meanwhile. Tells what it has read.
+    /// Applies the request directly, without concurrency control. Returns the items read.
     pub fn perform(&self, all: &mut TreeMap<Key, Value>) -> Seen {
         match self {
             Request::Read(_, items) => return items.among(all),
@@ -44,62 +38,51 @@ impl Request {
     }
 }
 
-/// How a transaction ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum TxnOutcome {
-    /// All of it took effect.
     Committed,
-    /// None of it did.
     Aborted(AbortReason),
 }
 
-/// Why a transaction did not take effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AbortReason {
-    /// It waited for this client's transaction, and that for it.
+    /// The transaction deadlocked with this client's transaction.
     Deadlock(NodeId),
-    /// Since it began, another has committed a write of this.
+    /// A concurrent transaction wrote this key and committed first.
     FirstCommitterWins(Key),
-    /// The store has crashed meanwhile and forgotten it.
+    /// The store crashed and lost the transaction.
     Forgotten,
-    /// Its client was silent for too long.
+    /// The client was silent for too long.
     Silence,
-    /// The store has heard of later ones of this client, which has lost its disk.
+    /// The store has seen higher transaction numbers from this client, which has lost its disk.
     NumberedBefore,
-    /// Its client wanted it so.
+    /// The client asked to abort.
     Wanted,
-    /// The condition of this text was not met.
+    /// This `if` condition did not hold.
     Unless(String),
-    /// Another reason, in these words.
     Other(String),
 }
 
-/// A transaction: its client, and which of that client's it is, from 1.
+/// Identifies a transaction by its client and that client's counter, which starts at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Txn {
-    /// Whose.
     pub client: NodeId,
-    /// Which.
     pub number: u32,
 }
 
 /// A transaction's action, as reported to its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ActionResult {
-    /// It read this.
     Read(Items, Seen),
-    /// It wrote this.
     Write(Key, i64),
-    /// It appended this.
     Append(Key, i64),
 }
 
 /// A transaction's result for its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// It committed, and did this.
+    /// The transaction committed, with these reads and writes.
     Committed(Vec<ActionResult>),
-    /// It did not take effect.
     Aborted(AbortReason),
 }
 
@@ -131,12 +114,12 @@ impl fmt::Display for ActionResult {
     }
 }
 
-/// A value as clients are told it: `nil`, if there is none.
+/// Formats a value, or `nil` if there is none.
 pub fn shown(value: Option<&Value>) -> String {
     value.text_or("nil")
 }
 
-/// What there is of a predicate's items: `[t1=4 t2=3]`.
+/// Formats the result of a predicate read: `[t1=4 t2=3]`.
 pub fn listed(seen: &Seen) -> String {
     format!("[{}]", seen.iter().map(|(key, value)| format!("{key}={value}")).join(" "))
 }

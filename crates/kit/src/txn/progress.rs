@@ -1,4 +1,4 @@
-//! How far a transaction is. Every store that runs transactions of the [`language`](super::language) takes their steps from here.
+//! The interpreter of the transaction [`language`](super::language), shared by all stores.
 
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::time::Ns;
@@ -10,27 +10,24 @@ use crate::txn::outcome::{AbortReason, ActionResult, Request, Ret, TxnOutcome};
 /// A transaction under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// How many of its steps are done or being done.
+    /// The number of steps started.
     steps: usize,
-    /// The last value that it has read or written of each item.
+    /// The last value that the transaction read or wrote for each item.
     pub known: Seen,
-    /// Its reads and writes so far.
     did: Vec<ActionResult>,
-    /// Why it gives up, if it does so by itself.
+    /// The reason, if the transaction aborts itself.
     gives_up: Option<AbortReason>,
 }
 
 /// The next thing to do for a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Send this to the store.
     Ask(Request),
-    /// Wait for this long.
     Wait(Ns),
 }
 
 impl Progress {
-    /// Takes the next step. Behind the last one the transaction commits.
+    /// Advances to the next request or wait. After the last step, returns a commit request.
     pub fn next<P: Protocol>(&mut self, op: &Op, ctx: &mut Ctx<'_, P>) -> Next {
         while let Some(step) = op.steps.get(self.steps) {
             self.steps += 1;
@@ -64,17 +61,15 @@ impl Progress {
         Next::Ask(Request::Commit)
     }
 
-    /// The steps that it has not begun.
     pub fn steps_left<'a>(&self, op: &'a Op) -> impl Iterator<Item = &'a Step> {
         op.steps.iter().skip(self.steps)
     }
 
-    /// Whether no step is left.
     pub fn is_over(&self, op: &Op) -> bool {
         self.steps >= op.steps.len()
     }
 
-    /// The item that its next steps need first, unless it thinks or commits before that.
+    /// The next single key that the transaction accesses; `None` if a wait, a commit or the end comes first.
     pub fn next_key<'a>(&self, op: &'a Op) -> Option<&'a Key> {
         let steps = op.steps.iter().skip(self.steps);
         let mut steps = steps.take_while(|step| !matches!(step, Step::Wait(_) | Step::Commit));
@@ -84,12 +79,12 @@ impl Progress {
         })
     }
 
-    /// Whether all that is left belongs to the last transaction of an operation with `commit` in it.
+    /// Whether no explicit `commit` step remains.
     pub fn is_in_last(&self, op: &Op) -> bool {
         !op.steps.iter().skip(self.steps).any(|step| *step == Step::Commit)
     }
 
-    /// The store has done what the transaction asked for.
+    /// Records a request that the store has executed, with the items that it read.
     pub fn record(&mut self, request: Request, seen: &Seen) {
         match request {
             Request::Read(_, items) => self.sees(items, seen),
@@ -108,7 +103,6 @@ impl Progress {
         self.did.push(ActionResult::Read(items, seen.clone()));
     }
 
-    /// The result for its client when it ends.
     pub fn end(self, outcome: &TxnOutcome) -> Ret {
         match outcome {
             TxnOutcome::Committed => Ret::Committed(self.did),

@@ -1,4 +1,4 @@
-//! Client requests: one item, or a transaction of several steps in the words of [`transactions`](lightcone_transactions).
+//! Client operations: a single `get` or `put`, or a transaction in a subset of the transaction language.
 
 use std::fmt;
 use std::str::FromStr;
@@ -15,26 +15,20 @@ use crate::words::TextOr;
 #[doc(hidden)]
 pub use crate::compat::txn_whole::*;
 
-/// How long a value is at most.
+/// The maximum length of a value, in bytes.
 const VALUE_LENGTH: usize = 16;
 
-/// What a client is asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    /// Its steps.
     pub steps: Vec<Step>,
-    /// Whether it is written as `get x` or `put x 1`.
+    /// Whether the operation is written as `get x` or `put x 1` instead of `txn …`.
     pub is_single: bool,
 }
 
-/// One step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
-    /// Reads.
     Read(Items),
-    /// Writes.
     Write(Key, EcoString),
-    /// Thinks for so long.
     Wait(Ns),
 }
 
@@ -59,7 +53,7 @@ impl FromStr for Op {
 }
 
 impl Step {
-    /// The step of a transaction that no server has to agree to.
+    /// Converts a step of the full language. Accepts only plain reads, absolute writes and waits.
     fn of(step: language::Step) -> Result<Step, String> {
         match step {
             language::Step::Read(ReadMode::Plainly, items) => Ok(Step::Read(items)),
@@ -97,18 +91,15 @@ impl fmt::Display for Step {
 /// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// It is done, and this was read and written.
+    /// The reads and writes performed, and whether the operation was a single `get` or `put`.
     Done(Vec<(Items, ActionResult)>, bool),
-    /// No server has answered.
     NoAnswer,
 }
 
-/// What was done to items.
+/// A completed read or write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ActionResult {
-    /// They were read: what there is of them, by key.
     Read(Map<Key, EcoString>),
-    /// This was written.
     Write(EcoString),
 }
 

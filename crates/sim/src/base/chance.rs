@@ -1,7 +1,7 @@
-//! Chance without a stream: every draw is a function of the seed and of what asks.
+//! Stateless randomness: every draw is a function of the seed and of a key that says what it is for.
 //!
-//! A run-wide stream would let an extra draw at one node change what another node rolls. Here the draw for the n-th
-//! message of a link depends on (seed, link, n) and on nothing else, so an edit elsewhere cannot reach it.
+//! With one random stream per run, an extra draw at one node would change the draws of all others. Here the draw for
+//! the n-th message of a link depends only on (seed, link, n), so an edit elsewhere cannot affect it.
 
 use rand::RngExt;
 use rand::SeedableRng;
@@ -12,7 +12,7 @@ use crate::ids::{MsgId, NodeId};
 use crate::scenario::Reorder;
 use crate::time::Ns;
 
-/// What a draw is for; two purposes never share a draw.
+/// Part of a draw's key, so that draws for different purposes are independent.
 #[derive(Clone, Copy, Debug)]
 enum Purpose {
     Latency = 1,
@@ -27,17 +27,16 @@ enum Purpose {
     Write,
 }
 
-/// Answers every random question of one run.
+/// The source of all randomness in a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Chance {
     seed: u64,
 }
 
-/// One answer's own generator.
+/// A generator seeded for one random decision.
 pub(crate) type Draw = SplitMix64;
 
 impl Chance {
-    /// Chance for the run with this seed.
     pub fn new(seed: u64) -> Chance {
         Chance { seed }
     }
@@ -55,7 +54,7 @@ impl Chance {
         u64::from(from.raw()) << 32 | u64::from(to.raw())
     }
 
-    /// How long the n-th message of a link takes. A copy is keyed by its own number.
+    /// The generator for the latency of a link's n-th message. Each copy gets its own.
     pub(crate) fn latency(self, id: MsgId, to: NodeId, n: u32) -> Draw {
         self.draw(Purpose::Latency, [Self::link(id.node, to), u64::from(n), u64::from(id.copy)])
     }
@@ -76,7 +75,7 @@ impl Chance {
                 < u64::from(ppm)
     }
 
-    /// For how long the n-th message of a link is held back, so that others overtake it.
+    /// The extra delay that lets other messages overtake a link's n-th message; zero if it is not reordered.
     pub(crate) fn held_back(self, id: MsgId, to: NodeId, n: u32, reorder: Reorder) -> Ns {
         if reorder.ppm == 0 {
             return Ns::ZERO;
@@ -87,17 +86,17 @@ impl Chance {
         Ns(if is_held_back { 1 + below(&mut draw, reorder.by.0) } else { 0 })
     }
 
-    /// How long a node's step takes after this activation.
+    /// The generator for the duration of a node's step at this activation.
     pub(crate) fn step(self, node: NodeId, activation: u32) -> Draw {
         self.draw(Purpose::Step, [u64::from(node.raw()), u64::from(activation), 0])
     }
 
-    /// How long the n-th write to disk takes in a step that began with this activation.
+    /// The generator for the duration of the n-th disk write of the step that began at this activation.
     pub(crate) fn write(self, node: NodeId, activation: u32, n: u32) -> Draw {
         self.draw(Purpose::Write, [u64::from(node.raw()), u64::from(activation), u64::from(n)])
     }
 
-    /// What alters the n-th message of a link on its way, if anything does.
+    /// The generator for corrupting a link's n-th message; `None` if the message stays intact.
     pub(crate) fn corrupts(self, from: NodeId, to: NodeId, n: u32, ppm: u32) -> Option<Draw> {
         if ppm == 0 {
             return None;
@@ -106,7 +105,7 @@ impl Chance {
         (below(&mut draw, 1_000_000) < u64::from(ppm)).then_some(draw)
     }
 
-    /// What befalls a node (or a link, from one node to another) in one slot of time, of one kind of fault.
+    /// The generator for one kind of random fault on a node or link, in one time slot.
     pub(crate) fn fault(self, from: NodeId, to: NodeId, kind: u64, slot: u64) -> Draw {
         self.draw(Purpose::Fault, [Self::link(from, to), kind, slot])
     }
@@ -116,18 +115,18 @@ impl Chance {
         below(&mut self.of_pick(node, activation, n), bound)
     }
 
-    /// What that `pick` is drawn from.
+    /// The generator for a node's n-th `pick` in an activation.
     pub(crate) fn of_pick(self, node: NodeId, activation: u32, n: u32) -> Draw {
         self.draw(Purpose::Pick, [u64::from(node.raw()), u64::from(activation), u64::from(n)])
     }
 
-    /// The answer to one question about a client's n-th operation.
+    /// The generator for one decision, numbered `question`, about a client's n-th operation.
     pub(crate) fn workload(self, client: NodeId, n: u32, question: u32) -> Draw {
         self.draw(Purpose::Workload, [u64::from(client.raw()), u64::from(n), u64::from(question)])
     }
 }
 
-/// A number below `bound`; 0 if that is 0.
+/// Draws a number below `bound`; 0 if `bound` is 0.
 pub(crate) fn below(draw: &mut Draw, bound: u64) -> u64 {
     if bound <= 1 { 0 } else { draw.random_range(0..bound) }
 }

@@ -10,7 +10,6 @@ use sha2::{Digest, Sha256};
 pub struct PortableHasher(Sha256);
 
 impl PortableHasher {
-    /// All 256 bits.
     pub fn finish_all(self) -> [u8; 32] {
         self.0.finalize().into()
     }

@@ -1,7 +1,7 @@
-//! Causal identities: who a thing is, said by who made it and which of theirs it was.
+//! Identifiers of nodes, events, messages, timers and operations.
 //!
-//! No identity counts globally. Message `A#7` is the seventh that A sent, event `A:12` the twelfth on A's line,
-//! timer `A@5` the fifth that A set; so what happens elsewhere in a run can rename nothing here.
+//! Each node has its own counters: `A#7` is A's seventh message, `A:12` its twelfth event, and `A@5` its fifth timer.
+//! So activity at other nodes does not shift these numbers.
 
 use std::fmt;
 use std::str::FromStr;
@@ -28,12 +28,11 @@ impl NodeId {
         NodeId(number | CLIENT)
     }
 
-    /// Whether this node is a client.
     pub const fn is_client(self) -> bool {
         self.0 & CLIENT != 0
     }
 
-    /// Its number among the servers or among the clients, counted from 0.
+    /// The node's number among the servers or among the clients, counted from 0.
     pub const fn number(self) -> u16 {
         self.0 & !CLIENT
     }
@@ -54,7 +53,7 @@ impl fmt::Display for NodeId {
         if self.is_client() {
             return write!(f, "c{}", self.number() + 1);
         }
-        // A … Z, AA, AB, …, as spreadsheets name their columns.
+        // A … Z, AA, AB, …, like spreadsheet columns.
         let mut number = u32::from(self.number());
         let mut letters = Vec::new();
         loop {
@@ -68,7 +67,6 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// What was wrong with the text of an identity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadId(String);
 
@@ -80,7 +78,7 @@ impl fmt::Display for BadId {
 
 impl std::error::Error for BadId {}
 
-/// Shortens what a stranger wrote, so that an error stays one readable line.
+/// Shortens untrusted text to one line of 40 characters, for an error message.
 pub(crate) fn excerpt(text: &str) -> String {
     let mut short: String = one_line(text).chars().take(40).collect();
     if text.chars().count() > 40 {
@@ -116,7 +114,7 @@ impl FromStr for NodeId {
     }
 }
 
-/// A number from 1 up, in digits without sign or leading zero.
+/// Parses a positive number without a sign or leading zero.
 fn parse_number(digits: &str) -> Option<u32> {
     let canonical = !digits.starts_with('0') && digits.bytes().all(|b| b.is_ascii_digit());
     if canonical { digits.parse().ok() } else { None }
@@ -125,9 +123,7 @@ fn parse_number(digits: &str) -> Option<u32> {
 /// An event on a node's line, counted from 1: `A:12`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventId {
-    /// Whose line it is on.
     pub node: NodeId,
-    /// Its place on that line, counted from 1.
     pub index: u32,
 }
 
@@ -146,21 +142,23 @@ impl FromStr for EventId {
     }
 }
 
-/// A message by its sender: `A#7`; or a copy of it that the network made: `A#7/2`.
+/// Identifies a message by its sender and number: `A#7`. A duplicate of it is `A#7/2`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MsgId {
-    /// Who sent it.
     pub node: NodeId,
-    /// Which of the sender's messages it is, counted from 1.
+    /// The message's number at its sender, counted from 1.
     pub seq: u32,
-    /// 1 for the message itself, from 2 up for copies. A copy that the network made by chance is 2; one that a
-    /// script entry made carries that entry's number plus 2, so that taking out another entry renames nothing. Forged
-    /// forms are copies that say something else; 0 is the form that chance gave it (a network that corrupts messages).
+    /// Distinguishes the variants of a message:
+    ///
+    /// - 0: randomly corrupted by the network
+    /// - 1: the original
+    /// - 2: a random duplicate
+    /// - n + 2: a copy or forgery made by script entry n, so that removing another entry does not renumber it
     pub copy: u32,
 }
 
 impl MsgId {
-    /// The message itself, as its sender counts.
+    /// The ID of an original message, not of a copy.
     pub const fn new(node: NodeId, seq: u32) -> MsgId {
         MsgId { node, seq, copy: 1 }
     }
@@ -170,7 +168,6 @@ impl MsgId {
         MsgId { copy: 1, ..self }
     }
 
-    /// Whether this is a copy and not the message itself.
     pub const fn is_copy(self) -> bool {
         self.copy != 1
     }
@@ -204,12 +201,11 @@ impl FromStr for MsgId {
     }
 }
 
-/// A timer by who set it: `A@5`.
+/// Identifies a timer by its node and number: `A@5`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerId {
-    /// Whose timer it is.
     pub node: NodeId,
-    /// Which of that node's timers it is, counted from 1.
+    /// The timer's number at its node, counted from 1.
     pub seq: u32,
 }
 
@@ -240,10 +236,9 @@ fn split(text: &str, sign: char, what: &str, example: &str) -> Result<(NodeId, u
 pub struct EntryId(pub u32);
 
 impl EntryId {
-    /// Stands where an entry would for what no entry did but chance. Entries count from 1.
+    /// Marks a random fault, which has no script entry. Real entries count from 1.
     pub const CHANCE: EntryId = EntryId(0);
 
-    /// Whether chance did it.
     pub const fn is_chance(self) -> bool {
         self.0 == 0
     }
@@ -258,16 +253,12 @@ impl fmt::Display for EntryId {
 /// A client's operation: the client and the script entry that asked for it, or its place in the client's workload.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OpId {
-    /// Who calls.
     pub client: NodeId,
-    /// Where the call comes from.
     pub source: OpSource,
 }
 
-/// Where a client's operation comes from.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum OpSource {
-    /// A script entry.
     Entry(EntryId),
     /// The n-th operation of the client's workload, counted from 1.
     Workload(u32),
@@ -282,7 +273,7 @@ impl fmt::Display for OpId {
     }
 }
 
-/// Identities are written as their text, in JSON and as map keys; Debug shows the same.
+/// Implements `Debug` and `Serialize` through `Display`.
 macro_rules! as_text {
     ($($id:ty),*) => { $(
         impl fmt::Debug for $id {
@@ -316,27 +307,23 @@ impl fmt::Debug for EntryId {
     }
 }
 
-/// Which nodes a run has: servers and clients, each numbered from 0.
+/// The numbers of servers and clients in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Nodes {
-    /// How many servers.
     pub servers: u16,
-    /// How many clients.
     pub clients: u16,
 }
 
 impl Nodes {
-    /// How many nodes in all.
     pub fn len(self) -> usize {
         usize::from(self.servers) + usize::from(self.clients)
     }
 
-    /// Whether there are none.
     pub fn is_empty(self) -> bool {
         self.len() == 0
     }
 
-    /// The place of a node in [`Nodes::iter`], if it exists here.
+    /// The node's position in [`Nodes::iter`]; `None` if the run has no such node.
     pub fn index(self, node: NodeId) -> Option<usize> {
         let number = usize::from(node.number());
         if node.is_client() {
@@ -346,7 +333,7 @@ impl Nodes {
         }
     }
 
-    /// The node at a place, the inverse of [`Nodes::index`].
+    /// The inverse of [`Nodes::index`].
     pub fn at(self, index: usize) -> NodeId {
         let servers = usize::from(self.servers);
         if index < servers { NodeId::server(index as u16) } else { NodeId::client((index - servers) as u16) }

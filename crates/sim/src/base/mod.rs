@@ -1,4 +1,4 @@
-//! Small things that all other parts use: times, names of nodes and events, chance, hashes and sorted collections.
+//! Basic types: times, identifiers, deterministic randomness, hashes and sorted collections.
 
 pub mod chance;
 pub mod decimal;

@@ -1,25 +1,25 @@
-//! Work that takes long, and pauses now and then.
+//! Cooperative yielding for long computations.
 //!
-//! A page has one thread. So what puts a log of a million events in order is `async`, and waits after each [`PORTION`] of its
-//! work: there the page answers, and may let go of it. Where nobody waits, [`at_once`] does it in one go.
+//! A web page has one thread. So long work, such as ordering a log of a million events, is `async` and yields after
+//! each [`PORTION`], which lets the page respond or cancel it. [`at_once`] runs such work synchronously.
 
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-/// So much is done between two pauses: events looked at, mostly.
+/// The units of work (usually events) between two pauses.
 pub const PORTION: usize = 1 << 12;
 
-/// Pauses where a portion ends: so many pieces of work were done before this one.
+/// Pauses if `done`, the units of work so far, is a multiple of `PORTION`.
 pub async fn after(done: usize, pause: &impl AsyncFn()) {
     if done.is_multiple_of(PORTION) {
         pause().await;
     }
 }
 
-/// The pause of work that nobody waits for.
+/// A pause that returns immediately.
 pub async fn none() {}
 
-/// Does work without pauses, and hands on what came of it.
+/// Polls a future in a loop until it completes.
 pub fn at_once<T>(work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     let mut context = Context::from_waker(Waker::noop());

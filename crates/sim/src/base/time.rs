@@ -1,4 +1,4 @@
-//! Time in whole nanoseconds, and how people write it.
+//! Time in whole nanoseconds, with parsing and formatting.
 
 use std::fmt;
 use std::ops::{Add, Sub};
@@ -6,31 +6,28 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A point in true time, or a span of it, in nanoseconds since the run began. No float decides anything in a run.
+/// A duration, or a point in true time since the run began, in nanoseconds. An integer, so that no run depends on
+/// floating point.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Ns(pub u64);
 
-/// What a node's wall clock shows, in nanoseconds; a clock set back far enough shows less than zero.
+/// A wall clock reading in nanoseconds. Negative if the clock was set back far enough.
 pub type LocalNs = i64;
 
 impl Ns {
-    /// The beginning of every run.
     pub const ZERO: Ns = Ns(0);
     /// Later than anything that happens.
     pub const NEVER: Ns = Ns(u64::MAX);
 
-    /// Whole microseconds.
     pub const fn us(us: u64) -> Ns {
         Ns(us * 1_000)
     }
 
-    /// Whole milliseconds.
     pub const fn ms(ms: u64) -> Ns {
         Ns(ms * 1_000_000)
     }
 
-    /// Whole seconds.
     pub const fn s(s: u64) -> Ns {
         Ns(s * 1_000_000_000)
     }
@@ -40,7 +37,7 @@ impl Ns {
         self.0 as f64 / 1e9
     }
 
-    /// The span from `earlier` to here; zero if that is not earlier.
+    /// The time elapsed since `earlier`, saturating at zero.
     pub const fn since(self, earlier: Ns) -> Ns {
         Ns(self.0.saturating_sub(earlier.0))
     }
@@ -61,7 +58,7 @@ impl Sub for Ns {
 }
 
 impl fmt::Display for Ns {
-    /// In the largest unit that leaves at most three decimals: `3 s`, `2.31 s`, `150 ms`, `1.5 µs`.
+    /// Uses the largest unit that fits, truncated to three decimals: `3 s`, `2.31 s`, `150 ms`, `1.5 µs`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if *self == Ns::NEVER {
             return f.write_str("never");

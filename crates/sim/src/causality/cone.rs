@@ -1,8 +1,8 @@
-//! Light cones: what an event could have been changed by, what it can change, and what an edit can change.
+//! Future light cones: the part of a run that an event or a script edit can affect.
 //!
-//! A cone is closed upward on each line: from some instant on, all of a node lies in it. The cone of an edit is computed
-//! from the two scripts and the two runs' messages, never by comparing events; that everything outside it is the same
-//! is the light-cone law, and the tests compare.
+//! Once a node enters a cone, it stays in it. The cone of an edit is computed from the two scripts and the two runs'
+//! messages, never by comparing events. The light-cone law says that both runs are equal outside the cone; the tests
+//! check this.
 
 use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes};
 use crate::plan::links_between;
@@ -11,7 +11,7 @@ use crate::sorted::Map;
 use crate::time::Ns;
 use crate::trace::{FateKind, Instant, MessageRecord, NEVER, Trace};
 
-/// From when on each node lies in a future cone; [`Cone::never`] for a node that it does not reach.
+/// A future cone, stored as the instant at which each node enters it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cone {
     nodes: Nodes,
@@ -19,22 +19,19 @@ pub struct Cone {
 }
 
 impl Cone {
-    /// The cone that holds nothing.
     pub fn empty(nodes: Nodes) -> Cone {
         Cone { nodes, from: vec![NEVER; nodes.len()] }
     }
 
-    /// From when a node lies in the cone, if ever.
+    /// The instant at which a node enters the cone, if it ever does.
     pub fn from(&self, node: NodeId) -> Option<Instant> {
         self.nodes.index(node).map(|index| self.from[index]).filter(|&from| from != NEVER)
     }
 
-    /// Whether what is on this node's line at this instant lies in the cone.
     pub fn contains(&self, node: NodeId, at: Instant) -> bool {
         self.nodes.index(node).is_some_and(|index| at >= self.from[index])
     }
 
-    /// Whether nothing lies in it.
     pub fn is_empty(&self) -> bool {
         self.from.iter().all(|&from| from == NEVER)
     }
@@ -45,8 +42,8 @@ impl Cone {
         }
     }
 
-    /// Closes the cone over the messages of these runs: what arrives from inside it widens it. Every arrival is after its
-    /// sending, so one pass in order of sending does it, from where the cone begins to where nothing can begin sooner.
+    /// Extends the cone along all messages sent from inside it. Messages arrive after they are sent, so one pass in
+    /// send order is enough. Stops early once every node is in the cone.
     fn close(&mut self, traces: &[&Trace]) {
         let Some(&begin) = self.from.iter().min() else { return };
         let at = |trace: &Trace, id: EventId| trace.event(id).map_or(NEVER, |event| event.key.instant());
@@ -68,7 +65,8 @@ impl Cone {
         }
     }
 
-    /// Who hears from an event lies in the cone with it. (A copy sets out later, but says what its sender said then.)
+    /// Adds the receivers of an event's messages to the cone. Copies count too: they leave later, but have the same
+    /// contents.
     fn widen(&mut self, trace: &Trace, event: EventId) {
         let Some(lane) = trace.lane(event.node) else { return };
         for seq in trace.sends(event) {
@@ -80,7 +78,7 @@ impl Cone {
         }
     }
 
-    /// What an event can have changed: its own line from it on, and all that heard of it.
+    /// The future cone of an event: the event and everything that it can affect.
     pub fn future(trace: &Trace, event: EventId) -> Cone {
         let mut cone = Cone::empty(trace.nodes());
         if let Some(record) = trace.event(event) {
@@ -90,8 +88,8 @@ impl Cone {
         cone
     }
 
-    /// What the edit from one scenario to the other can have changed: SPEC, "The light-cone law, exactly".
-    /// `None` if this is a new run and no edit: seed, protocol, parameters, network, clocks, workload or nodes differ.
+    /// The cone that the edit from `old` to `new` can affect: see SPEC, "The light-cone law, exactly". `None` if this
+    /// is a new run and no edit: seed, protocol, parameters, network, clocks, workload or nodes differ.
     pub fn of_edit((old, old_run): (&Scenario, &Trace), (new, new_run): (&Scenario, &Trace)) -> Option<Cone> {
         let changed = changed_entries(old, new)?;
         let mut cone = Cone::empty(old_run.nodes());
@@ -102,7 +100,7 @@ impl Cone {
         Some(cone)
     }
 
-    /// Where a changed entry acts, in either run.
+    /// Adds the points at which a changed entry acts directly, in either run.
     fn seed_entry(&mut self, entry: &Entry, runs: &[&Trace]) {
         let at = (entry.at, entry.rank);
         match entry.action.target() {
@@ -145,7 +143,8 @@ impl Cone {
         }
     }
 
-    /// A copy that a person asked for, and a form that a person forged, is made only of what is still on its way.
+    /// Adds a message's scripted copies and forgeries. They depend on its fate, because only a message in flight can be
+    /// copied.
     fn seed_forms(&mut self, message: MsgId, runs: &[&Trace]) {
         for lane in runs.iter().filter_map(|run| run.lane(message.node)) {
             let made = (message.seq, CHANCE_COPY + 1)..=(message.seq, u32::MAX);
@@ -153,7 +152,7 @@ impl Cone {
         }
     }
 
-    /// A message acts where it arrives; one that never does, where it would have come.
+    /// Adds a message's receiver from the time of arrival or, for a lost message, from when it would have arrived.
     fn seed_message(&mut self, record: &MessageRecord) {
         self.seed(
             record.to,
@@ -167,8 +166,8 @@ fn arrives(message: &MessageRecord) -> bool {
         || (message.fate.kind == FateKind::InFlight && message.fate.at.0 < Ns::NEVER)
 }
 
-/// The entries that are in one of two scripts and not in the other, as they are there; `None` if more differs than scripts,
-/// names and end.
+/// The entries that differ between two scripts; a modified entry appears in both versions. `None` if the scenarios
+/// differ in more than script, names and end time.
 pub(crate) fn changed_entries<'a>(old: &'a Scenario, new: &'a Scenario) -> Option<Vec<&'a Entry>> {
     if !old.is_same_world(new) {
         return None;

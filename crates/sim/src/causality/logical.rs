@@ -1,11 +1,10 @@
-//! Four logical clocks on any event of any run, whatever its protocol: ghosts, which the world computes and no node sees.
+//! Four logical clocks for any activation of any run. The simulator computes them for display; nodes never see them.
 //!
-//! Lamport's clock and the vector clock are of the run itself. The dotted version vector of an event is its dot, which
-//! activation of its node it is, beside the vector of its past. The interval tree clock is that of nodes which have shared
-//! out the line from 0 to 1 among them before the run begins: each activation is an event, a message carries what its
-//! sender knew when the activation that sent it was over, and a receipt joins that.
+//! The Lamport and vector clocks come from the trace. The dotted version vector is the activation's dot plus the vector
+//! of its past. For the interval tree clock, the nodes split the unit interval before the run; each activation is an
+//! event, a message carries the sender's stamp at the end of its activation, and the receiver joins that stamp.
 //!
-//! Environment events have none of them, as they tick no clock.
+//! Environment events tick no clock, and have none of the four.
 
 use std::fmt;
 
@@ -18,15 +17,13 @@ use crate::trace::{Cause, Trace};
 #[doc(hidden)]
 pub use crate::compat::logical::*;
 
-/// Interval tree clocks are computed for so many events of a run from its beginning, and not beyond: each needs all before.
+/// Interval tree clocks are computed only for this many events, because each depends on all earlier events.
 pub const MAX_EVENTS: usize = 200_000;
 
 /// The clocks of one activation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clocks {
-    /// Lamport's clock.
     pub lamport: u32,
-    /// The vector clock: of whom it has an entry, how many activations it knows.
     pub vector: VersionVector,
     /// The dotted version vector: this activation, and what had happened before it.
     pub dotted: Dvv,
@@ -42,17 +39,16 @@ impl fmt::Display for Clocks {
     }
 }
 
-/// Tells the clocks of one run's events, and keeps what it had to compute for that. A run that was changed needs another.
+/// Computes and caches the logical clocks of a run's events. An edited run needs a new instance.
 #[derive(Clone, Debug, Default)]
 pub struct LogicalClocks {
-    /// Of each node, its stamp at first and after each of its activations.
+    /// Each node's initial stamp, then its stamp after each activation.
     stamps: Vec<Vec<Stamp>>,
-    /// How many events of the run have been gone through.
+    /// The number of events processed so far.
     done: usize,
 }
 
 impl LogicalClocks {
-    /// Nothing has been computed yet.
     pub fn new() -> LogicalClocks {
         LogicalClocks::default()
     }
@@ -70,7 +66,7 @@ impl LogicalClocks {
         Some(Clocks { lamport: event.lamport, vector, dotted, tree: self.tree(trace, id).cloned() })
     }
 
-    /// The interval tree clock of an activation: its node's stamp when it was over. Goes through the run as far as that, once.
+    /// The node's interval tree clock after an activation. Computes and caches all earlier stamps.
     pub fn tree(&mut self, trace: &Trace, id: EventId) -> Option<&Stamp> {
         let event = trace.event(id).filter(|event| event.kind.is_activation())?;
         let lane = trace.nodes.index(id.node)?;
@@ -104,7 +100,7 @@ impl LogicalClocks {
     }
 }
 
-/// The line from 0 to 1, shared out among so many as evenly as halving allows.
+/// Forks the seed stamp into `count` stamps, as evenly as halving allows.
 fn shared_out(count: usize) -> Vec<Stamp> {
     let mut stamps = vec![Stamp::seed()];
     while stamps.len() < count {

@@ -1,48 +1,47 @@
-//! Vector clocks of a whole run, in memory proportional to the entries that change.
+//! The vector clocks of a whole run, in memory proportional to the entries that change.
 //!
-//! A vector is a tree of nodes of four numbers, which is never changed: a later vector shares with earlier ones, of
-//! whichever node, all that is the same in both. An event that learns nothing costs one number. One that hears of
-//! another costs a way from the root, and more only where either side knows something that the other does not; so a
-//! token's way around a ring, or a hub's answer to one of a thousand, costs five nodes and not a row of a thousand.
+//! A vector is an immutable tree with fan-out 4, and shares unchanged subtrees with earlier vectors of any node. An
+//! event that learns nothing costs one number. A receive copies one path from the root, plus the subtrees in which each
+//! side has news for the other. With 1,000 nodes, a hop in a token ring or a reply from a hub costs five tree nodes
+//! instead of 1,000 entries.
 //!
-//! What is merged at a receive is only what has changed at the sender since the receiver last heard of it (Singhal and
-//! Kshemkalyani, *An efficient implementation of vector clocks*, 1992). Nothing has to be remembered for that: how far the
-//! receiver knows the sender's line stands in its own vector, and what the sender knew then in the sender's.
+//! A receive merges only the entries that changed at the sender since the receiver last heard from it (Singhal and
+//! Kshemkalyani, *An efficient implementation of vector clocks*, 1992). This needs no extra state: the receiver's entry
+//! for the sender identifies the sender's earlier vector.
 //!
-//! A node's own entry is in no tree: it is the number of its activations.
+//! A node's own entry is not read from the tree: it is the node's activation count.
 
-/// How many numbers a node of the tree has, as a power of two.
+/// The base-2 logarithm of the tree's fan-out.
 const BITS: u32 = 2;
-/// The same as a number.
 const WIDTH: usize = 1 << BITS;
 
 /// The vector in which everything is 0.
 pub(crate) const ZERO: u32 = 0;
 
-/// The nodes of all trees of a run. The vectors themselves are roots, which each [`Lane`](crate::trace::Lane) keeps.
+/// The arena that holds all tree nodes of a run. A vector is the index of its root, stored in a
+/// [`Lane`](crate::trace::Lane).
 #[derive(Clone, Debug)]
 pub(crate) struct Vectors {
-    /// Places of nodes one level down; in a leaf, entries. The first one is a leaf of zeros, and at every level a node whose
-    /// parts are all such.
+    /// Inner nodes hold child indices, and leaves hold entries. Node 0 is all zeros, so it serves as the zero subtree
+    /// at every level.
     tree: Vec<[u32; WIDTH]>,
-    /// How many levels stand above the leaves.
+    /// The number of levels above the leaves.
     height: u32,
 }
 
-/// One line's vectors: its place among the lanes, and its root after each activation.
+/// A lane's index, and the root of its vector after each activation.
 #[derive(Clone, Copy)]
 pub(crate) struct Line<'a> {
     pub lane: usize,
     pub roots: &'a [u32],
 }
 
-/// A line's vector after so many activations.
+/// The root of a lane's vector after `activations` activations.
 pub(crate) fn after(roots: &[u32], activations: u32) -> u32 {
     activations.checked_sub(1).and_then(|place| roots.get(place as usize)).copied().unwrap_or(ZERO)
 }
 
 impl Vectors {
-    /// For vectors of so many entries.
     pub fn new(entries: usize) -> Vectors {
         let mut height = 0;
         while entries > WIDTH << (BITS * height) {
@@ -51,32 +50,29 @@ impl Vectors {
         Vectors { tree: vec![[ZERO; WIDTH]], height }
     }
 
-    /// How many nodes there are: what is written later lies behind them.
+    /// The number of tree nodes. The arena is append-only.
     pub fn len(&self) -> usize {
         self.tree.len()
     }
 
-    /// How many bytes they take.
     pub fn bytes(&self) -> usize {
         size_of_val(&self.tree[..])
     }
 
-    /// The first so many nodes.
+    /// Copies the first `len` tree nodes.
     pub fn head(&self, len: usize) -> Vectors {
         Vectors { tree: crate::engine::head(&self.tree, len), height: self.height }
     }
 
-    /// One entry of a vector.
     pub fn get(&self, root: u32, entry: usize) -> u32 {
         (0..=self.height).rev().fold(root, |node, level| self.tree[node as usize][part(entry, level)])
     }
 
-    /// The first entries of a vector.
     pub fn row(&self, root: u32, entries: usize) -> Vec<u32> {
         (0..entries).map(|entry| self.get(root, entry)).collect()
     }
 
-    /// The receiver's vector once it has heard of the sender's first `activations`, and of all that the sender knew then.
+    /// Returns the receiver's vector after a message from the sender's activation number `activations`.
     pub fn heard(&mut self, receiver: Line<'_>, sender: Line<'_>, activations: u32) -> u32 {
         let mine = receiver.roots.last().copied().unwrap_or(ZERO);
         let known = self.get(mine, sender.lane);
@@ -89,8 +85,8 @@ impl Vectors {
         self.merge(four, self.height, Some((sender.lane, activations)))
     }
 
-    /// The entry-wise maximum of the first two, with one entry set. The third is a vector that the second is known not to lie
-    /// below, and the fourth one that the first is not below: where neither has changed since, nothing has to be looked at.
+    /// Returns the entry-wise maximum of `mine` and `theirs`, with the entry `set` overwritten. Requires `mine_then ≤
+    /// theirs` and `theirs_then ≤ mine`, so a subtree that equals its earlier version can be skipped.
     #[inline(always)]
     fn merge(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
         let [mine, theirs, mine_then, theirs_then] = four;
@@ -106,7 +102,7 @@ impl Vectors {
         set.map_or(greater, |(entry, value)| self.set(greater, level, entry, value))
     }
 
-    /// The same, where each may know something that the other does not.
+    /// Merges two inner nodes child by child, when neither is known to dominate.
     fn mix(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
         let node = |place: usize| self.tree[four[place] as usize];
         let (a, b, c, d) = (node(0), node(1), node(2), node(3));
@@ -118,7 +114,7 @@ impl Vectors {
         self.shared(both, [(a, four[0]), (b, four[1])])
     }
 
-    /// The same for two leaves.
+    /// Merges two leaves by entry-wise maximum.
     #[inline(always)]
     fn mix_leaves(&mut self, mine: u32, theirs: u32, set: Option<(usize, u32)>) -> u32 {
         let (a, b) = (self.tree[mine as usize], self.tree[theirs as usize]);
@@ -129,7 +125,7 @@ impl Vectors {
         self.shared(both, [(a, mine), (b, theirs)])
     }
 
-    /// The place of a node: that of a known one that is the same, or a new one.
+    /// Returns the index of an equal node in `known`, or adds the node.
     #[inline(always)]
     fn shared(&mut self, node: [u32; WIDTH], known: [([u32; WIDTH], u32); 2]) -> u32 {
         match known {
@@ -154,11 +150,11 @@ impl Vectors {
     }
 }
 
-/// The vector clocks of lines whose events are told one by one, each after those that it has heard of.
+/// Builds vector clocks incrementally. Events must be added in causal order.
 #[derive(Clone, Debug)]
 pub struct Pasts {
     vectors: Vectors,
-    /// Of each line, its vector after each event.
+    /// Each line's vector after each of its events.
     lines: Vec<Vec<u32>>,
 }
 
@@ -169,12 +165,11 @@ impl Default for Pasts {
 }
 
 impl Pasts {
-    /// For so many lines, on which nothing has happened yet.
     pub fn new(lines: usize) -> Pasts {
         Pasts { vectors: Vectors::new(lines), lines: vec![Vec::new(); lines] }
     }
 
-    /// Adds an event to a line. `incoming` are the events that it hears of: each as its line and its place there, from 1.
+    /// Adds an event to a line. `incoming` lists the events that it receives from, as (line, index from 1).
     pub fn add(&mut self, line: usize, incoming: impl IntoIterator<Item = (usize, u32)>) {
         let before = self.lines[line].last().copied().unwrap_or(ZERO);
         self.lines[line].push(before);
@@ -185,7 +180,7 @@ impl Pasts {
         }
     }
 
-    /// How many events of a line had happened before an event of another, that one included; 0 if there is no such line.
+    /// The entry for line `of` in the vector clock of event `(line, place)`; 0 if either line does not exist.
     pub fn vector_entry(&self, (line, place): (usize, u32), of: usize) -> u32 {
         match self.lines.get(line) {
             Some(_) if line == of => place,
@@ -195,7 +190,7 @@ impl Pasts {
     }
 }
 
-/// Which part of a node at this level an entry is in.
+/// The child slot that leads to `entry` at this level.
 fn part(entry: usize, level: u32) -> usize {
     entry >> (BITS * level) & (WIDTH - 1)
 }

@@ -1,10 +1,11 @@
 //! A node's clocks as functions of true time, exact to the nanosecond.
 //!
-//! The **monotonic** clock drifts and never steps; timers run on it. The **wall** clock is the monotonic one plus an
-//! offset that people and NTP set: at once (a step) or evenly over a span (a slew); by a rate of its own the wall clock
-//! may also stop or run backward. A machine that is suspended stands still with both. Beside its wall clock a node has a
-//! bound on its error, as it believes: with it, time is an interval (Corbett et al., *Spanner*, 2012, §3). All of it is
-//! piecewise linear with rational slopes, known for the whole run from the scenario alone.
+//! The **monotonic** clock drifts but never steps; timers run on it. The **wall** clock is the monotonic one plus an
+//! offset, which changes at once (a step) or gradually (a slew). The wall clock also has its own rate, and so can stop
+//! or run backward. Both clocks stop while the machine is suspended.
+//!
+//! A node also has an assumed bound on its wall clock's error, which makes time an interval (Corbett et al., *Spanner*,
+//! 2012, §3). All these functions are piecewise linear with rational slopes, and follow from the scenario alone.
 
 use crate::ids::EntryId;
 use crate::scenario::ClockSpec;
@@ -15,54 +16,52 @@ const MILLION: i128 = 1_000_000;
 
 /// The slowest clock: it still moves, by one part in a million, so that every timer comes due.
 pub const MIN_DRIFT_PPM: i64 = -999_999;
-/// The fastest clock: a thousand times true.
+/// The fastest clock runs at 1,000 times true speed.
 pub const MAX_DRIFT_PPM: i64 = 999_000_000;
 
 /// The clocks of one node through a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clock {
-    /// By true time; the first begins at 0.
+    /// Sorted by true time; the first begins at 0.
     segments: Vec<Segment>,
-    /// Whether it always shows true time, as most clocks do. Then it is read at no cost.
+    /// Whether the clock always shows true time, which allows a fast path.
     is_true: bool,
 }
 
 /// A span in which a clock runs evenly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Segment {
-    /// When it begins, in true time.
+    /// The start of the segment, in true time.
     pub from: Ns,
-    /// The rank of what began it.
+    /// Orders the segment's start among events at the same time.
     pub rank: u32,
-    /// What the monotonic clock shows then.
+    /// The monotonic clock at the segment's start.
     pub monotonic: u64,
-    /// What the wall clock then shows beyond the monotonic one.
+    /// The wall clock minus the monotonic clock at the segment's start.
     pub offset: i64,
-    /// How fast both run, in parts per million beyond true.
+    /// The drift of both clocks relative to true time, in parts per million.
     pub drift_ppm: i64,
-    /// How fast the wall clock runs beyond the monotonic one, in parts per million of it: −1,000,000 stops it, less
-    /// makes it run backward.
+    /// The wall clock's drift relative to the monotonic clock, in parts per million. −1,000,000 stops the wall clock,
+    /// and less runs it backward.
     pub rate_ppm: i64,
-    /// What a slew is still to add to the offset, and over how much of the monotonic clock; (0, 0): there is none.
+    /// The remaining slew, as (offset to add, monotonic duration); (0, 0) if there is none.
     slew: (i64, u64),
     /// Whether the machine is suspended, and both clocks stand still.
     pub stands: bool,
-    /// By how much the wall clock is wrong then at most, as the node believes, in ns.
+    /// The node's assumed bound on its wall clock's error at the segment's start, in ns.
     pub uncertainty: u64,
-    /// By how much that grows, in parts per million of the monotonic clock.
+    /// The growth of `uncertainty`, in parts per million of monotonic time.
     uncertainty_ppm: u32,
-    /// The script entry that began it, if one did.
+    /// The script entry that started the segment, if any.
     pub entry: Option<EntryId>,
 }
 
-/// What a node's clocks show at one moment.
+/// A node's clock values at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// The wall clock.
     pub wall: LocalNs,
-    /// The monotonic clock: how long it has run.
     pub monotonic: Ns,
-    /// By how much the wall clock is wrong at most, as the node believes.
+    /// The node's assumed bound on the error of `wall`.
     pub uncertainty: Ns,
 }
 
@@ -76,11 +75,11 @@ impl Reading {
     }
 }
 
-/// How a clock is set; what is `None` stays as it was.
+/// A change of clock settings. `None` leaves a setting unchanged.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Change {
     pub offset: Option<i64>,
-    /// How long the monotonic clock runs until the offset is reached; `None`: it is, at once.
+    /// The monotonic time over which to slew to `offset`; `None`: step at once.
     pub over: Option<Ns>,
     pub drift_ppm: Option<i64>,
     pub rate_ppm: Option<i64>,
@@ -89,9 +88,9 @@ pub(crate) struct Change {
     pub stands: Option<bool>,
 }
 
-/// `part` of a million of a span, rounded down.
+/// Returns `span * part / 1_000_000`, rounded down.
 fn share(span: u64, part: i64) -> i128 {
-    // Nearly every product has room in 64 bits, where to divide takes a tenth of the time.
+    // Nearly every product fits in 64 bits, where division is ten times faster.
     match i64::try_from(span).ok().and_then(|span| span.checked_mul(part)) {
         Some(product) => i128::from(product.div_euclid(MILLION as i64)),
         None => (i128::from(span) * i128::from(part)).div_euclid(MILLION),
@@ -103,7 +102,7 @@ impl Segment {
         if self.stands { 0 } else { MILLION as i64 + self.drift_ppm }
     }
 
-    /// How far the monotonic clock has run since the beginning.
+    /// The monotonic time elapsed since the segment's start.
     fn elapsed(&self, at: Ns) -> u64 {
         let elapsed = at.since(self.from).0;
         if self.drift_ppm == 0 && !self.stands { elapsed } else { share(elapsed, self.rate()) as u64 }
@@ -113,11 +112,11 @@ impl Segment {
         self.monotonic.saturating_add(self.elapsed(at))
     }
 
-    /// How much of the slew is done when the monotonic clock has run so far.
+    /// The part of the slew applied after `elapsed` of monotonic time.
     fn slewed(&self, elapsed: u64) -> i64 {
         match self.slew {
             (gain, span) if elapsed >= span => gain,
-            // Between zero and the gain.
+            // The result is between zero and `gain`, so it fits an `i64`.
             (gain, span) => (i128::from(gain) * i128::from(elapsed)).div_euclid(i128::from(span)) as i64,
         }
     }
@@ -131,7 +130,7 @@ impl Segment {
         offset.clamp(i128::from(i64::MIN), i128::from(i64::MAX)) as i64
     }
 
-    /// What the wall clock shows beyond the monotonic one at a time of this span.
+    /// The wall clock minus the monotonic clock at true time `at`.
     pub fn offset_at(&self, at: Ns) -> i64 {
         self.offset_after(self.elapsed(at))
     }
@@ -144,13 +143,13 @@ impl Segment {
         }
     }
 
-    /// How many of its own seconds the wall clock counts in a true one; for drawing only.
+    /// Wall clock seconds per true second; for drawing only.
     pub fn pace(&self) -> f64 {
         let slew = self.slew.0 as f64 / self.slew.1.max(1) as f64;
         self.rate() as f64 / 1e6 * (1.0 + self.rate_ppm as f64 / 1e6 + slew)
     }
 
-    /// The rest of this span, as one of its own.
+    /// Returns the rest of this segment from `from` on, as a new segment.
     fn rest(&self, (from, rank): (Ns, u32), entry: EntryId) -> Segment {
         let elapsed = self.elapsed(from);
         let (gain, span) = self.slew;
@@ -168,7 +167,6 @@ impl Segment {
 }
 
 impl Clock {
-    /// A clock that begins like this.
     pub fn new(spec: ClockSpec) -> Clock {
         let first = Segment {
             from: Ns::ZERO,
@@ -189,7 +187,7 @@ impl Clock {
     /// Sets the clock from `at` on. Changes must come in order of time.
     pub(crate) fn set(&mut self, at: (Ns, u32), change: Change, entry: EntryId) {
         self.is_true = false;
-        // A slew that would have ended later may do so no more.
+        // Drop the planned end of an unfinished slew: this change may move or cancel it.
         self.segments
             .truncate(self.segments.partition_point(|segment| (segment.from, segment.rank) <= at).max(1));
         let mut next = self.segment(at.0, at.1).rest(at, entry);
@@ -219,12 +217,11 @@ impl Clock {
         self.segments.last().is_some_and(|segment| segment.stands)
     }
 
-    /// All spans, in order.
     pub fn segments(&self) -> &[Segment] {
         &self.segments
     }
 
-    /// The span in which what happens at this time and rank lies.
+    /// The segment in effect at this time and rank.
     pub fn segment(&self, at: Ns, rank: u32) -> &Segment {
         // Most clocks are never set.
         if let [only] = &self.segments[..] {
@@ -234,7 +231,7 @@ impl Clock {
         &self.segments[after.saturating_sub(1)]
     }
 
-    /// What the clocks show to what happens at this time and rank.
+    /// Reads the clocks at this true time and rank.
     #[inline]
     pub fn read(&self, at: Ns, rank: u32) -> Reading {
         if self.is_true {
@@ -255,31 +252,28 @@ impl Clock {
         }
     }
 
-    /// What the wall clock shows to what happens at this time and rank.
     #[inline]
     pub fn wall(&self, at: Ns, rank: u32) -> LocalNs {
         self.read(at, rank).wall
     }
 
-    /// The offset to set at this time so that the wall clock shows true time and so much more, in ns. What the clock has
-    /// drifted before is part of it.
+    /// The offset that puts the wall clock `ahead` ns ahead of true time at `at`, compensating for earlier drift.
     pub fn offset_showing(&self, at: Ns, ahead: i64) -> i64 {
         let behind = i128::from(at.0) - i128::from(self.monotonic(at)) + i128::from(ahead);
         behind.clamp(i64::MIN.into(), i64::MAX.into()) as i64
     }
 
-    /// How fast the clock runs at this time and rank, in parts per million beyond true.
     pub fn drift_ppm(&self, at: Ns, rank: u32) -> i64 {
         self.segment(at, rank).drift_ppm
     }
 
-    /// What the monotonic clock shows. A step changes the wall clock alone, so no rank is needed.
+    /// Reads the monotonic clock. No rank is needed, because this clock never steps.
     pub fn monotonic(&self, at: Ns) -> u64 {
         if self.is_true { at.0 } else { self.segment(at, u32::MAX).monotonic_at(at) }
     }
 
-    /// The first true nanosecond at which the monotonic clock shows `deadline` or more; [`Ns::NEVER`] if the machine
-    /// stands still by then for good.
+    /// The first true nanosecond at which the monotonic clock shows `deadline` or more; [`Ns::NEVER`] if the machine is
+    /// suspended for ever before then.
     pub fn reaches(&self, deadline: u64) -> Ns {
         if self.is_true {
             return Ns(deadline);

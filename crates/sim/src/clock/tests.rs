@@ -28,7 +28,7 @@ fn stands(stands: bool) -> Change {
     Change { stands: Some(stands), ..Change::default() }
 }
 
-/// Numbers that look random and are the same each time.
+/// A deterministic pseudo-random generator.
 fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     let chance = crate::chance::Chance::new(seed);
     let mut rolls = 0;
@@ -38,7 +38,7 @@ fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     }
 }
 
-/// A clock to which all kinds of things are done, in order, and the times at which they are.
+/// Returns a clock with random changes applied, and the times of those changes.
 fn troubled(seed: u64) -> (Clock, Vec<u64>) {
     let mut roll = dice(seed);
     let mut clock = clock(roll(2_000) as i64 - 1_000, roll(400_000) as i64 - 200_000);
@@ -214,7 +214,7 @@ fn a_bound_that_grows_as_fast_as_the_clock_may_drift_never_lies() {
         let mut at = 0;
         for _ in 0..20 {
             at += roll(2_000_000_000);
-            // It hears the time from one who is wrong by at most 1,000 ns.
+            // Synchronise with a source that is off by at most 1,000 ns.
             let wrong = roll(2_001) as i64 - 1_000;
             let true_offset = at as i64 - clock.monotonic(Ns(at)) as i64;
             let sync = Change { uncertainty: Some(Ns(1_000)), ..offset(true_offset + wrong) };

@@ -1,7 +1,7 @@
-//! A protocol as the engine calls it: without its types.
+//! The type-erased interface through which the engine calls a protocol.
 //!
-//! The implementations here are compiled once for each protocol. Keep them small: each gives values their types back and calls
-//! the protocol. Decisions, words and loops belong into the engine.
+//! These implementations are compiled once per protocol, so keep them small: downcast the arguments and call the
+//! protocol. Logic, text and loops belong in the engine.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::time::Ns;
 /// The functions that build a protocol from its parameters, parse its operations and make its columns.
 pub(crate) struct Factory {
     pub name: &'static str,
-    /// The parameters' usual values, a JSON object.
+    /// Returns the default parameters as a JSON object.
     pub default_params: fn() -> Json,
     pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
@@ -31,14 +31,13 @@ pub(crate) struct Factory {
     pub timers: NewColumn,
 }
 
-/// Makes a protocol of its parameters. `None` stands for the usual ones.
+/// Builds a protocol from its parameters; `None` uses the defaults.
 type Constructor = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
 
-/// Why parameters make no protocol.
 pub(crate) enum BadParams {
-    /// They do not have the protocol's form.
+    /// The parameters failed to deserialize.
     Unreadable(serde_json::Error),
-    /// The protocol refuses them, with this sentence.
+    /// `Protocol::new` rejected the parameters, with this message.
     Refused(String),
 }
 
@@ -112,7 +111,7 @@ pub(crate) struct AnySeen<'a> {
     pub is_byzantine: bool,
 }
 
-/// A [`Protocol`] without its types. Methods of the same name mean the same.
+/// A type-erased [`Protocol`]. See that trait for the methods of the same name.
 pub(crate) trait AnyProtocol: Any {
     fn disk(&self, node: NodeId) -> Box<dyn Value>;
     fn empty_disk(&self) -> Box<dyn Value>;
@@ -120,7 +119,7 @@ pub(crate) trait AnyProtocol: Any {
     fn on(&self, state: &mut dyn Any, stable: &mut dyn Any, event: &AnyEvent<'_>, ctx: &mut AnyCtx);
 
     fn monitors(&self) -> Box<dyn AnyMonitors>;
-    /// Shows an event to the monitors. Returns the node's role and by how much it corrects its clock, unless it is down.
+    /// Runs the monitors on an event. Returns the node's status and clock correction; `None` if it is down.
     fn observe(
         &self,
         monitors: &mut dyn Any,
@@ -130,7 +129,8 @@ pub(crate) trait AnyProtocol: Any {
 
     fn size(&self, msg: &dyn Any) -> u32;
     fn facts(&self, msg: &dyn Any) -> Vec<(&'static str, i64)>;
-    /// Adds the message with another number to a column of messages, if there is such a message.
+    /// Pushes a copy of `msg` with the fact `name` set to `value` onto the column `into`, if the protocol supports
+    /// that.
     fn with_fact(&self, msg: &dyn Any, name: &str, value: i64, into: &mut dyn Any);
 
     fn status(&self, state: &dyn Any, stable: &dyn Any) -> Status;

@@ -1,4 +1,4 @@
-//! What a node has sent, set and called in a run. The trace says when; here is what.
+//! The payloads of a node's messages, timers and operations. Their times are in the trace.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use crate::ids::{MsgId, NodeId, OpId};
 use crate::protocol::any::{Column, Text};
 use crate::sorted::Map;
 
-/// A message of a node by its number, and which form of it: 1 is what the node said, others are copies and forged forms.
+/// Identifies a variant of one of a node's messages. `copy` is 1 for the original, as in `MsgId`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Form {
     pub seq: u32,
@@ -31,7 +31,7 @@ pub(crate) struct Call {
     pub ret: Option<Arc<dyn Text>>,
 }
 
-/// How much of a node's line another run takes over.
+/// The numbers of a node's messages, timers and calls that a resumed run reuses.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Extent {
     pub messages: usize,
@@ -41,10 +41,10 @@ pub(super) struct Extent {
 
 pub(crate) struct Line {
     pub(super) messages: Box<dyn Column>,
-    /// The forms that do not say what their message says, in the order in which they were made.
+    /// The payloads of forged messages, in order of creation.
     forged: Box<dyn Column>,
     forged_count: usize,
-    /// Which of them stands where.
+    /// The index in `forged` of each forged form.
     forms: Map<Form, usize>,
     pub(super) timers: Box<dyn Column>,
     pub calls: Vec<Call>,
@@ -62,7 +62,7 @@ impl Line {
         }
     }
 
-    /// The column and the place of what a form says.
+    /// Returns the column and index of a form's payload.
     #[inline]
     pub(super) fn find(&self, form: Form) -> (&dyn Column, usize) {
         match self.forged_place(form) {
@@ -76,31 +76,29 @@ impl Line {
         if form.copy == 1 { None } else { self.forms.get(&form).copied() }
     }
 
-    /// What a message, a copy of it or a forged form of it says.
+    /// The payload of a message, copy or forgery.
     #[inline]
     pub fn message(&self, form: Form) -> Option<&dyn Any> {
         let (column, place) = self.find(form);
         column.get(place)
     }
 
-    /// Whether a form says something else than its message.
     pub(super) fn is_forged(&self, form: Form) -> bool {
         self.forged_place(form).is_some()
     }
 
-    /// A form says this from here on.
+    /// Stores `says` as the payload of `form`.
     pub(super) fn forge(&mut self, form: Form, says: &dyn Any) {
         self.forms.insert(form, self.forged_count);
         self.forged.push_copy(says);
         self.forged_count += 1;
     }
 
-    /// What the timer of this number is for.
     pub fn timer(&self, seq: u32) -> Option<&dyn Any> {
         self.timers.get((seq as usize).wrapping_sub(1))
     }
 
-    /// An operation returns. Its place, unless it has returned before.
+    /// Records an operation's result and returns its index; `None` if it is unknown or has already returned.
     pub(super) fn answer(&mut self, op: OpId, ret: Arc<dyn Text>) -> Option<usize> {
         let place = self.calls.iter().rposition(|call| call.id == op)?;
         let call = Some(&mut self.calls[place]).filter(|call| call.ret.is_none())?;
@@ -108,7 +106,7 @@ impl Line {
         Some(place)
     }
 
-    /// This line, which is empty, becomes the beginning of another one.
+    /// Fills this empty line with a prefix of `from`.
     pub(super) fn take_over(&mut self, from: &Line, extent: Extent) {
         self.messages.extend(&*from.messages, 0..extent.messages);
         self.timers.extend(&*from.timers, 0..extent.timers);

@@ -1,7 +1,7 @@
-//! A protocol in a run, with all that its nodes hold and say.
+//! A running protocol, with its nodes' states and payloads.
 //!
-//! The engine names what is said by number: a message by its sender's lane, its place among what that node sent and its
-//! form; a timer by its place among those that the node set; an operation by its place among those of its client.
+//! The engine refers to payloads by number: a message by its sender's lane, sequence number and copy; a timer or an
+//! operation by its position among those of its node.
 
 use std::hash::Hasher;
 
@@ -21,22 +21,22 @@ use crate::time::Ns;
 use crate::trace::{Cause, Instant};
 use crate::validate::BadScenario;
 
-/// An event, as monitors are shown it.
+/// The details of an event that monitors receive.
 #[derive(Clone, Copy)]
 pub(super) struct MonitoredEvent<'a> {
     pub event: EventId,
     pub now: Instant,
-    /// It knows which links are cut.
+    /// Used to look up which links are cut.
     pub plan: &'a Plan,
-    /// The operation that the node is asked for at this event, by its place.
+    /// The index of the operation invoked at this event, if any.
     pub op: Option<u32>,
     pub is_byzantine: bool,
 }
 
-/// An effect in words: what a message is called, what a timer is for, what an operation returned.
+/// An effect whose message, timer or result is rendered as text.
 pub(super) type EffectInWords = Effect<String, String, String>;
 
-/// What all nodes hold and all monitors remember at one moment.
+/// The state of all nodes and monitors at one moment.
 pub(super) struct Memories {
     pub nodes: Vec<Memory>,
     pub monitors: Box<dyn AnyMonitors>,
@@ -54,12 +54,12 @@ pub(crate) struct Machine {
     nodes: Nodes,
     pub(super) memories: Memories,
     pub lines: Vec<Line>,
-    /// The activation that ran last.
+    /// The context of the latest activation, including its effects.
     pub(super) ctx: AnyCtx,
 }
 
 impl Machine {
-    /// The protocol of a scenario, with nodes that have not started yet; or what is wrong with its parameters.
+    /// Builds the scenario's protocol, with no node booted yet. Fails on invalid parameters.
     pub(super) fn new(factory: &'static Factory, scenario: &Scenario) -> Result<Machine, BadScenario> {
         let protocol = crate::validate::any_protocol(factory, scenario)?;
         let nodes = scenario.node_set();
@@ -74,17 +74,17 @@ impl Machine {
         Ok(Machine { factory, protocol, nodes, memories, lines, ctx })
     }
 
-    /// What a node holds at the moment that the run has reached.
+    /// A node's current state and disk.
     pub fn memory(&self, index: usize) -> &Memory {
         &self.memories.nodes[index]
     }
 
-    /// What a node publishes; nothing while it is down.
+    /// A node's gauges; empty while it is down.
     pub fn gauges(&self, memory: &Memory) -> Vec<Gauge> {
         memory.state().map_or(Vec::new(), |state| self.protocol.gauges(state, memory.stable()))
     }
 
-    /// The requests that a node holds at a time of its monotonic clock.
+    /// The requests that a node has not finished. `now` is its monotonic time.
     pub(super) fn unfinished(&self, memory: &Memory, now: Ns) -> Vec<Served> {
         memory.state().map_or(Vec::new(), |state| self.protocol.unfinished(state, now))
     }
@@ -93,25 +93,26 @@ impl Machine {
         self.protocol.operator_ops()
     }
 
-    /// How a call ended that was told this.
+    /// Classifies a call's result: by the protocol's rule if it has one, otherwise by the result's text.
     pub(super) fn outcome(&self, ret: &dyn Text) -> CallResult {
         self.protocol.outcome(ret).unwrap_or_else(|| CallResult::of_words(&ret.to_string()))
     }
 
-    /// Room for the activations of a replay.
+    /// Creates a context for replaying activations.
     pub(super) fn replay_ctx(&self) -> AnyCtx {
         let setting = Setting { detail: Detail::State, ..self.ctx.setting };
         AnyCtx::new(setting, (self.factory.messages)(), (self.factory.timers)())
     }
 
-    /// Lets a node take one step in the setting that `ctx` has, or go on with one that waited for its disk. Its messages are
-    /// added to its line, and its effects are left in `ctx`. Returns whether the step waits for a write.
+    /// Runs a node's step, or continues one that waited for its disk. Adds the messages to the node's `Line`, and
+    /// leaves the effects in `ctx`. Returns whether the step is waiting for a write.
     #[inline]
     pub(super) fn activate(&mut self, index: usize, cause: Cause) -> bool {
         let Machine { protocol, nodes, memories, lines, ctx, .. } = self;
         let memory = &mut memories.nodes[index];
         ctx.clear();
-        // Usually the handler writes straight into the line. It cannot while it reads from there, or if it runs twice.
+        // Usually the handler writes its messages straight into the node's `Line`. That is impossible if its input is
+        // stored there, or if it runs twice.
         let reads_own = matches!(cause, Cause::Message(id) if id.node == ctx.setting.me);
         if !reads_own && !memory.steps_in_parts(&ctx.setting) {
             std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
@@ -129,14 +130,14 @@ impl Machine {
         waits
     }
 
-    /// A node of the past takes a step once more, in the setting that `ctx` has.
+    /// Replays one step on a past state of a node, with the setting in `ctx`.
     #[inline]
     pub(super) fn repeat(&self, memory: &mut Memory, index: usize, cause: Cause, ctx: &mut AnyCtx) {
         ctx.clear();
         memory.step(&handler(&*self.protocol, &self.lines, self.nodes, index, cause), ctx);
     }
 
-    /// Shows an event to the monitors. Returns the node's role and by how much it corrects its clock, unless it is down.
+    /// Runs the monitors on an event. Returns the node's status and clock correction; `None` if it is down.
     #[inline]
     pub(super) fn observe(
         &mut self,
@@ -155,29 +156,27 @@ impl Machine {
         self.protocol.observe(&mut **monitors, &seen, &mut report)
     }
 
-    /// Names of the invariants that are watched.
     pub(super) fn monitor_names(&self) -> Vec<&'static str> {
         (0..).map_while(|place| self.memories.monitors.name(place)).collect()
     }
 
-    /// A client is asked for an operation. Returns whether its text is one.
+    /// Parses an operation and adds it to the client's calls. Returns false if it does not parse.
     pub(super) fn ask(&mut self, index: usize, id: OpId, op: &str, at: Option<NodeId>) -> bool {
         let call = (self.factory.parse_op)(op).map(|op| Call { id, op, at, ret: None });
         call.map(|call| self.lines[index].calls.push(call)).is_ok()
     }
 
-    /// How many bytes a message has.
+    /// A message's size in bytes.
     pub(super) fn size(&self, index: usize, seq: u32) -> u32 {
         self.protocol.size(self.lines[index].messages.at(seq as usize - 1))
     }
 
-    /// The numbers in a message.
+    /// The named numeric fields of a message.
     pub fn facts(&self, index: usize, form: Form) -> Vec<(&'static str, i64)> {
         self.lines[index].message(form).map_or(Vec::new(), |msg| self.protocol.facts(msg))
     }
 
-    /// Makes a form of a message of another one by putting a number in the place of one of its facts. Returns whether there is
-    /// such a form, and it says something else.
+    /// Forges `to` as a copy of `form` with one fact changed. Returns false if that is unsupported or changes nothing.
     pub fn rewrite(&mut self, index: usize, form: Form, to: Form, fact: &str, value: i64) -> bool {
         let Some(msg) = self.lines[index].message(form) else { return false };
         let mut made = (self.factory.messages)();
@@ -186,7 +185,7 @@ impl Machine {
         other.map(|other| self.lines[index].forge(to, other)).is_some()
     }
 
-    /// Makes a form of a message that says what another message of the node says. Returns whether there is that other one.
+    /// Forges `to` with the payload of `form`. Returns false if `form` does not exist.
     pub fn repeat_form(&mut self, index: usize, form: Form, to: Form) -> bool {
         let Some(msg) = self.lines[index].message(form) else { return false };
         let mut copy = (self.factory.messages)();
@@ -195,7 +194,7 @@ impl Machine {
         true
     }
 
-    /// The effects of an activation in words.
+    /// Renders an activation's effects as text.
     pub(super) fn in_words(&self, ctx: &AnyCtx) -> Vec<EffectInWords> {
         let timer = |place| self.protocol.describe_timer(ctx.timers.at(place));
         let in_words = ctx.effects.iter().map(|effect| match *effect {
@@ -211,20 +210,19 @@ impl Machine {
         in_words.collect()
     }
 
-    /// What an operation asks, and its result if it has returned.
+    /// The text of an operation, and of its result if it has returned.
     pub(super) fn op(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
         let call = self.lines.get(index)?.calls.get(place)?;
         Some((call.op.to_string(), call.ret.as_ref().map(ToString::to_string)))
     }
 
-    /// Adds what a message says to a hash.
     pub(super) fn hash_message(&self, index: usize, form: Form, hasher: &mut dyn Hasher) {
         let (column, place) = self.lines[index].find(form);
         column.hash_at(place, hasher);
     }
 }
 
-/// The handler of a node, with what sets it going.
+/// Builds a node's handler, with the input event for `cause`.
 #[inline(always)]
 fn handler<'a>(
     protocol: &'a dyn AnyProtocol,

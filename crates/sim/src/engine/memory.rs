@@ -1,4 +1,4 @@
-//! What a node holds, and how one step changes that. Live and in a replay, it is this very code.
+//! A node's state and disk, and the step that changes them. Live runs and replays share this code.
 
 use std::any::Any;
 
@@ -8,7 +8,6 @@ use crate::ids::NodeId;
 use crate::protocol::any::Value;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
 
-/// A node's state and disk.
 pub(crate) struct Memory {
     /// Volatile state; `None` while the node is down.
     state: Option<Box<dyn Value>>,
@@ -19,9 +18,9 @@ pub(crate) struct Memory {
 
 /// A step that waits for its disk.
 struct Unfinished {
-    /// What is on the disk so far.
+    /// The disk with the step's completed writes.
     stable: Box<dyn Value>,
-    /// How many of its effects have happened.
+    /// The number of the step's effects that have happened.
     effects: u32,
 }
 
@@ -59,12 +58,12 @@ impl Memory {
         &*self.stable
     }
 
-    /// What the disk holds at this moment. Between two writes of one step, that is more than [`Memory::stable`].
+    /// The current contents of the disk. Between two writes of one step, this is newer than [`Memory::stable`].
     pub fn written(&self) -> &dyn Any {
         self.unfinished.as_ref().map_or(self.stable(), |step| &*step.stable)
     }
 
-    /// The node crashes: its state is lost, and what it had not yet written.
+    /// Discards the volatile state and any write in progress.
     pub(super) fn crash(&mut self) {
         self.state = None;
         if let Some(unfinished) = self.unfinished.take() {
@@ -104,8 +103,8 @@ impl Memory {
         }
     }
 
-    /// A handler cannot stop in its middle, so it runs twice from where the step began. The first run finds the next write, and
-    /// the second leaves the disk as it is before that write.
+    /// Runs a step up to its next write. A handler cannot be suspended, so it runs twice from the step's start: once to
+    /// find the next write, and once to get the disk as it is before that write.
     #[cold]
     fn step_to_write(&mut self, handler: &Handler<'_>, ctx: &mut AnyCtx) -> bool {
         let done = self.unfinished.take().map(|unfinished| unfinished.effects);

@@ -1,12 +1,11 @@
-//! The engine: the event loop, and everything that it leaves behind.
+//! The engine: the event loop, and the trace and checkpoints that it records.
 //!
-//! `run = simulate(scenario)` is a pure function. The loop takes the least key of what is to happen, lets one node take
-//! one step, and asks the network what becomes of what that step sent. Nothing is drawn from a shared stream, nothing
-//! is ordered by when it entered the queue, and nothing couples nodes but messages: so an edit can change only its
-//! causal future.
+//! `run = simulate(scenario)` is a pure function. The loop pops the least key from the queue, runs one step of one
+//! node, and asks the network for the fate of the messages sent. There is no shared random stream, ties do not depend
+//! on insertion order, and nodes interact only by messages. So an edit can change only its causal future.
 //!
-//! The engine knows no protocol's types, so it is compiled once: it calls the protocol through [`AnyProtocol`], and a
-//! [`Machine`] keeps what nodes hold and say.
+//! The engine is not generic, so it is compiled once. It calls the protocol through [`AnyProtocol`], and a [`Machine`]
+//! stores the nodes' states and messages.
 
 mod adapter;
 mod line;
@@ -71,7 +70,7 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    /// A run in which nothing has happened yet, or what is wrong with the scenario.
+    /// Validates the scenario and creates a run with no events yet.
     pub fn start(scenario: Scenario, factory: &'static Factory) -> Result<Box<Engine>, BadScenario> {
         crate::validate::check(&scenario)?;
         let machine = Machine::new(factory, &scenario)?;
@@ -144,12 +143,12 @@ impl Engine {
         self.queue.push((key.instant(), place, key));
     }
 
-    /// What is to come, in no order.
+    /// The queued keys, in no particular order.
     fn coming(&self) -> impl Iterator<Item = Key> + '_ {
         self.queue.iter().map(key_of)
     }
 
-    /// Chance for the next message. (It is always the run's own, but for the planted flaw.)
+    /// The random source for the next message: always the run's own, unless `Flaw::SharedStream` is planted.
     fn chance_for_sending(&mut self) -> Chance {
         #[cfg(feature = "planted")]
         if self.flaw == Some(crate::planted::Flaw::SharedStream) {
@@ -159,7 +158,6 @@ impl Engine {
         self.chance
     }
 
-    /// A run whose engine has a flaw.
     #[cfg(feature = "planted")]
     pub fn start_flawed(
         mut scenario: Scenario,
@@ -179,7 +177,7 @@ impl Engine {
         Ok(engine)
     }
 
-    /// Computes further, at most so many events.
+    /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn compute(&mut self, until: Ns, max_events: u64) -> Progress {
         let enough = (self.trace.order.len() as u64).saturating_add(max_events);
         while (self.trace.order.len() as u64) < enough {
@@ -210,24 +208,24 @@ impl Engine {
     }
 }
 
-/// One activation of a node: which of its events it is, when and why.
+/// One invocation of a node's handler.
 #[derive(Clone, Copy, Debug)]
 struct Activation {
     event: EventId,
     at: Instant,
     cause: Cause,
-    /// How many activations the node has had, this one included.
+    /// The node's activation count, including this one.
     number: u32,
 }
 
 impl Activation {
-    /// Writes down what the handler needs to know, live and in a replay alike. Returns what sets it going.
+    /// Fills in the handler's `setting`, both live and in a replay. Returns the cause to pass to the handler.
     #[inline(always)]
     fn prepare(mut self, plan: &Plan, lane: &Lane, setting: &mut Setting) -> Cause {
         setting.me = self.event.node;
         setting.crash_after = plan.crash_inside(self.event).map(|(after, _)| after);
         setting.is_disk_slow = plan.disk(self.event.node, self.at).is_some();
-        // A step that goes on after a write sees what it saw when it began.
+        // A step that resumes after a disk write sees the time and input that it began with.
         if let Cause::Write(place) = self.cause
             && let Some(step) = lane.events.get(lane.writes[place as usize].step as usize - 1)
         {
@@ -239,10 +237,9 @@ impl Activation {
     }
 }
 
-/// What the queue holds: keys, least first.
 #[cfg(not(feature = "planted"))]
 type Queued = Key;
-/// What the queue holds: keys, behind what a planted flaw would order them by.
+/// A queue item. The middle field is the insertion count, which breaks ties if that flaw is planted.
 #[cfg(feature = "planted")]
 type Queued = (Instant, u64, Key);
 

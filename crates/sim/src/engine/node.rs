@@ -11,19 +11,19 @@ pub(crate) struct LiveNode {
     pub is_paused: bool,
     /// Timers that are set, by their numbers.
     pub timers: Vec<u32>,
-    /// How many activations it has had.
+    /// The number of activations so far.
     pub activations: u32,
-    /// How many messages each of its links has carried, by the receiver's place; of those links that have carried any.
+    /// The number of messages sent on each used link, by the receiver's index.
     pub link_counts: Map<u16, u32>,
-    /// What waits while it is paused or busy, in order of arrival.
+    /// Events that arrived while the node was paused or busy, in order of arrival.
     pub backlog: Vec<Key>,
-    /// How long each of its steps takes by the script; 0: as usual.
+    /// The step duration set by the script; 0: the default.
     pub step: Ns,
-    /// Until when it is busy with a step, or while it is paused: how much of that step is left. 0: it is not busy.
+    /// The time at which the current step ends or, while paused, the step's remaining duration. 0 if idle.
     pub busy: Ns,
-    /// When the messages that wait at its end of a link will have left, and the one that is leaving, by receiver.
+    /// For each receiver, the times at which the messages queued on that link finish transmitting.
     pub leaving: Map<NodeId, Vec<Ns>>,
-    /// How many operations its workload has asked for, and when the last of these comes, if it is still to come.
+    /// The number of workload operations scheduled so far. `asks_at` is the time of the last one, while it is pending.
     pub asked: u32,
     pub asks_at: Option<Ns>,
 }

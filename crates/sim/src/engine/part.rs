@@ -1,5 +1,4 @@
-//! Which part of a step happens at once when the disk is slow: the effects up to the next write. The rest follows when that
-//! is done.
+//! Splits a step on a slow disk into parts. Each part runs up to the next write; the rest waits for that write.
 
 use crate::protocol::Effect;
 use crate::protocol::any_ctx::Setting;
@@ -7,18 +6,18 @@ use crate::protocol::any_ctx::Setting;
 /// The part of a step that happens at one event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Part {
-    /// The places in the list of the step's effects from and to which it goes.
+    /// The part covers `from..to` of the step's effects.
     pub from: usize,
     pub to: usize,
-    /// After how many effects of the whole step it stops, if it does not come to the end.
+    /// The number of the step's effects after which this part stops; `None` if it runs to the end.
     pub stops_after: Option<u32>,
-    /// The write that it then waits for, by its number among the effects; `None`: it is done, or the node crashes.
+    /// The effect number of the write to wait for; `None` if the step ends or the node crashes.
     pub waits_for: Option<u32>,
 }
 
 impl Part {
-    /// The part after so many effects of a step, the first of which is the write that was waited for. (No crash falls behind
-    /// a note, so notes do not count as effects.)
+    /// Returns the part that follows the first `done` effects, beginning with the write that was waited for. Notes are
+    /// not crash points, so they do not count as effects.
     pub fn of<M, T, R>(effects: &[Effect<M, T, R>], done: Option<u32>, setting: &Setting) -> Part {
         let counted = || {
             effects.iter().enumerate().filter(|(_, effect)| !matches!(effect, Effect::Note(_))).zip(0u32..)

@@ -1,15 +1,15 @@
-//! What is still to happen in a run, least first.
+//! The event queue, least key first.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// A priority queue in two parts. A long script would make the heap deep, and every message would pay for that. So what is known
-/// at the start is sorted once, and only what the run adds goes through the heap.
+/// A priority queue in two parts. Items known at the start are sorted once, and only later ones go through the heap.
+/// Otherwise a long script would deepen the heap and slow down every message.
 pub(super) struct Queue<T> {
     /// The least is last.
     planned: Vec<Reverse<T>>,
     added: BinaryHeap<Reverse<T>>,
-    /// How many items the heap had after [`Queue::retain`].
+    /// The heap's size after the last [`Queue::retain`].
     retained: usize,
 }
 
@@ -22,7 +22,7 @@ impl<T: Copy + Ord> Queue<T> {
         self.added.push(Reverse(item));
     }
 
-    /// Moves all that was pushed out of the heap.
+    /// Moves all items from the heap into the sorted vector.
     pub fn plan(&mut self) {
         self.added.extend(self.planned.drain(..));
         self.planned = std::mem::take(&mut self.added).into_sorted_vec();
@@ -31,7 +31,7 @@ impl<T: Copy + Ord> Queue<T> {
     /// Takes the least item, if it is due.
     pub fn pop_if(&mut self, is_due: impl FnOnce(T) -> bool) -> Option<T> {
         let (planned, added) = (self.planned.last(), self.added.peek());
-        // Reversed, the greater one comes first, and `None` is less than both.
+        // With `Reverse`, the earlier item compares greater, and `None` is less than any item.
         let is_planned = planned > added;
         let &Reverse(least) = if is_planned { planned } else { added }?;
         if !is_due(least) {
@@ -46,13 +46,12 @@ impl<T: Copy + Ord> Queue<T> {
         self.added.len() > 2 * self.retained + 16
     }
 
-    /// Drops the items of the heap that this does not keep.
+    /// Filters the heap. Planned items are not affected.
     pub fn retain(&mut self, keeps: impl Fn(T) -> bool) {
         self.added.retain(|&Reverse(item)| keeps(item));
         self.retained = self.added.len();
     }
 
-    /// All items, in no order.
     pub fn iter(&self) -> impl Iterator<Item = T> + '_ {
         self.planned.iter().chain(&self.added).map(|&Reverse(item)| item)
     }

@@ -1,4 +1,4 @@
-//! How an event enters the trace: its logical clocks, the monitors, and checkpoints for time travel.
+//! Records an event: appends it to the trace, ticks logical clocks, runs monitors and takes checkpoints.
 
 use super::Engine;
 use super::machine::MonitoredEvent;
@@ -70,7 +70,7 @@ impl Engine {
         let now = key.instant();
         let trace = &self.trace;
         self.under_way.retain(|&id| {
-            // What has arrived at a node that stands still or is busy waits there.
+            // A message that waits at a paused or busy node still counts as in flight.
             trace.message(id).is_some_and(|message| {
                 message.fate.kind == FateKind::InFlight || message.fate.lost.min(message.fate.at) > now
             })
@@ -78,8 +78,8 @@ impl Engine {
         self.marks.push(self.under_way.clone());
     }
 
-    /// In wasm a long run takes its memory in large steps: growing by a page at a time, as the allocator does of itself,
-    /// costs more than the run (4.3 times native instead of 1.5, at a million events).
+    /// Reserves wasm memory in large steps. The allocator's page-by-page growth would dominate a long run: 4.3 times
+    /// the native time instead of 1.5, at a million events.
     #[cfg(target_arch = "wasm32")]
     fn make_room(&self) {
         const EVENTS: usize = 256 * MARK_EVERY;
@@ -89,7 +89,7 @@ impl Engine {
         }
     }
 
-    /// Ticks the node's Lamport and vector clocks once, after its cause's.
+    /// Ticks the node's Lamport and vector clocks, merging the sender's for a message. Returns the Lamport time.
     fn tick(&mut self, index: usize, cause: Cause) -> u32 {
         let Trace { nodes, lanes, vectors, .. } = &mut self.trace;
         let mine = Line { lane: index, roots: &lanes[index].vectors };

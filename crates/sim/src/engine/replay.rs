@@ -1,4 +1,4 @@
-//! The past, derived again: a node's state at any of its events, from the nearest checkpoint.
+//! Reconstructs a node's state at any of its events by replaying from the previous checkpoint.
 //!
 //! Nodes are isolated, so one node's past needs only that node's inputs. The cost does not depend on how long the run
 //! is: at most one [`checkpoint_interval`] is run again.
@@ -15,8 +15,8 @@ use crate::protocol::any::Reader;
 use crate::protocol::any_ctx::{AnyCtx, Detail};
 use crate::trace::{Cause, EventKind, EventRecord, Trace};
 
-/// After how many of its events a node is copied. A shorter interval costs memory, and a longer one makes seeking slower.
-/// Clients have small states and few events, so their copies cost less.
+/// The number of a node's events between checkpoints. A shorter interval costs memory, and a longer one makes seeking
+/// slower. Clients have small states and few events, so their copies cost less.
 pub(super) fn checkpoint_interval(node: NodeId) -> u32 {
     if node.is_client() { 10 } else { 27 }
 }
@@ -29,7 +29,7 @@ pub(crate) struct Past {
     pub memory: Memory,
 }
 
-/// A node that is kept whole, for replays to begin from.
+/// A full copy of a node, from which replays start.
 #[derive(Clone)]
 pub(super) struct Checkpoint {
     pub past: Past,
@@ -49,7 +49,7 @@ impl Engine {
         past
     }
 
-    /// How many of a node's first `count` events come before its last checkpoint among them.
+    /// Rounds a node's event count down to a checkpoint.
     fn checkpointed(&self, index: usize, count: u32) -> u32 {
         count - count % checkpoint_interval(self.trace.nodes.at(index))
     }
@@ -60,7 +60,7 @@ impl Engine {
         self.checkpoints[index].get((taken as usize).checked_sub(1)?)
     }
 
-    /// The node at that checkpoint, or before it first started.
+    /// The node at its last checkpoint within the first `count` events, or before boot if there is none.
     fn recall(&self, index: usize, count: u32) -> Past {
         match self.checkpoint(index, count) {
             Some(checkpoint) => checkpoint.past.clone(),
@@ -83,7 +83,7 @@ impl Engine {
             .filter(move |&seq| !(1..=count).contains(&lane.timers[seq as usize - 1].over))
     }
 
-    /// Reads what a move needs, to bring it into the caches.
+    /// Touches the inputs of a replay, to bring them into the CPU caches.
     fn prefetch(&self, Move { index, from, to }: Move, reader: &mut Reader) {
         if let Some(checkpoint) = self.checkpoint(index, from) {
             reader.write_u64(u64::from(checkpoint.past.is_up));
@@ -104,7 +104,7 @@ impl Engine {
         }
     }
 
-    /// Takes a node through some of its events again.
+    /// Replays a range of a node's events on `past`.
     fn repeat(&self, Move { index, from, to }: Move, past: &mut Past, ctx: &mut AnyCtx) {
         let (node, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);
         for (record, event) in lane.events[from as usize..to as usize].iter().zip(from + 1..) {
@@ -139,12 +139,12 @@ impl Engine {
         }
     }
 
-    /// What an event did, with the node's own notes on why.
+    /// An event's effects and notes, as text.
     pub(super) fn effects_of(&self, event: EventId) -> Vec<EffectInWords> {
         self.repeated(event).map_or(Vec::new(), |ctx| self.machine.in_words(&ctx))
     }
 
-    /// Runs an activation once more, and keeps all that it says.
+    /// Replays an activation, and returns its context with all effects and notes. `None` for other events.
     pub(super) fn repeated(&self, event: EventId) -> Option<AnyCtx> {
         let activation = self.trace.event(event).filter(|record| record.kind.is_activation());
         let index = activation.and(self.trace.nodes.index(event.node))?;
@@ -156,19 +156,20 @@ impl Engine {
     }
 }
 
-/// All nodes of a run at a playhead that moves. Near steps cost one activation, far ones a few dozen a node.
+/// The states of all nodes at a movable playhead. A step forward replays one activation; a jump, up to a few dozen per
+/// node.
 pub(crate) struct Playback {
-    /// How many events each node has had, and the node after them.
+    /// Each node's event count, and its state after those events.
     nodes: Vec<(u32, Past)>,
-    /// How many events of the run stand before the playhead.
+    /// The number of events before the playhead.
     position: usize,
-    /// The same for each node.
+    /// The number of each node's events before the playhead.
     counts: Vec<u32>,
     moves: Vec<Move>,
     ctx: AnyCtx,
 }
 
-/// One node, to be taken on from after `from` of its events to after `to` of them.
+/// The range `from..to` of one node's events to replay.
 #[derive(Clone, Copy)]
 struct Move {
     index: usize,
@@ -184,7 +185,7 @@ impl Playback {
         Playback { nodes, position: 0, counts, moves: Vec::new(), ctx: engine.machine.replay_ctx() }
     }
 
-    /// Moves to where all at or before `now` has happened.
+    /// Moves the playhead to just after the last event at or before `now`.
     pub fn seek(&mut self, engine: &Engine, now: Key) {
         if !self.count_nearby(&engine.trace, now) {
             self.position = engine.trace.counts_until(now, &mut self.counts);
@@ -197,8 +198,8 @@ impl Playback {
                 self.moves.push(Move { index, from, to });
             }
         }
-        // After a jump in a long run all of this lies in cold memory. Read beforehand, and not one after another by handlers
-        // that wait for each, it comes at once.
+        // After a jump in a long run, the inputs are not in the CPU caches. Touching them up front lets the misses
+        // overlap.
         if self.moves.len() > 1 {
             let mut reader = Reader::default();
             self.moves.iter().for_each(|&each| engine.prefetch(each, &mut reader));
@@ -217,7 +218,7 @@ impl Playback {
         }
     }
 
-    /// Counts the events up to `now` without a search, if that is at most one event away. Returns whether it is.
+    /// Updates the counts without a search if `now` is at most one event away. Returns false otherwise.
     fn count_nearby(&mut self, trace: &Trace, now: Key) -> bool {
         let has_happened = |place: usize| {
             let event = trace.order.get(place).and_then(|&event| trace.event(event));

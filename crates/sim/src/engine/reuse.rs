@@ -1,8 +1,8 @@
-//! After an edit: what it cannot have changed is taken over from the run before it, and the loop goes on from there.
+//! Resumes a run after an edit, reusing the prefix that the edit cannot have changed.
 //!
-//! Nothing that is decided before an edit's first effect depends on it. That is not the time of the entry: what becomes of
-//! a message is decided when it is sent, and when a timer fires when it is set; so an edit reaches back to where the
-//! first of those was decided that it touches. The loop goes on from the last snapshot before that.
+//! An edit can take effect before the time of its entry, because a message's fate is decided when it is sent, and a
+//! timer's due time when it is set. The loop resumes from the last snapshot before the first decision that the edit
+//! affects.
 
 use super::line::Extent;
 use super::replay::checkpoint_interval;
@@ -20,15 +20,16 @@ use crate::trace::{Fate, FateKind, Lane, MARK_EVERY, MessageRecord};
 use crate::validate::BadScenario;
 
 impl Engine {
-    /// A run of an edited scenario that takes over all that this one has decided before the edit's first effect; `None` if
-    /// there is nothing to take over. What it goes on to compute is what it would compute from the beginning.
+    /// Starts a run of an edited scenario from this run's last unaffected snapshot; `None` if there is none. The result
+    /// is the same as running from the beginning.
     pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Box<Engine>>, BadScenario> {
         #[cfg(feature = "planted")]
         if self.flaw.is_some() {
             return Ok(None);
         }
         let Some(changed) = changed_entries(&self.scenario, scenario) else { return Ok(None) };
-        // Up to another end there are other random faults, and one that is to come decides what is on its way.
+        // A different end time changes the random faults, and a future fault can decide the fate of a message in
+        // flight.
         if scenario.until != self.scenario.until && !scenario.faults.is_empty() {
             return Ok(None);
         }
@@ -42,7 +43,7 @@ impl Engine {
         Ok(Some(run))
     }
 
-    /// The same, done wrong; `None` if there is nothing to do wrong.
+    /// `resumed` with a planted bug, for tests. `None` if there is nothing to resume from.
     #[cfg(feature = "planted")]
     pub fn resumed_wrongly(&self, scenario: &Scenario, bug: crate::planted::ReuseBug) -> Option<Box<Engine>> {
         use crate::planted::ReuseBug;
@@ -68,13 +69,13 @@ impl Engine {
         Some(run)
     }
 
-    /// How many snapshots were taken before the first effect of these entries.
+    /// The number of snapshots that the changed entries do not affect.
     fn usable(&self, changed: &[&Entry]) -> usize {
         let first = changed.iter().map(|entry| self.first_effect(entry)).min().unwrap_or(Ns::NEVER);
         let moves_calls = |action: &Action| matches!(action, Action::HoldAll { .. } | Action::Load { .. });
         let holds = changed.iter().filter(|entry| moves_calls(&entry.action));
         let held = holds.map(|entry| entry.at).min();
-        // Where all begins to wait or the load changes, calls that were to come move.
+        // `HoldAll` and `Load` entries move calls that a snapshot has already scheduled.
         let is_free = |snapshot: &Snapshot| {
             let mut calls = snapshot.nodes.iter().filter_map(|live| live.asks_at);
             held.is_none_or(|held| calls.all(|at| at < held))
@@ -86,13 +87,13 @@ impl Engine {
             .map_or(0, |last| last + 1)
     }
 
-    /// When the first thing is decided that would be another without this entry, or with it.
+    /// The time of the earliest decision that adding or removing this entry can change.
     fn first_effect(&self, entry: &Entry) -> Ns {
         let at = entry.at;
         match entry.action.target() {
             Target::Node(_) | Target::NodeUntil(..) | Target::Client(..) => at,
             Target::Machine(node) if !self.is_suspended(node) => at,
-            // When a timer fires was decided when it was set, by what the clock would show.
+            // A timer's due time is computed when it is set, from the clock's future values.
             Target::Machine(node) | Target::Clock(node) => {
                 at.min(self.first_timer(at, &|setter| setter == node))
             }
@@ -123,14 +124,14 @@ impl Engine {
         }
     }
 
-    /// Whether the machine of this node is ever suspended, so that what goes on with it sets its clock.
+    /// Whether the node's machine may ever be suspended, in which case restarting or resuming it affects its clock.
     fn is_suspended(&self, whose: NodeId) -> bool {
         let mut script = self.scenario.script.iter();
         self.scenario.faults.iter().any(|fault| fault.what == RandomFaultKind::Suspend)
             || script.any(|entry| matches!(entry.action, Action::Pause { node, vm: true } if node == whose))
     }
 
-    /// When the first of the messages was sent that were to arrive on such a link at this time or later.
+    /// The earliest send time of the messages on matching links that were due at `at` or later.
     fn first_flight(&self, at: Ns, is_concerned: &dyn Fn(NodeId, NodeId) -> bool) -> Ns {
         self.first_sent(&|from, message| {
             message.fate.at.0 >= at && message.fate.at.0 != Ns::NEVER && is_concerned(from, message.to)
@@ -148,7 +149,7 @@ impl Engine {
         firsts.min().unwrap_or(Ns::NEVER)
     }
 
-    /// When the first of these nodes' timers was set that were due at this time or later.
+    /// The earliest time at which a matching node set a timer due at `at` or later.
     fn first_timer(&self, at: Ns, is_concerned: &dyn Fn(NodeId) -> bool) -> Ns {
         let lanes = self.trace.lanes().filter(|&(node, _)| is_concerned(node));
         let firsts = lanes.filter_map(|(_, lane)| {
@@ -158,7 +159,7 @@ impl Engine {
         firsts.min().unwrap_or(Ns::NEVER)
     }
 
-    /// This run, in which nothing has happened, becomes what another one was when the snapshot was taken.
+    /// Restores this fresh engine to the state that `old` had at the snapshot.
     fn go_on_from(&mut self, old: &Engine, snapshot: &Snapshot) {
         self.nodes = snapshot.nodes.clone();
         self.machine.memories = snapshot.memories.clone();
@@ -181,7 +182,7 @@ impl Engine {
         self.remember_notes();
     }
 
-    /// Takes over the first events of a node, and what it sent, set and called in them.
+    /// Copies a node's first `count` events from `old`, with their messages, timers and calls.
     fn take_over(&mut self, old: &Engine, index: usize, count: u32) {
         let lane = &old.trace.lanes[index];
         let last = count.checked_sub(1).map(|place| lane.events[place as usize]);
@@ -216,7 +217,8 @@ impl Engine {
         (line.copies, line.ops) = (copies, ops);
     }
 
-    /// What the other run says of what was still to come at the snapshot, it says no more.
+    /// Resets the records of the messages and timers that were pending at the snapshot, which the old run updated
+    /// later.
     fn undo_what_came(&mut self, snapshot: &Snapshot) {
         for (index, live) in snapshot.nodes.iter().enumerate() {
             for &seq in &live.timers {
@@ -247,7 +249,7 @@ impl Engine {
         }
     }
 
-    /// Remarks on what has happened have found their events.
+    /// Marks the notes attached to reused events as having acted.
     fn remember_notes(&mut self) {
         let found = self.plan.notes.iter().filter(|&(&event, _)| self.trace.event(event).is_some());
         let found: Vec<EntryId> = found.flat_map(|(_, notes)| notes.iter().copied()).collect();
@@ -255,12 +257,11 @@ impl Engine {
     }
 }
 
-/// When an event of a line happened.
 fn set_at(lane: &Lane, event: u32) -> Ns {
     lane.events.get(event as usize - 1).map_or(Ns::ZERO, |event| event.at())
 }
 
-/// The first of these, with room for about as many as all.
+/// Copies the first `count` items, reserving slightly more capacity than `all` needs.
 pub(crate) fn head<T: Clone>(all: &[T], count: usize) -> Vec<T> {
     let mut head = Vec::with_capacity(all.len() + all.len() / 8);
     head.extend_from_slice(&all[..count]);

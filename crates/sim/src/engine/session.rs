@@ -1,4 +1,4 @@
-//! A run seen through the object-safe facade: states, pending things and explanations, derived when asked for.
+//! Implements `Session` for the engine. States, pending events and explanations are derived on demand.
 
 use std::any::Any;
 use std::hash::Hash;
@@ -154,7 +154,7 @@ impl Session for Engine {
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let index = self.trace.nodes.index(id.client)?;
         let ops = &self.trace.lanes[index].ops;
-        // The n-th of the workload stands no later than n, but for those that people asked for in between.
+        // Only scripted operations can push the n-th workload operation beyond position n.
         let end = match id.source {
             OpSource::Workload(n) => (n as usize + self.plan.ops.len()).min(ops.len()),
             OpSource::Entry(_) => ops.len(),
@@ -191,7 +191,7 @@ impl Session for Engine {
             (fates.into_iter().peekable(), self.trace.order.iter().copied().peekable());
         let mut hasher = PortableHasher::default();
         let up_to = |&moment: &Key| {
-            // Events and fates in the total order, so that the hash of a beginning is the beginning of the hash.
+            // Hash events and fates in the total order, so that one pass gives the hash of every prefix.
             loop {
                 let event = events.peek().and_then(|&event| self.trace.event(event)).map(|event| event.key);
                 let event = event.filter(|&key| key <= moment);
@@ -212,7 +212,7 @@ impl Session for Engine {
 }
 
 impl Engine {
-    /// Messages sent and neither arrived nor lost: those kept at the last mark, and what was sent since.
+    /// The messages in flight at `now`, found among those at the last mark and those sent since.
     fn messages_under_way(&self, now: Key) -> impl Iterator<Item = MsgId> + '_ {
         let count = self.trace.count_until(now);
         let marks = count / MARK_EVERY;
@@ -234,34 +234,33 @@ impl Engine {
         })
     }
 
-    /// What a message says, by the nodes' own names.
+    /// Describes a message with the built-in node names (A, B, …), not the scenario's.
     fn named_view(&self, id: MsgId) -> Option<MsgView> {
         Some(self.machine.protocol.describe(self.payload(id)?))
     }
 
-    /// What a message, a copy of it or a forged form of it says.
+    /// The payload of a message, copy or forgery.
     pub fn payload(&self, id: MsgId) -> Option<&dyn Any> {
         self.machine.lines[self.trace.nodes.index(id.node)?].message(id.into())
     }
 
-    /// What a timer is for.
     pub fn timer_for(&self, id: TimerId) -> Option<&dyn Any> {
         self.machine.lines[self.trace.nodes.index(id.node)?].timer(id.seq)
     }
 
-    /// What an operation asks, and its result if it has returned.
+    /// An operation, and its result if it has returned.
     pub fn op_and_result(&self, id: OpId) -> Option<(&dyn Any, Option<&dyn Any>)> {
         let line = &self.machine.lines[self.trace.nodes.index(id.client)?];
         let call = line.calls.iter().find(|call| call.id == id)?;
         Some((&*call.op, call.ret.as_deref().map(|ret| ret as &dyn Any)))
     }
 
-    /// What a timer is for, by the nodes' own names.
+    /// Describes a timer with the built-in node names (A, B, …), not the scenario's.
     fn set_for(&self, id: TimerId) -> Option<String> {
         Some(self.machine.protocol.describe_timer(self.timer_for(id)?))
     }
 
-    /// Whether a message's fate stands at this very instant and has been played.
+    /// Whether a message's fate is at or before `now` in the total order.
     fn has_come(&self, id: MsgId, now: Key) -> bool {
         self.trace.message(id).is_some_and(|message| Key::fate(message.fate.at, message.to, id) <= now)
     }
@@ -334,7 +333,7 @@ impl Engine {
         (!names.is_empty()).then(|| names.join(", "))
     }
 
-    /// Whose messages no longer (or again) reach the node of this event.
+    /// Lists the senders whose links to this event's node are cut (`begins`) or healed at the event.
     fn silenced(&self, event: EventId, begins: bool) -> String {
         let instant = self.trace.event(event).map(|record| record.key.instant());
         let spans = self.trace.cuts.iter().filter(|cut| {
@@ -361,14 +360,14 @@ impl Engine {
     fn hash_fate(&self, id: MsgId, hasher: &mut PortableHasher) {
         if let Some(message) = self.trace.message(id) {
             (id, message.fate.kind, message.fate.at, message.fate.event).hash(hasher);
-            // What a message says is hashed with its sending; only a forged form says something else.
+            // Payloads are hashed with the sending event. Only a forged one needs hashing here.
             if let Some(sender) = self.trace.nodes.index(id.node).filter(|_| self.is_forged(id)) {
                 self.machine.hash_message(sender, id.into(), hasher);
             }
         }
     }
 
-    /// All of an event that is no fate: what it was, when, its clocks, and what it sent and set.
+    /// Hashes an event with its clocks, messages and timers, but not the messages' fates.
     fn hash_event(&self, event: EventId, hasher: &mut PortableHasher) {
         let Some(record) = self.trace.event(event) else { return };
         (event, record.key, record.kind, record.cause, record.local, record.lamport).hash(hasher);

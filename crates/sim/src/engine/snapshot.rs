@@ -1,7 +1,7 @@
-//! The event loop as it stood now and then, kept so that another run can go on from there.
+//! Periodic snapshots of the event loop, from which an edited run can resume.
 //!
-//! What a run leaves behind only grows, but for a few records of what was still to come: a snapshot need hold no more
-//! than what is not in the trace, and what is to be made undone in it follows from what had been due.
+//! The trace is append-only, except for the records of pending messages and timers. So a snapshot holds only the state
+//! outside the trace, and its queue shows which records to reset.
 
 use std::rc::Rc;
 
@@ -13,32 +13,31 @@ use crate::order::{ENVIRONMENT, Key, OP};
 use crate::scenario::{Action, Target};
 use crate::sorted::Set;
 
-/// After how many events the first snapshots are taken. When there are [`MOST`], every other one goes and they are taken
-/// half as often: so they stay a small part of a long run, and near enough to any moment of it. (Tests have them often.)
+/// The initial number of events between snapshots (small in tests). At [`MOST`] snapshots, every other one is dropped
+/// and the interval doubles, which bounds their memory.
 const FIRST: usize = if cfg!(feature = "planted") { 8 } else { 1_024 };
-/// They are not taken more often than after so many events for each node, as each node is copied.
+/// The minimum snapshot interval in events per node, since a snapshot copies every node.
 const FIRST_EACH: usize = if cfg!(feature = "planted") { 0 } else { 16 };
-/// There are never more snapshots than this.
+/// The maximum number of snapshots.
 const MOST: usize = 64;
 
 /// The event loop after one of its steps.
 pub(super) struct Snapshot {
-    /// What the loop had done last.
+    /// The last key processed.
     pub key: Key,
-    /// How many events the run had.
+    /// The total number of events.
     pub count: usize,
-    /// How many events each node had.
+    /// The number of events of each node.
     pub counts: Vec<u32>,
-    /// How much of the run's vector clocks there was.
+    /// The length of the vector clock arena.
     pub vectors: usize,
-    /// How many violations there were.
     pub violations: usize,
     pub nodes: Vec<LiveNode>,
-    /// What was to come, but for what the script alone says.
+    /// The queued keys, except those that come directly from the script.
     pub queue: Vec<Key>,
     pub memories: Memories,
     pub under_way: Vec<MsgId>,
-    /// Entries that had acted, but for those that act whatever happens, and remarks.
+    /// The script entries that had acted, except the silent ones (see `is_silent`).
     pub acted: Set<EntryId>,
 }
 
@@ -46,7 +45,7 @@ pub(super) struct Snapshot {
 pub(super) struct Snapshots {
     pub taken: Vec<Rc<Snapshot>>,
     every: usize,
-    /// From how many events on the next one is taken.
+    /// The event count at which the next snapshot is due.
     pub next: usize,
 }
 
@@ -56,7 +55,7 @@ impl Snapshots {
         Snapshots { taken: Vec::new(), every, next: every }
     }
 
-    /// Those that another run shares which goes on from the last of the first `count`.
+    /// The first `count` snapshots, for a run that resumes from the last of them.
     pub fn up_to(&self, count: usize) -> Snapshots {
         let taken = self.taken[..count].to_vec();
         let next = taken.last().map_or(0, |last| last.count) + self.every;
@@ -78,7 +77,7 @@ impl Snapshots {
 }
 
 impl Engine {
-    /// Whether a key stands in the queue because of the script alone. (What waited for a paused client does not.)
+    /// Whether a queued key comes directly from the script. False for an operation deferred by a paused client.
     pub(super) fn is_of_script(&self, key: Key) -> bool {
         match key.kind() {
             ENVIRONMENT => true,
@@ -90,7 +89,6 @@ impl Engine {
         }
     }
 
-    /// Keeps how the loop stands after it has done this.
     pub(super) fn take_snapshot(&mut self, key: Key) {
         let snapshot = Snapshot {
             key,
@@ -108,7 +106,7 @@ impl Engine {
     }
 }
 
-/// Whether an entry of this kind is known to have acted, or not, without the loop.
+/// Whether the event loop is not needed to tell that such an entry has acted: true for notes and global entries.
 pub(crate) fn is_silent(action: &Action) -> bool {
     matches!(action.target(), Target::Everything | Target::Remark(_))
 }

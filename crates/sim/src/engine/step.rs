@@ -1,4 +1,4 @@
-//! The event loop's steps: what one key of the queue does to one node, and what that node's effects do to the world.
+//! The event loop's steps: dispatches a queued key to its node, and applies the node's effects.
 
 use super::{Activation, Engine, message_id};
 use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
@@ -57,7 +57,7 @@ impl Engine {
         }
     }
 
-    /// The node is down from here on; what waited for a paused process finds none.
+    /// Crashes a node: cancels its timers and open write, and drops its backlog.
     fn stop(&mut self, key: Key, index: usize, kind: EventKind, entry: EntryId) {
         let event = self.next_index(index);
         let live = &mut self.nodes[index];
@@ -86,8 +86,8 @@ impl Engine {
         }
     }
 
-    /// What waited is handled in order of arrival, a nanosecond apart; but if the node stood still in the middle of a step,
-    /// it does the rest of that first.
+    /// Resumes a paused node. The node finishes any interrupted step first; otherwise its backlog is queued in order, a
+    /// nanosecond apart.
     fn resume(&mut self, key: Key, node: NodeId, index: usize, entry: EntryId) {
         let writes = self.open_write(index).is_some();
         let live = &mut self.nodes[index];
@@ -105,7 +105,7 @@ impl Engine {
         }
     }
 
-    /// What waited for a node is to be handled at this later instant.
+    /// Reschedules a backlog key to `later`, updating its message or timer record.
     fn put_off(&mut self, waiting: Key, index: usize, later: Instant) -> Key {
         match waiting.kind() {
             MESSAGE => {
@@ -120,15 +120,14 @@ impl Engine {
         waiting.moved(later)
     }
 
-    /// The node is busy for so long.
     fn be_busy(&mut self, key: Key, node: NodeId, index: usize, span: Ns) {
         let until = key.at + span;
         self.nodes[index].busy = until;
         self.enqueue(Key::wake(until, node));
     }
 
-    /// A step is done: the first that waits is handled. Or a write to disk is done: the step goes on. (One key, one step: two at one instant could not be told apart in
-    /// the total order.)
+    /// Ends a node's busy period: continues the step after a disk write, or handles the first backlog item. Takes only
+    /// one step, because two at one key could not be ordered.
     fn wake(&mut self, key: Key, node: NodeId, index: usize) {
         let live = &mut self.nodes[index];
         if live.is_paused || live.busy != key.at {
@@ -147,14 +146,14 @@ impl Engine {
             let now = self.put_off(waiting, index, key.instant());
             self.happen(now);
         }
-        // What turned out to be nothing to do has taken no time.
+        // If that took no time, schedule another wake-up for the rest of the backlog.
         let live = &self.nodes[index];
         if live.busy == Ns::ZERO && !live.backlog.is_empty() {
             self.be_busy(key, node, index, Ns(1));
         }
     }
 
-    /// Whether what comes to the node must wait; then it is put behind what waits already.
+    /// Adds the key to the node's backlog if the node is paused or busy. Returns whether it did.
     fn must_wait(&mut self, key: Key, index: usize) -> bool {
         let live = &mut self.nodes[index];
         let must = live.is_paused || live.busy > Ns::ZERO;
@@ -244,14 +243,14 @@ impl Engine {
         self.activate(key, client, index, EventKind::Op, Cause::Op(place));
     }
 
-    /// A client that waited for an answer, or was down when it should have called, begins again.
+    /// Schedules a client's next operation if the workload is closed-loop.
     fn ask_later_if_closed(&mut self, client: NodeId, now: Ns) {
         if client.is_client() && self.scenario.workload.is_closed() {
             self.ask_later(client, now);
         }
     }
 
-    /// The client's workload asks for its next operation after a pause that begins now.
+    /// Schedules the client's next workload operation, after a pause from `now`.
     fn ask_later(&mut self, client: NodeId, now: Ns) {
         let asked = self.trace.nodes.index(client).map_or(0, |index| self.nodes[index].asked);
         let workload = &self.scenario.workload;
@@ -261,7 +260,7 @@ impl Engine {
         );
     }
 
-    /// The client's workload asks for its next operation at this time.
+    /// Schedules the client's next workload operation, unless one is pending or the workload has ended.
     pub(super) fn ask_at(&mut self, client: NodeId, at: Ns) {
         let Some(index) = self.trace.nodes.index(client) else { return };
         let live = &mut self.nodes[index];
@@ -293,7 +292,7 @@ impl Engine {
         let crash = self.plan.crash_inside(id);
         self.nodes[index].is_up = crash.is_none();
         if crash.is_some() {
-            // What the handler believed of what never happened is nobody's to see.
+            // Discard the state before monitors see it: it reflects effects that the crash prevented.
             self.machine.memories.nodes[index].crash();
         }
         self.record(key, index, kind, cause);
@@ -310,7 +309,7 @@ impl Engine {
         }
     }
 
-    /// The effects of the handler that has just run happen, in order.
+    /// Applies the effects of the handler that just ran, in order.
     fn carry_out(&mut self, key: Key, me: NodeId, index: usize, event: u32) {
         for place in 0..self.machine.ctx.effects.len() {
             match self.machine.ctx.effects[place] {
@@ -331,7 +330,7 @@ impl Engine {
         }
     }
 
-    /// A step has come to a write to a slow disk: the node is busy until that is done.
+    /// Starts a write to a slow disk. The node is busy until it completes.
     fn write(&mut self, key: Key, me: NodeId, index: usize, event: u32, cause: Cause) {
         let lane = &mut self.trace.lanes[index];
         let step = if let Cause::Write(place) = cause { lane.writes[place as usize].step } else { event };
@@ -342,7 +341,7 @@ impl Engine {
         self.be_busy(key, me, index, span);
     }
 
-    /// The write that a node waits for, by its place.
+    /// The index of the disk write that the node is waiting for.
     fn open_write(&self, index: usize) -> Option<usize> {
         let writes = &self.trace.lanes[index].writes;
         writes.len().checked_sub(1).filter(|&last| writes[last].over == 0)
@@ -423,7 +422,7 @@ impl Engine {
         });
     }
 
-    /// The timer that an effect names by this place is no longer set, if it was.
+    /// Cancels the active timer, if any, whose value equals `ctx.timers[place]`.
     fn unset(&mut self, index: usize, event: u32, place: usize) {
         let (timer, line) = (self.machine.ctx.timers.at(place), &self.machine.lines[index]);
         let set = &mut self.nodes[index].timers;
@@ -432,7 +431,7 @@ impl Engine {
         }
     }
 
-    /// An operation returned that had not yet.
+    /// Records that an operation returned, and schedules the next one of a closed-loop workload.
     fn reply(&mut self, index: usize, event: u32, place: usize, now: Ns) {
         let op = &mut self.trace.lanes[index].ops[place];
         op.returned = Some(event);

@@ -1,4 +1,4 @@
-//! A traced run that tells of its calls as an untraced one does.
+//! Reports a traced run to an observer, in the same way as an untraced one.
 
 use super::Engine;
 use crate::ids::{EventId, OpSource};
@@ -9,13 +9,13 @@ use crate::time::Ns;
 use crate::trace::{Cause, EventKind};
 
 impl Engine {
-    /// Computes further, at most so many events, and tells of each.
+    /// Like `compute`, but reports each event to `watch`.
     pub fn compute_watched(&mut self, until: Ns, max_events: u64, watch: &mut Watch<'_>) -> Progress {
         self.machine.ctx.served.get_or_insert_default();
         for _ in 0..max_events {
             let known = self.trace.order.len();
             let progress = self.compute(until, 1);
-            // One key makes at most one activation, so the context still holds what that did.
+            // One key causes at most one activation, so the context still holds its effects.
             let is_activation =
                 |&&id: &&EventId| self.trace.event(id).is_some_and(|it| it.kind.is_activation());
             if let Some(&event) = self.trace.order[known..].iter().find(is_activation) {
@@ -71,7 +71,7 @@ impl Engine {
                 watch.end(*op, record.at(), self.machine.outcome(&**ret));
             }
         }
-        // A step that waits for its disk runs again, and says all of this again.
+        // A step that waits for its disk will run again, so report its served requests only then.
         if !self.trace.begins_write(event) {
             for &served in self.machine.ctx.served.iter().flatten() {
                 watch.observer.served(event.node, record.at(), served);

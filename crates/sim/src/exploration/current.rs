@@ -14,19 +14,19 @@ use crate::single_step::Local;
 #[doc(hidden)]
 pub use crate::compat::current::*;
 
-/// The state of the whole, where a run has come to.
+/// The global state at the moment that a run has reached.
 pub struct GlobalState<P: Protocol> {
-    /// Every node, servers first. Clocks stand at 0: where there is no time, they show none.
+    /// Every node, servers first. Clocks are reset to 0, because schedules have no time.
     pub nodes: Vec<Local<P>>,
-    /// Messages that may yet arrive, in the order in which they were sent: from whom, to whom, what they say.
+    /// Messages that may still arrive, as (sender, receiver, payload), in send order.
     pub under_way: Vec<(NodeId, NodeId, P::Msg)>,
     /// The servers that are cut off from the others, one bit each.
     pub cut_off: u32,
-    /// Of each client, whether it waits for an answer.
+    /// For each client, whether it is waiting for an answer.
     pub asking: Vec<bool>,
 }
 
-/// What a node holds, without its types.
+/// A node's type-erased state, disk and timers.
 struct AnyNodeState<'a> {
     state: Option<&'a dyn Any>,
     stable: &'a dyn Any,
@@ -40,7 +40,7 @@ pub struct Traffic {
     pub under_way: Vec<(MsgId, NodeId)>,
     /// The servers that are cut off from the others, one bit each.
     pub cut_off: u32,
-    /// Of each client, whether it waits for an answer.
+    /// For each client, whether it is waiting for an answer.
     pub asking: Vec<bool>,
 }
 
@@ -55,7 +55,7 @@ impl<P: Protocol> Run<P> {
         Some(local)
     }
 
-    /// The state of the whole at the moment that the run has reached, or why the explorer cannot start from it.
+    /// Returns the current global state, or the reason why the explorer cannot start from it.
     pub fn here(&self) -> Result<GlobalState<P>, String> {
         let Traffic { under_way, cut_off, asking } = self.traffic()?;
         let mut here = GlobalState { nodes: Vec::new(), under_way: Vec::new(), cut_off, asking };
@@ -72,7 +72,7 @@ impl<P: Protocol> Run<P> {
         Ok(here)
     }
 
-    /// The same without the nodes and the contents of messages.
+    /// Like `here`, but without node states and message payloads.
     pub fn traffic(&self) -> Result<Traffic, String> {
         self.engine.traffic()
     }
@@ -88,7 +88,6 @@ impl Engine {
         })
     }
 
-    /// A node's state, its disk and its timers.
     fn held_by(&self, node: NodeId) -> Option<AnyNodeState<'_>> {
         let index = self.trace.nodes.index(node)?;
         let (memory, line) = (self.machine.memory(index), &self.machine.lines[index]);
@@ -122,13 +121,13 @@ impl Engine {
         messages
     }
 
-    /// Of each client, whether it waits for an answer.
     fn waiting_clients(&self) -> Vec<bool> {
         let clients = self.trace.lanes.iter().skip(usize::from(self.trace.nodes().servers));
         clients.map(|lane| lane.ops.last().is_some_and(|op| op.returned.is_none())).collect()
     }
 
-    /// The servers on one side of the cut, if there is one; the other side is that of the clients, or of the last server.
+    /// A bit mask of the servers that are partitioned from the last node (a client, if there are any). Fails unless the
+    /// cut links form a clean two-way partition.
     fn cut_off(&self) -> Result<u32, String> {
         let (trace, nodes) = (self.trace(), self.trace().nodes());
         let now = Key::end_of(trace.reached()).instant();

@@ -1,9 +1,8 @@
-//! What a protocol says of itself to whoever goes through all its schedules: what must never be, said of states and not
-//! of runs.
+//! The properties that a protocol declares for the explorer. They are predicates on states, not on runs.
 //!
-//! A [`crate::monitor::Monitor`] watches one run and may remember what it likes. To go through all runs, what is remembered
-//! must be part of a state, or two histories would be taken for one: so a property over time is told as [`Milestone`]s that a
-//! state makes true for ever (one leads term 3, one has decided 7), of which no two may contradict each other.
+//! A [`crate::monitor::Monitor`] watches one run and can keep any history. The explorer merges equal states, so all
+//! history that matters must be part of the state. Properties over time are therefore expressed as [`Milestone`]s:
+//! permanent facts, such as "A leads term 3", of which no two may conflict.
 
 use std::collections::BTreeMap;
 
@@ -12,54 +11,53 @@ use crate::ids::{NodeId, Nodes};
 use crate::protocol::Protocol;
 use crate::single_step::Local;
 
-/// Something that has been so once, and so has been so for ever after.
+/// A fact that is remembered for ever once a state makes it true. Two milestones conflict if they agree in `property`
+/// and `about`, but differ in `is`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Milestone {
-    /// The property that two milestones break which are about one thing and say two: the name of the protocol's monitor.
+    /// The property that a conflict violates, named like the protocol's monitor.
     pub property: &'static str,
-    /// What it is about: a term, an index, a transaction.
+    /// The subject, such as a term, index or transaction.
     pub about: u64,
-    /// What it says: a node, a value's digest.
+    /// The value for that subject, such as a node or a digest.
     pub is: u64,
-    /// The same as a clause: `A leads term 1`.
+    /// The fact as a clause: `A leads term 1`.
     pub text: String,
 }
 
 /// A state of the whole system.
 #[derive(Debug)]
 pub struct World<'a, P: Protocol> {
-    /// The protocol, for its configuration.
     pub protocol: &'a P,
     /// Every node, servers first.
     pub nodes: Vec<(NodeId, &'a Local<P>)>,
-    /// All that has been so once.
+    /// All milestones reached so far.
     pub milestones: Vec<&'a Milestone>,
 }
 
-/// What was broken, in a sentence.
+/// A violated property, with an explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Broken {
-    /// The property, as the protocol's monitor is called.
+    /// Named like the protocol's monitor.
     pub property: &'static str,
-    /// What is wrong.
     pub text: String,
 }
 
-/// What an object holds, as text by text: a store's values by their keys.
+/// The state of a sequential specification: values by key.
 pub type Contents = BTreeMap<String, String>;
 
-/// The object that clients' calls are held to, as if one came after another: what a call then does, and what it returns.
+/// A sequential specification: applies one operation and returns its result.
 pub type Object<P> = fn(&mut Contents, &<P as Protocol>::Op) -> <P as Protocol>::Ret;
 
-/// The property of a system whose clients see its [`Object`]: each call seems to take effect at one moment between its
-/// beginning and its answer (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). It is
-/// watched where it is asked for, because what clients have seen so far is then part of a state.
+/// Linearizability with respect to the protocol's [`Object`]: each call seems to take effect at one moment between its
+/// beginning and its answer (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*,
+/// 1990). Checked only on request, because it makes the clients' history part of the state.
 pub const LINEARIZABLE: &str = "linearizable";
 
-/// Other names for nodes: each node's new name. Clients keep theirs.
+/// A renaming of nodes, for symmetry reduction. Clients map to themselves.
 pub type Names<'a> = dyn Fn(NodeId) -> NodeId + 'a;
 
-/// A list that has a place for each server, from this one on, as it is when servers are called otherwise.
+/// Applies a renaming to a list with one item per server, starting at server `first`.
 pub fn permuted<T: Clone>(list: &[T], first: u16, names: &Names<'_>) -> Vec<T> {
     let mut permuted = list.to_vec();
     for (number, item) in (first..).zip(list) {
@@ -71,106 +69,104 @@ pub fn permuted<T: Clone>(list: &[T], first: u16, names: &Names<'_>) -> Vec<T> {
     permuted
 }
 
-/// The same of a word that has a bit for each server, from this one on.
+/// Applies a renaming to a mask with one bit per server, starting at server `first`.
 pub fn permuted_bits(bits: u32, first: u16, names: &Names<'_>) -> u32 {
     let of = |place: u16| names(NodeId::server(first + place)).number().saturating_sub(first);
     (0..32).filter(|place| bits >> place & 1 == 1).map(|place| 1 << of(place)).sum()
 }
 
-/// A number that can be set where a small system is explored: its name, what it means, and its usual value.
+/// A numeric setting of a model: its name, help text and default value.
 pub type Setting = (&'static str, &'static str, u64);
 
 /// A small system, whose schedules can all be searched.
 #[derive(Debug)]
 pub struct System<P: Protocol> {
-    /// What the protocol is set to.
     pub params: P::Params,
-    /// How many servers there are.
     pub servers: u64,
-    /// What each client calls, one call after the answer to the one before.
+    /// Each client's operations, called one at a time.
     pub calls: Vec<Vec<String>>,
 }
 
-/// A protocol that brings a small system of its own: `lightcone explore` then knows it by its name.
+/// A protocol that defines a small system, so that `lightcone explore` can search it by name.
 pub trait Modelled: Explored {
-    /// What can be set about the system. A setting that every system has (`lightcone explore --list` ends with them) can be
-    /// given another usual value here.
+    /// The system's settings. Listing a common setting here (see the end of `lightcone explore --list`) overrides its
+    /// default.
     const SETTINGS: &'static [Setting];
-    /// What breaks a property: settings, as on the command line, and the property. This is what variants are there to show, and
-    /// a test makes sure that it is so. Without them nothing must break.
+    /// Settings that break a property, each with that property's name. A test checks that they do, and that nothing
+    /// breaks without them.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] = &[];
 
-    /// The system for these settings, or a sentence on what is wrong with them.
+    /// Builds the system, reading settings by name through `set`. Returns a message if they are invalid.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Self>, String>;
 }
 
-/// A protocol that can be gone through.
+/// A protocol that declares properties for the explorer.
 pub trait Explored: Protocol {
-    /// The properties that [`Explored::milestones`], [`Explored::always`] and [`Explored::between`] speak of.
+    /// The names of the properties that [`Explored::milestones`], [`Explored::always`] and [`Explored::between`] check.
     const PROPERTIES: &'static [&'static str];
 
-    /// Whether [`Explored::always`] has anything to say: it is asked of every state.
+    /// Set this if [`Explored::always`] is implemented, to have it called on every state.
     const LOOKS_AT_ALL: bool = false;
 
-    /// What a node's state makes true for ever. Asked once of each state of a node, whatever the others do.
+    /// The milestones that a node's state establishes. Called once per distinct node state.
     fn milestones(&self, _me: NodeId, _local: &Local<Self>) -> Vec<Milestone> {
         Vec::new()
     }
 
-    /// Whether a state of the whole is as every state must be.
+    /// Checks the invariants of a global state.
     fn always(&self, _world: &World<'_, Self>) -> Result<(), Broken> {
         Ok(())
     }
 
-    /// The same of one property alone. Only a protocol that can break several properties in one state need say it: otherwise the
-    /// first that [`Explored::always`] names hides the others.
+    /// Checks one invariant of a global state. Override this if one state can break several, since [`Explored::always`]
+    /// reports only the first.
     fn holds(&self, property: &str, world: &World<'_, Self>) -> Result<(), Broken> {
         self.always(world).or_else(|broken| if broken.property == property { Err(broken) } else { Ok(()) })
     }
 
-    /// Whether [`Explored::between`] has anything to say: it is asked of every step.
+    /// Set this if [`Explored::between`] is implemented, to have it called on every step.
     const LOOKS_BETWEEN: bool = false;
 
-    /// Whether a step from one state of the whole to the next is as every step must be.
+    /// Checks a transition between two global states.
     fn between(&self, _before: &World<'_, Self>, _after: &World<'_, Self>) -> Result<(), Broken> {
         Ok(())
     }
 
-    /// What must be so of some node in some schedule, or the system promises nothing by never breaking anything. At most 32.
+    /// Conditions that some node must reach in some schedule, so that the invariants do not hold vacuously. At most 32.
     const SOMETIMES: &'static [&'static str] = &[];
 
-    /// Those of [`Explored::SOMETIMES`] that a node's state makes true. Asked once of each state of a node.
+    /// The conditions of [`Explored::SOMETIMES`] that a node's state meets. Called once per distinct node state.
     fn sometimes(&self, _me: NodeId, _local: &Local<Self>) -> Vec<&'static str> {
         Vec::new()
     }
 
-    /// The object that its clients' calls are held to, if there is one: see [`LINEARIZABLE`].
+    /// The sequential specification for checking [`LINEARIZABLE`], if there is one.
     const OBJECT: Option<Object<Self>> = None;
 
-    /// Whether nothing is left to do where nothing can happen any more; otherwise the system is stuck.
+    /// Whether a state with no possible step is a valid end. If not, the system is stuck.
     fn may_end(&self, _world: &World<'_, Self>) -> bool {
         true
     }
 
-    /// Whether a node's state lies within what is gone through. A bound on a counter makes a finite model of an infinite
-    /// one, as a constraint does in TLC: states beyond it are neither counted nor gone on from.
+    /// Whether a node's state is within the search bounds. Like a state constraint in TLC, this makes an infinite model
+    /// finite: states outside are neither counted nor expanded.
     fn is_within(&self, _me: NodeId, _local: &Local<Self>) -> bool {
         true
     }
 
-    /// Whether a node takes a message that has come; until it does, the message waits. (In a run it comes when it comes, and
-    /// a protocol that cannot use it yet must keep it.)
+    /// Whether the node is ready for this message; until then, the message waits. Applies only to the explorer: in a
+    /// run, the protocol must buffer early messages itself.
     fn takes(&self, _me: NodeId, _local: &Local<Self>, _msg: &Self::Msg) -> bool {
         true
     }
 
-    /// Whether a node sees at once, within the step that sends it, whatever is sent to it: for specifications in which a
-    /// rule reads all that was ever sent.
+    /// Whether messages to this node are delivered within the step that sends them. For specifications whose rules read
+    /// all messages ever sent.
     fn sees_at_once(&self, _node: NodeId) -> bool {
         false
     }
 
-    /// Whether [`Explored::always`], where it once refuses a state, refuses all that come after it.
+    /// Whether a state that fails [`Explored::always`] has only successors that fail it too.
     const STAYS_BROKEN: bool = !Self::LOOKS_AT_ALL;
 
     /// Whether [`Explored::always`] and [`Explored::between`] cannot tell two states of one node apart, milestones left aside.
@@ -178,19 +174,19 @@ pub trait Explored: Protocol {
         one == other
     }
 
-    /// Groups of servers of which any may change places with any other of its group, and nothing but names is different:
-    /// what a server does must not depend on the order of the names in a group. Or why there are none.
+    /// Groups of symmetric servers, or the reason why there are none. Behaviour must not depend on the order of the
+    /// names within a group.
     fn interchangeable(&self, _nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
         Err("it does not say which of its nodes are interchangeable")
     }
 
-    /// A node's state as it is when nodes are called otherwise. [`Explored::milestones`] tells of both the same in the same
-    /// order.
+    /// Applies a renaming to a node's state. [`Explored::milestones`] must return corresponding milestones, in the same
+    /// order, for both states.
     fn renamed(&self, local: &Local<Self>, _names: &Names<'_>) -> Local<Self> {
         local.clone()
     }
 
-    /// What a message says when nodes are called otherwise.
+    /// Applies a renaming to a message.
     fn renamed_msg(&self, msg: &Self::Msg, _names: &Names<'_>) -> Self::Msg {
         msg.clone()
     }

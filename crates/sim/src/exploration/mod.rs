@@ -1,4 +1,4 @@
-//! What a search through every schedule needs of the simulation.
+//! The simulator's support for the explorer, which searches all schedules.
 
 pub mod current;
 pub mod explored;

@@ -1,8 +1,7 @@
-//! Monitors that follow from what a protocol says of itself for the search through its schedules: so an invariant is written
-//! once, as an [`Explored`] property, and watched in runs as well.
+//! Derives monitors from a protocol's [`Explored`] properties, so that an invariant is written once for searches and
+//! runs.
 //!
-//! A run shows no more than states and disks: what a property says of timers and clocks ([`Local::timers`], [`Local::clock`])
-//! is not seen here.
+//! Monitors see only states and disks, not [`Local::timers`] or [`Local::clock`].
 
 use std::any::Any;
 use std::rc::Rc;
@@ -14,10 +13,10 @@ use crate::monitor::{Monitor, Report, Seen};
 use crate::protocol::any::cast;
 use crate::sorted::{Map, Set};
 
-/// A monitor for each property of a protocol: the answer to [`crate::protocol::Protocol::monitors`].
+/// Returns one monitor per property, for use in [`crate::protocol::Protocol::monitors`].
 ///
-/// What two milestones contradict is reported once. What a state breaks is reported when it breaks, and not again before it has
-/// held in between.
+/// A milestone conflict is reported once per subject. An invariant is reported each time that it goes from holding to
+/// broken.
 pub fn monitors<P: Explored>() -> Vec<Box<dyn Monitor<P>>> {
     let mut monitors: Vec<Box<dyn Monitor<P>>> = Vec::new();
     for property in P::PROPERTIES {
@@ -45,7 +44,7 @@ impl<'a> AnyWorld<'a> {
     }
 }
 
-/// What a [`Watch`] asks of a protocol.
+/// The type-erased part of `Explored` that a monitor needs.
 trait Properties {
     fn before_start(&self, node: NodeId) -> AnyLocal;
     fn reached(&self, node: NodeId, local: &dyn Any) -> Vec<Milestone>;
@@ -53,7 +52,7 @@ trait Properties {
     fn check_step(&self, before: &AnyWorld<'_>, after: &AnyWorld<'_>) -> Result<(), Broken>;
 }
 
-// The conditions are constant: for most protocols, what follows them is not compiled.
+// The `const` conditions avoid compiling the checks for protocols that do not use them.
 impl<P: Explored> Properties for P {
     fn before_start(&self, node: NodeId) -> AnyLocal {
         shared(Local::new(self, node))
@@ -82,7 +81,7 @@ struct Watch {
     property: &'static str,
     checks_states: bool,
     checks_steps: bool,
-    /// Every node as it was last seen, servers first, and the event since which it has been so.
+    /// Each node's latest state, servers first, and the event that last changed it.
     nodes: Vec<(AnyLocal, Option<EventId>)>,
     milestones: Milestones,
     is_broken: bool,
@@ -120,7 +119,7 @@ impl Watch {
         }
     }
 
-    /// A node's place, and the node as it was last seen.
+    /// Returns a node's index and latest known state.
     fn last_seen(
         &mut self,
         protocol: &dyn Properties,
@@ -133,7 +132,7 @@ impl Watch {
         names.index(node).map(|place| (place, &*self.nodes[place].0))
     }
 
-    /// The whole, without some nodes.
+    /// The global state, omitting the nodes at the indices `without`.
     fn world(&self, names: Nodes, without: &[usize]) -> AnyWorld<'_> {
         let nodes = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
         let nodes = nodes.map(|(place, (local, _))| (names.at(place), &**local)).collect();
@@ -188,18 +187,18 @@ impl Watch {
     }
 }
 
-/// All that has been so once.
+/// The milestones reached so far in a run.
 #[derive(Clone, Default)]
 struct Milestones {
-    /// How many were reached before, and the event at which it was.
+    /// Each milestone's position in the order reached, and the event that reached it.
     reached: Map<Milestone, (usize, EventId)>,
-    /// What contradictions were reported about.
+    /// The subjects (`about`) for which a conflict has been reported.
     reported: Set<u64>,
 }
 
 impl Milestones {
-    /// Something has become so. What it contradicts of this property, if that has not been reported: a sentence, and the event
-    /// at which the other became so.
+    /// Records a milestone. If it causes an unreported conflict in `property`, returns a description and the earlier
+    /// milestone's event.
     fn add(&mut self, property: &str, milestone: Milestone, event: EventId) -> Option<(String, EventId)> {
         let Milestone { about, is, .. } = milestone;
         let first = Milestone { is: 0, text: String::new(), ..milestone.clone() };

@@ -1,10 +1,10 @@
-//! One node taking one step apart from any run: for whoever goes through every schedule.
+//! Runs one step of one node outside a run, for the explorer.
 //!
-//! It is the activation of a run, with two differences. What a run leaves to chance is asked of whoever goes through the
-//! schedules ([`Answers`]), so that every answer can be gone through; and how long a timer takes is not drawn at all, for
-//! where there is no time, any timer that is set may be the next to fire. Where clocks tick ([`Local::ticks`]), a timer fires no
-//! sooner than its shortest span has passed on the node's own clock, and any time after. What would tell one of a node's steps from a like
-//! one, the numbers of its events, messages and timers, is no part of a [`Local`]: it shapes no future.
+//! There are two differences from a run. Random picks come from [`Answers`], so that the explorer can enumerate them.
+//! Timer durations are not drawn: any timer that is set may fire next. If clocks tick ([`Local::ticks`]), a timer may
+//! fire at any time after its minimum duration on the node's clock.
+//!
+//! A [`Local`] omits event, message and timer numbers, which do not affect future behaviour.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -15,16 +15,15 @@ use crate::protocol::any_ctx::{AnyCtx, Setting};
 use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
 use crate::time::Ns;
 
-/// Answers to what a protocol picks: those given beforehand, and 0 for all that follow.
+/// Predetermined results for a protocol's random picks. Further picks return 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Answers {
     given: Vec<u64>,
-    /// Below what each answer had to be, as it was asked.
+    /// The exclusive upper bound of each pick so far.
     bounds: Vec<u64>,
 }
 
 impl Answers {
-    /// The next answer.
     pub(crate) fn next(&mut self, bound: u64) -> u64 {
         let place = self.bounds.len();
         self.bounds.push(bound.max(1));
@@ -34,18 +33,16 @@ impl Answers {
         self.given[place]
     }
 
-    /// What was answered.
     pub fn given(&self) -> &[u64] {
         &self.given
     }
 
-    /// The same answers, to be given once more.
+    /// Returns these answers, rewound to the first pick.
     pub fn again(&self) -> Answers {
         Answers { given: self.given.clone(), bounds: Vec::new() }
     }
 
-    /// The answers that come after these, if the same is asked again: the last that can be more is one more. `None`: these
-    /// were the last.
+    /// The next combination of answers in lexicographic order; `None` after the last.
     pub fn following(&self) -> Option<Answers> {
         let asked = self.bounds.len();
         let place = (0..asked).rev().find(|&place| self.given[place] + 1 < self.bounds[place])?;
@@ -55,22 +52,21 @@ impl Answers {
     }
 }
 
-/// All of a node that shapes its future.
+/// The parts of a node that determine its future behaviour.
 pub struct Local<P: Protocol> {
     /// Volatile state; `None` while the node is down.
     pub state: Option<P::State>,
-    /// What its disk holds.
     pub stable: P::Stable,
-    /// The timers that are set, in an order that says nothing.
+    /// The timers that are set. Their order is irrelevant.
     pub timers: Vec<P::Timer>,
-    /// Where clocks tick, for each timer what the clock shows when it may fire; zero once it may.
+    /// The earliest firing time of each timer, or zero once it may fire. Empty unless clocks tick or the network is
+    /// synchronous.
     due: Vec<Ns>,
-    /// What its clocks show.
+    /// The value of both the wall clock and the monotonic clock.
     pub clock: Ns,
-    /// By how much they go on at a time; `None`: they stand still, and a timer may fire whenever it is set.
+    /// The length of one tick; `None`: clocks stand still, and timers may fire at any time.
     pub ticks: Option<Ns>,
-    /// Whether the network is synchronous: time then goes on without showing on clocks, and a timer that is set may fire
-    /// once it has gone on, however long the timer is.
+    /// Whether the network is synchronous. Ticks then leave the clock unchanged, and any timer may fire after one tick.
     pub is_synchronous: bool,
 }
 
@@ -90,7 +86,7 @@ impl<P: Protocol> Local<P> {
         Local { state, stable, timers, due, clock: Ns::ZERO, ticks: None, is_synchronous: false }
     }
 
-    /// Time goes on: by one unit of its clocks, where they show it.
+    /// Advances time by one tick, and marks the timers that become due.
     pub fn tick(&mut self) {
         if !self.is_synchronous {
             self.clock = self.clock + self.ticks.unwrap_or_default();
@@ -121,7 +117,7 @@ impl<P: Protocol> Local<P> {
         }
     }
 
-    /// The node stops: what is volatile is gone.
+    /// Discards the volatile state and all timers.
     pub fn crash(&mut self) {
         self.state = None;
         self.timers.clear();
@@ -140,9 +136,9 @@ fn place_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
     None
 }
 
-// What follows needs no types, so it is compiled once for all protocols.
+// The helpers below are not generic, so they are compiled once.
 
-/// How long a timer has been due is nothing that shapes the future.
+/// Zeroes expired deadlines, so that states do not differ by how long a timer has been due.
 fn mark_due(due: &mut [Ns], now: Ns) {
     due.iter_mut().filter(|due| **due <= now).for_each(|due| *due = Ns::ZERO);
 }
@@ -166,7 +162,7 @@ fn due_at(due: &[Ns], place: Option<usize>) -> Ns {
     place.and_then(|place| due.get(place).copied()).unwrap_or_default()
 }
 
-// Derived, these would ask the same of `P`.
+// Written by hand, because derives would require the same traits of `P`.
 impl<P: Protocol> Clone for Local<P> {
     fn clone(&self) -> Local<P> {
         Local {
@@ -238,42 +234,27 @@ impl<P: Protocol> fmt::Debug for Local<P> {
     }
 }
 
-/// What sets a node going.
+/// The input of a step.
 #[derive(Debug)]
 pub enum Trigger<'a, P: Protocol> {
-    /// It starts.
     Boot,
-    /// A message arrives.
-    Message {
-        /// From whom.
-        from: NodeId,
-        /// What it says.
-        msg: &'a P::Msg,
-    },
-    /// A timer fires that is set.
+    Message { from: NodeId, msg: &'a P::Msg },
     Timer(&'a P::Timer),
-    /// A client is asked for an operation.
-    Op {
-        /// Its identity.
-        id: OpId,
-        /// Which.
-        op: &'a P::Op,
-    },
+    Op { id: OpId, op: &'a P::Op },
 }
 
-/// What one step did.
+/// The result of one step.
 #[derive(Debug)]
 pub struct StepResult<P: Protocol> {
-    /// Its effects, in order.
     pub effects: Vec<EffectOf<P>>,
-    /// What was answered to its picks.
+    /// The results of the step's random picks.
     pub answers: Answers,
-    /// How many effects it would have had without a crash.
+    /// The number of effects that the step would have had without a crash.
     pub effects_in_all: u32,
 }
 
-/// Lets one node take one step. With `crash_after` it crashes inside, after so many effects; a node that is down only
-/// starts.
+/// Runs one step of a node. With `crash_after`, the node crashes after that many effects. A node that is down boots,
+/// whatever the trigger.
 pub fn step<P: Protocol>(
     protocol: &P,
     nodes: Nodes,

@@ -1,8 +1,8 @@
-//! How long a message takes: samples from the named distributions, the same bits on every target.
+//! Samples message latencies from distributions, with identical results on every target.
 //!
 //! Logarithm, exponential and root come from pure-Rust `libm`, and every sample is rounded to nanoseconds at once. The
 //! normal variate is Marsaglia's polar method over these, and not `rand_distr`'s ziggurat: its tables are 4 kB that do
-//! not compress, in a part of the page that every reader loads. Tests hold the samples to `statrs`.
+//! not compress, in a part of the page that every reader loads. Tests check the samples against `statrs`.
 
 use std::fmt;
 
@@ -13,13 +13,13 @@ use crate::ids::{MsgId, NodeId};
 use crate::scenario::Latency;
 use crate::time::Ns;
 
-/// No sample of a distribution with a heavy tail is longer: an hour.
+/// The cap on samples from heavy-tailed distributions: one hour, in ns.
 const LONGEST: f64 = 3_600e9;
 /// The 0.99 quantile of the standard normal distribution.
 const NORMAL_P99: f64 = 2.326_347_874_040_841;
 
 impl Latency {
-    /// How long the n-th message of a link takes: exactly what a run with this chance draws for it.
+    /// The latency that a run with this `chance` draws for the n-th message of a link.
     pub fn of_message(&self, chance: Chance, from: NodeId, to: NodeId, n: u32) -> Ns {
         self.sample(chance.latency(MsgId::new(from, n), to, n))
     }
@@ -50,7 +50,7 @@ impl Latency {
         Ns(ns.max(1))
     }
 
-    /// What about half of all messages take, for those who draw.
+    /// A typical latency: about the median, but the minimum for Pareto and the middle list item for empirical data.
     pub fn usual(&self) -> Ns {
         match self {
             Latency::Constant(span) => *span,
@@ -78,7 +78,7 @@ impl fmt::Display for Latency {
     }
 }
 
-/// Even in (0, 1].
+/// Draws uniformly from `(0, 1]`.
 fn unit(draw: &mut Draw) -> f64 {
     ((draw.next_u64() >> 11) + 1) as f64 / (1u64 << 53) as f64
 }

@@ -1,4 +1,4 @@
-//! What the network does with a message: how long it takes, and what befalls it on the way.
+//! Decides each message's fate: its latency, and whether it is lost, cut, duplicated or altered.
 
 pub mod latency;
 pub(crate) mod rewrite;
@@ -28,12 +28,12 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    /// When a message has left that is handed to the link now, or `None` if the queue has no room for it. `leaving` is
-    /// when those before it will have left: a state of the sender's end.
+    /// Queues a message and returns when its transmission ends; `None` if the queue is full. `leaving` holds those
+    /// times for the messages already queued.
     pub fn leave(&self, leaving: &mut Vec<Ns>, now: Ns, size: u32) -> Option<Ns> {
         let Some(bandwidth) = self.bandwidth else { return Some(now) };
         leaving.drain(..leaving.partition_point(|&left| left <= now));
-        // The first of them is leaving, and the others wait.
+        // The first message is being transmitted, and does not count towards the limit.
         if self.queue.is_some_and(|most| leaving.len() > most as usize) {
             return None;
         }
@@ -44,14 +44,14 @@ impl Link {
     }
 }
 
-/// A number of nanoseconds between `c` thousandths of the most and the most, at least 1.
+/// Draws a duration between `most * c / 1000` and `most`, at least 1 ns.
 pub(crate) fn share(mut draw: Draw, c: u32, most: Ns) -> Ns {
     let least = (u128::from(most.0) * u128::from(c) / 1_000) as u64;
     Ns((least + below(&mut draw, most.0 - least + 1)).max(1))
 }
 
 impl Timing {
-    /// How long the step takes that a node begins with this activation. `scripted` is what the script says, or 0.
+    /// The duration of a node's step. `scripted` overrides the timing model, unless it is 0.
     pub(crate) fn step_time(self, chance: Chance, node: NodeId, activation: u32, scripted: Ns) -> Ns {
         match self {
             Timing::SemiSynchronous { c, steps, .. } if scripted == Ns::ZERO && steps > Ns::ZERO => {
@@ -62,21 +62,21 @@ impl Timing {
     }
 }
 
-/// All links, by (sender, receiver) index.
+/// The default link properties, and overrides by (sender, receiver).
 #[derive(Clone, Debug)]
 pub(crate) struct Links {
     usual: Link,
     special: Vec<((NodeId, NodeId), Link)>,
     cut_rule: CutRule,
     timing: Timing,
-    /// In which place a node is, and how far places are apart.
+    /// The index of each node's place. `away` holds the delays between places.
     places: Map<NodeId, usize>,
     away: Vec<Vec<Ns>>,
 }
 
 impl Links {
     pub fn new(network: &Network) -> Links {
-        // Who promises a bound on delays has no queue that could break it.
+        // Bandwidth applies only to asynchronous timing: queuing could break the other models' delay bounds.
         let is_free = network.timing == Timing::Asynchronous;
         let usual = Link {
             latency: network.latency.clone(),
@@ -112,7 +112,7 @@ impl Links {
         self.special.iter().find(|(ends, _)| *ends == (from, to)).map_or(&self.usual, |(_, link)| link)
     }
 
-    /// How much longer a message takes because it goes to another place.
+    /// The extra latency between the places of two nodes.
     fn apart(&self, from: NodeId, to: NodeId) -> Ns {
         let (Some(&one), Some(&other)) = (self.places.get(&from), self.places.get(&to)) else {
             return Ns::ZERO;
@@ -121,7 +121,7 @@ impl Links {
         away.copied().filter(|_| one != other).unwrap_or_default()
     }
 
-    /// When a message arrives if nothing befalls it.
+    /// A message's arrival time, before script entries and cuts are applied.
     fn arrival(&self, chance: Chance, sending: Sending, link: &Link) -> Ns {
         let Sending { id, to, link_count: n, sent: (sent, _), left, .. } = sending;
         let draw = chance.latency(id, to, n);
@@ -141,25 +141,25 @@ impl Links {
 pub(crate) struct Sending {
     pub id: MsgId,
     pub to: NodeId,
-    /// Which message of its link it is, counted from 1.
+    /// The message's number on its link, counted from 1.
     pub link_count: u32,
     pub sent: Instant,
-    /// When it has left the sender's end of its link; `None`: the queue there had no room.
+    /// The time at which transmission ends; `None` if the link's queue was full.
     pub left: Option<Ns>,
     /// The sender's event, by index.
     pub event: u32,
 }
 
-/// What was decided of a message: its record, its copies and forged forms, and the script entries that acted.
+/// The by-products of deciding a message's fate: its copies and forgeries, and the script entries that acted.
 #[derive(Debug, Default)]
 pub(crate) struct SendResult {
     pub copies: Vec<(u32, MessageRecord)>,
     pub acted: Vec<EntryId>,
-    /// Forms that were forged on the way, and are still to be sent on it.
+    /// Forgeries made in flight, whose own fates are still to be decided.
     forged: Vec<(Sending, Transit)>,
 }
 
-/// All that decides what becomes of a message.
+/// The inputs that decide a message's fate.
 pub(crate) struct Decider<'a> {
     pub chance: Chance,
     pub links: &'a Links,
@@ -168,20 +168,23 @@ pub(crate) struct Decider<'a> {
     pub rewrite: &'a mut dyn Rewrites,
 }
 
-/// What leaves a node in the place of what it says.
+/// The variant of a message that actually leaves its sender.
 enum Outgoing {
-    /// The message itself.
     Itself,
-    /// This form of it.
-    Form { copy: u32, by_hand: bool },
-    /// Nothing.
-    Nothing { by_hand: bool },
-    /// What its receiver throws away.
+    /// A forged or corrupted variant.
+    Form {
+        copy: u32,
+        by_hand: bool,
+    },
+    Nothing {
+        by_hand: bool,
+    },
+    /// Corrupted beyond use, and treated as lost.
     Garbage,
 }
 
 impl Decider<'_> {
-    /// Decides what becomes of a message, but for what only its receiver's fate can tell (that it is down, or paused).
+    /// Decides a message's fate, except for a crashed or paused receiver, which is handled on arrival.
     pub fn decide(&mut self, sending: Sending, decided: &mut SendResult) -> MessageRecord {
         let Sending { id, to, link_count: n, sent, .. } = sending;
         let link = self.links.get(id.node, to);
@@ -209,7 +212,7 @@ impl Decider<'_> {
             self.copy(link, sending, (CHANCE_COPY, sent), decided);
         }
         for touch in touches(self.plan, id).iter().filter(|touch| touch.what == TouchKind::Duplicate) {
-            // Only what is still on its way can be copied.
+            // Only a message that is still in flight can be copied.
             if form == 1 && sent <= touch.at && touch.at <= record.fate.lost.min(record.fate.at) {
                 decided.acted.push(touch.entry);
                 self.copy(link, sending, (copy_number(touch.entry), touch.at), decided);
@@ -222,7 +225,7 @@ impl Decider<'_> {
         record
     }
 
-    /// What leaves the node: what it says, unless it is byzantine then, or the network alters it as it sets out.
+    /// Applies the sender's Byzantine behaviour and random corruption to an outgoing message.
     fn leaves(&mut self, link: &Link, sending: Sending, decided: &mut SendResult) -> Outgoing {
         let Sending { id, to, sent, link_count: n, .. } = sending;
         let (mut copy, mut by_hand) = (1, false);
@@ -255,7 +258,7 @@ impl Decider<'_> {
         if copy == 1 { Outgoing::Itself } else { Outgoing::Form { copy, by_hand } }
     }
 
-    /// The way of a message or copy that nobody touches.
+    /// Draws the arrival time and random loss of a message or copy, ignoring the script.
     #[inline]
     fn way(&self, link: &Link, sending: Sending) -> Transit {
         let Sending { id, to, link_count: n, sent, .. } = sending;
@@ -287,7 +290,7 @@ impl Decider<'_> {
                 CutRule::InFlight => sent,
                 CutRule::AtArrival => fate.at,
             };
-            // A message that stands still for ever is stopped by no cut: it waits, and is cut if it is let go.
+            // Cuts do not affect a message that is held for ever.
             if fate.at != NEVER
                 && let Some(cut) = self.plan.cut_between(id.node, to, watched_from, fate.at)
             {
@@ -297,7 +300,7 @@ impl Decider<'_> {
         MessageRecord { to, event, sent, natural, fate, by_hand, arrived: Ns::NEVER }
     }
 
-    /// Applies all that a person does to a message on its way. Returns whether any touch found it.
+    /// Applies the script to a message in flight. Returns whether an entry aimed at this message took effect.
     #[cold]
     fn change(&mut self, sending: Sending, way: &mut Transit, decided: &mut SendResult) -> bool {
         let mut by_hand = false;
@@ -319,7 +322,7 @@ impl Decider<'_> {
         by_hand
     }
 
-    /// A person puts a forged form in the place of what is on its way, and has not been cut off by then.
+    /// Replaces a message in flight with a scripted forgery, unless it is already cut off. Returns whether it did.
     fn rewrite(
         &mut self,
         sending: Sending,
@@ -347,7 +350,7 @@ fn touches(plan: &Plan, id: MsgId) -> &[Touch] {
     if plan.messages.is_empty() { &[] } else { plan.messages.get(&id).map_or(&[], Vec::as_slice) }
 }
 
-/// Something that may change a message's way, at its time.
+/// A scripted change to a message in flight.
 #[derive(Clone, Copy, Debug)]
 enum Change {
     HoldAll(Instant),
@@ -355,7 +358,8 @@ enum Change {
     Touch(Touch),
 }
 
-/// All that may change the way of a message, in order of time: touches by hand, and spans in which everything waits.
+/// The changes that may affect a message, in order of time: entries aimed at it, and the starts and ends of hold-all
+/// periods.
 fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change> {
     let touches = touches(plan, id);
     let mut changes: Vec<(Instant, Change)> =
@@ -370,21 +374,21 @@ fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change
     changes.into_iter().map(|(_, change)| change).collect()
 }
 
-/// A message's way, as the person changes it.
+/// The state of a message in flight while script entries are applied to it.
 #[derive(Debug)]
 struct Transit {
     sent: Instant,
-    /// When it would arrive if nothing befell it.
+    /// The arrival time without interventions.
     natural: Instant,
-    /// When it arrives; [`NEVER`] while it stands still.
+    /// The current arrival time; [`NEVER`] while the message is held.
     arrival: Instant,
-    /// How much of the way is left while it stands still.
+    /// The remaining travel time while the message is held.
     left: Ns,
-    /// Whether it stands still because a person held this very message.
+    /// Whether the message is held individually, not just by a hold-all.
     is_held_by_hand: bool,
-    /// When a person dropped it.
+    /// The instant at which the script dropped the message.
     dropped: Option<Instant>,
-    /// Whether chance loses it, if no person delivers it.
+    /// Whether the message is randomly lost. A scripted delivery overrides this.
     is_lost: bool,
 }
 
@@ -401,7 +405,7 @@ impl Transit {
         MessageRecord { to, event, sent, natural, fate, by_hand, arrived: Ns::NEVER }
     }
 
-    /// What is on its way is lost here, and something else goes on with what was left of the way.
+    /// Drops this message at `at`, and returns the rest of the journey for its replacement.
     fn handed_over(&mut self, at: Instant) -> Transit {
         let natural = if self.is_held() { (at.0 + Ns(self.left.0.max(1)), 0) } else { self.arrival };
         let rest = Transit { sent: at, natural, ..*self };
@@ -431,21 +435,21 @@ impl Transit {
         }
     }
 
-    /// Everything begins to wait.
+    /// Applies the start of a hold-all period.
     fn wait(&mut self, at: Instant) {
         if !self.is_over(at) {
             self.hold(at);
         }
     }
 
-    /// Everything goes on, but for what was held for itself.
+    /// Applies the end of a hold-all period. A message that is held individually stays held.
     fn release_all(&mut self, at: Instant) {
         if !self.is_over(at) && !self.is_held_by_hand {
             self.release(at);
         }
     }
 
-    /// Whether the touch found its message, still on its way, and changed something.
+    /// Applies a script entry. Returns whether the message was in flight and the entry had an effect.
     fn touch(&mut self, touch: Touch) -> bool {
         if touch.at <= self.sent || self.is_over(touch.at) {
             return false;
@@ -468,7 +472,7 @@ impl Transit {
 
     fn fate(&self) -> Fate {
         match self.dropped {
-            // Its fate stands where it would have arrived: what its absence changes comes after that.
+            // Date the fate at the expected arrival, since the loss can have effects only from then on.
             Some(lost) => {
                 let at = if self.is_held() { lost } else { self.arrival };
                 Fate { kind: FateKind::Dropped, at, lost: lost.min(at), event: 0 }

@@ -1,7 +1,7 @@
-//! Messages that do not say what their sender said: forged by a person, by a node that lies, or by a network that alters them.
+//! Forged messages: altered by the script, by a Byzantine node, or by network corruption.
 //!
-//! A forged form is numbered as copies are, and its content is kept beside the originals. The message itself is lost where
-//! the form takes its place, so that a node's own record goes on saying what it really sent.
+//! A forgery is numbered like a copy, and its payload is stored separately. The original counts as lost where the
+//! forgery replaces it, so the sender's record still shows what it really sent.
 
 use crate::chance::{Draw, below};
 use crate::engine::{Form, Machine};
@@ -11,34 +11,32 @@ use crate::trace::{Instant, MessageRecord};
 
 use rand_xoshiro::rand_core::Rng;
 
-/// What is put into a form of a message.
+/// The way in which a forgery's payload is made.
 #[derive(Debug)]
 pub(crate) enum Lie<'a> {
-    /// This number, under this name; without a name it is the message's first, without a value one more than the truth.
+    /// Sets a fact. `field` defaults to the first fact, and `value` to the true value plus one.
     Fact { field: Option<&'a str>, value: Option<i64> },
     /// One number altered at random.
     Noise(Draw),
-    /// What the sender last said to this message's receiver before it.
+    /// Replays the sender's previous message to the same receiver.
     Before,
-    /// What the other form says.
+    /// Copies the source form unchanged.
     Same,
 }
 
-/// Makes forms of one message.
+/// Creates forged variants of one message.
 pub(crate) trait Rewrites {
-    /// Makes form number `to` out of form `from` (1 is the message itself). Whether there is such a form: a message
-    /// need not have that number, and a lie must differ from the truth.
+    /// Creates copy number `to` from copy `from` (1 is the original). Returns false if the lie does not apply, for
+    /// example if the fact is missing or would not change.
     fn rewrite(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool;
 }
 
-/// Makes forms of one message of a node.
 pub(crate) struct Rewriter<'a> {
     pub machine: &'a mut Machine,
     /// The node's lane.
     pub index: usize,
-    /// The message.
     pub seq: u32,
-    /// What became of what the node sent before.
+    /// The records of the node's earlier messages.
     pub before: &'a [MessageRecord],
     pub to: NodeId,
 }
@@ -69,7 +67,7 @@ impl Rewriter<'_> {
         })
     }
 
-    /// One bit of one number is turned over, among the lowest eight; where that changes nothing, the lowest.
+    /// Flips one of the lowest eight bits of a random fact. If that has no effect, tries the lowest bit.
     fn alter(&mut self, from: Form, to: Form, mut draw: Draw) -> bool {
         let facts = self.machine.facts(self.index, from);
         let Some(&(name, truth)) = facts.get(below(&mut draw, facts.len() as u64) as usize) else {
@@ -80,25 +78,25 @@ impl Rewriter<'_> {
     }
 }
 
-/// A span in which what leaves a node is not what the node says.
+/// A period in which a node is Byzantine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ByzantineSpan {
     pub from: Instant,
-    /// Until when, this instant not included.
+    /// The end of the period, exclusive.
     pub until: Instant,
     pub entry: EntryId,
-    /// The entry that ended it, if another one did.
+    /// The later entry that ended the period, if any.
     pub ended_by: Option<EntryId>,
     pub how: How,
-    /// Only what goes to this node; `None`: to all.
+    /// The only receiver affected; `None`: all receivers.
     pub to: Option<NodeId>,
     pub field: Option<String>,
     pub value: Option<i64>,
 }
 
 impl ByzantineSpan {
-    /// Whether it concerns what `me`, one of so many servers, sends to a node at a time. Of an equivocator's peers the
-    /// second half is lied to: of B, C and D only D, of B, C, D and E the last two.
+    /// Whether this applies to a message from `me` to `to` sent at `at`. An equivocator lies to the second half of its
+    /// peers: of B, C and D, to D; of B, C, D and E, to D and E.
     pub fn concerns(&self, me: NodeId, to: NodeId, servers: u16, at: Instant) -> bool {
         let is_now = self.from <= at && at < self.until && self.to.is_none_or(|only| only == to);
         let second_half = || {

@@ -1,6 +1,6 @@
-//! A protocol's values without their types, so that the code which keeps and copies them is compiled once.
+//! Type-erased protocol values, so that the code that stores and copies them is compiled once.
 //!
-//! What is generic here is compiled for each type of each protocol.
+//! The generic items here are compiled for each type of each protocol.
 
 use std::any::Any;
 use std::fmt::Display;
@@ -31,11 +31,11 @@ pub(crate) fn shared<T: Text>(value: T) -> Arc<dyn Text> {
 pub(crate) trait Column: Any + Send + Sync {
     fn get(&self, place: usize) -> Option<&dyn Any>;
     fn push_copy(&mut self, value: &dyn Any);
-    /// Overwrites a value, or adds one behind the last.
+    /// Overwrites the value at `place`, or appends if `place` is past the end.
     fn put_copy(&mut self, place: usize, value: &dyn Any);
     fn is_at(&self, place: usize, value: &dyn Any) -> bool;
     fn hash_at(&self, place: usize, hasher: &mut dyn Hasher);
-    /// The same without a virtual call for each field.
+    /// Like `hash_at`, but without a virtual call for each field. Used for prefetching.
     fn read_at(&self, place: usize, reader: &mut Reader);
     fn clear(&mut self);
 }
@@ -74,18 +74,18 @@ impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
 }
 
 impl dyn Column {
-    /// The value at a place that is known to be there.
+    /// Like `get`, but panics if `place` is out of range.
     pub fn at(&self, place: usize) -> &dyn Any {
         self.get(place).expect("only places of values are handed out")
     }
 
-    /// Adds copies of another column's values at these places.
+    /// Appends copies of a range of another column.
     pub fn extend(&mut self, from: &dyn Column, places: std::ops::Range<usize>) {
         places.for_each(|place| self.push_copy(from.at(place)));
     }
 }
 
-/// Reads all that it is given, and keeps next to nothing of it. That brings a value into the caches.
+/// A dummy hasher that only touches its input, to bring a value into the CPU caches.
 #[derive(Default)]
 pub(crate) struct Reader(u64);
 
@@ -100,14 +100,12 @@ impl Hasher for Reader {
     }
 }
 
-/// Makes an empty column of one type.
 pub(crate) type NewColumn = fn() -> Box<dyn Column>;
 
 pub(crate) fn column<T: Any + Clone + Eq + Hash + Send + Sync>() -> Box<dyn Column> {
     Box::new(Vec::<T>::new())
 }
 
-/// Adds a value to a column of its type.
 pub(crate) fn push<T: Any>(column: &mut dyn Any, value: T) {
     let Some(column) = column.downcast_mut::<Vec<T>>() else { wrong_type() };
     column.push(value);

@@ -13,24 +13,24 @@ use crate::scenario::Latency;
 use crate::single_step::Answers;
 use crate::time::Ns;
 
-/// Where and when an activation takes place.
+/// The node, clocks and options of an activation.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Setting {
     pub me: NodeId,
     pub nodes: Nodes,
     pub chance: Chance,
     pub clock: Reading,
-    /// Which of the node's activations it is.
+    /// The activation's number at this node.
     pub activation: u32,
-    /// After how many effects the node crashes; the rest does not happen.
+    /// The number of effects after which the node crashes. Later effects are discarded.
     pub crash_after: Option<u32>,
-    /// Writes take time: the step goes no further than to the next one.
+    /// Whether writes take time, so that the step must stop at the next one.
     pub is_disk_slow: bool,
     pub detail: Detail,
 }
 
 impl Setting {
-    /// For a node whose clocks show this, apart from any run.
+    /// A setting for a step outside any run, with both clocks at `clock`.
     pub fn alone(me: NodeId, nodes: Nodes, clock: Ns) -> Setting {
         let wall = i64::try_from(clock.0).unwrap_or(i64::MAX);
         Setting {
@@ -46,7 +46,7 @@ impl Setting {
     }
 }
 
-/// How much is kept of what a handler does.
+/// The level of detail at which a handler's output is recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
     /// Only the node's state and disk. That is enough for a replay: the trace has the rest.
@@ -56,16 +56,16 @@ pub(crate) enum Detail {
     Notes,
 }
 
-/// An effect whose message or timer is named by its place among those of the activation.
+/// An effect whose message or timer is an index into the activation's columns.
 pub(crate) type AnyEffect = Effect<usize, usize, Arc<dyn Text>>;
 
-/// What one activation knows and has done. It is used again for the next one, which saves allocations.
+/// The inputs and effects of an activation. Reused between activations to save allocations.
 pub(crate) struct AnyCtx {
     pub setting: Setting,
-    /// Where chance does not decide: what is answered to each pick.
+    /// The explorer's predetermined picks; `None`: picks are random.
     answers: Option<Answers>,
     picks: u32,
-    /// How many effects the handler has asked for, with those that fall behind a crash.
+    /// The number of effects requested, including those after a crash.
     pub effect_count: u32,
     pub effects: Vec<AnyEffect>,
     pub messages: Box<dyn Column>,
@@ -77,7 +77,7 @@ pub(crate) struct AnyCtx {
     pub disk_at_crash: Option<Box<dyn Value>>,
     /// Inside a layer: the disk after each write so far.
     pub disks: Option<Vec<Box<dyn Value>>>,
-    /// If somebody measures: the requests that the handler has finished.
+    /// The requests that the handler has finished; `None` if they are not being collected.
     pub served: Option<Vec<Served>>,
 }
 
@@ -103,17 +103,15 @@ impl AnyCtx {
         AnyCtx::new(setting, column::<P::Msg>(), column::<P::Timer>())
     }
 
-    /// These answers decide in the place of chance.
+    /// Takes picks from `answers` instead of drawing them.
     pub fn answer_with(&mut self, answers: Answers) {
         self.answers = Some(answers.again());
     }
 
-    /// What was answered.
     pub fn take_answers(&mut self) -> Answers {
         self.answers.take().unwrap_or_default()
     }
 
-    /// Forgets the last activation.
     #[inline]
     pub fn clear(&mut self) {
         (self.picks, self.effect_count) = (0, 0);
@@ -127,8 +125,8 @@ impl AnyCtx {
         }
     }
 
-    /// Prepares the context of a protocol inside this one. It draws from this one's chance, and its effects are the layer's to
-    /// carry out.
+    /// Prepares the context of a layer's inner protocol. The inner context continues this one's random picks, and
+    /// records its effects for the layer to carry out.
     pub fn enter(&mut self, inner: &mut AnyCtx) {
         inner.setting.crash_after = None;
         inner.served = self.served.as_ref().map(|_| Vec::new());
@@ -136,7 +134,7 @@ impl AnyCtx {
         (inner.answers, inner.picks, inner.disks) = (self.answers.take(), self.picks, Some(Vec::new()));
     }
 
-    /// Takes back what [`AnyCtx::enter`] lent.
+    /// Takes back the pick state that [`AnyCtx::enter`] passed on, and collects the served requests.
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
         if let (Some(all), Some(inner)) = (&mut self.served, &mut inner.served) {
@@ -144,7 +142,7 @@ impl AnyCtx {
         }
     }
 
-    /// An effect with its types.
+    /// Converts an effect back to the protocol's types.
     pub fn typed<P: Protocol>(&self, effect: &AnyEffect) -> EffectOf<P> {
         let timer = |place: usize| cast::<P::Timer>(self.timers.at(place)).clone();
         match *effect {
@@ -181,7 +179,7 @@ impl AnyCtx {
 
     pub fn begin_write(&mut self, disk: &dyn Value) {
         if !self.is_before_crash() && self.disk_at_crash.is_none() {
-            // The handler goes on believing in its write; the disk of the crashed node never saw it.
+            // This write comes after the crash point. The handler still sees it, so save the disk as it was before.
             self.disk_at_crash = Some(disk.copy());
         }
         if self.count_effect() {
@@ -195,7 +193,7 @@ impl AnyCtx {
         }
     }
 
-    /// Returns the column that takes the message, if it is to be kept.
+    /// Records a send. Returns the column to push the message onto; `None` if the effect is discarded.
     pub fn send(&mut self, to: NodeId) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;
@@ -205,7 +203,7 @@ impl AnyCtx {
         Some(&mut *self.messages)
     }
 
-    /// Returns the column that takes the timer, if it is to be kept.
+    /// Records the setting of a timer. Returns the column to push the timer onto; `None` if the effect is discarded.
     pub fn set_timer(&mut self, min: Ns, max: Ns) -> Option<&mut dyn Any> {
         let spread = max.since(min).0;
         let is_drawn = spread > 0 && self.answers.is_none();
@@ -219,7 +217,7 @@ impl AnyCtx {
         Some(&mut *self.timers)
     }
 
-    /// Returns the column that takes the timer, if it is to be kept.
+    /// Records a cancellation. Returns the column to push the timer onto; `None` if the effect is discarded.
     pub fn cancel(&mut self) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;

@@ -1,4 +1,4 @@
-//! A handler's window on the world.
+//! The context that the simulator passes to a handler.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use crate::numbers::Served;
 use crate::scenario::Latency;
 use crate::time::{LocalNs, Ns};
 
-/// Everything that a handler may do and see beside its state.
+/// A handler's access to its clocks, disk, timers, random numbers and the network.
 pub struct Ctx<'a, P: Protocol> {
     pub(crate) any: &'a mut AnyCtx,
     pub(crate) stable: &'a mut P::Stable,
@@ -23,12 +23,10 @@ impl<P: Protocol> fmt::Debug for Ctx<'_, P> {
 }
 
 impl<P: Protocol> Ctx<'_, P> {
-    /// This node.
     pub fn me(&self) -> NodeId {
         self.any.setting.me
     }
 
-    /// How many servers there are.
     pub fn server_count(&self) -> usize {
         usize::from(self.any.setting.nodes.servers)
     }
@@ -48,19 +46,18 @@ impl<P: Protocol> Ctx<'_, P> {
         self.any.setting.clock.wall
     }
 
-    /// The local monotonic clock, on which timers run: how long the machine has run, with its drift. It never steps, and
-    /// says nothing to another node.
+    /// The local monotonic clock, on which timers run. Drifts but never steps, and is not comparable between nodes.
     pub fn monotonic(&self) -> Ns {
         self.any.setting.clock.monotonic
     }
 
-    /// The earliest and the latest that true time can be, if the bound on the local clock's error is honest: the wall
-    /// clock less and plus its uncertainty (TrueTime's `TT.now()`).
+    /// The wall clock minus and plus its uncertainty (TrueTime's `TT.now()`). Contains true time if the clock's error
+    /// bound is correct.
     pub fn interval(&self) -> (LocalNs, LocalNs) {
         self.any.setting.clock.interval()
     }
 
-    /// What the disk holds, with all that this activation has persisted.
+    /// The contents of the disk, including this activation's writes.
     pub fn stable(&self) -> &P::Stable {
         self.stable
     }
@@ -73,7 +70,7 @@ impl<P: Protocol> Ctx<'_, P> {
         self.any.end_write(&*self.stable);
     }
 
-    /// Sends a message. It may be lost, late, twice, or overtaken.
+    /// Sends a message, which the network may lose, delay, duplicate or reorder.
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
         if let Some(messages) = self.any.send(to) {
             push(messages, msg);
@@ -100,22 +97,22 @@ impl<P: Protocol> Ctx<'_, P> {
         }
     }
 
-    /// A number below `bound`: the only chance that a protocol has.
+    /// Returns a random number below `bound`. A protocol must take all its randomness from `Ctx`.
     pub fn pick(&mut self, bound: u64) -> u64 {
         self.any.pick(bound)
     }
 
-    /// Whether something happens that has a chance of so many in a million.
+    /// Returns true with a probability of `ppm` in a million.
     pub fn happens(&mut self, ppm: u32) -> bool {
         self.any.happens(ppm)
     }
 
-    /// A span of time from a distribution, at least a nanosecond. The explorer tries only the usual one.
+    /// Draws a duration of at least a nanosecond. In the explorer, returns the distribution's typical value.
     pub fn sample(&mut self, distribution: &Latency) -> Ns {
         self.any.sample(distribution)
     }
 
-    /// Tells those who measure or trace that this node has finished a request. It has no effect on the run.
+    /// Reports a finished request for measurements and tracing. Has no effect on the run.
     pub fn served(&mut self, served: Served) {
         if let Some(all) = &mut self.any.served {
             all.push(served);
@@ -127,7 +124,7 @@ impl<P: Protocol> Ctx<'_, P> {
         self.any.reply(op, shared(ret));
     }
 
-    /// Says why, in a teacher's words. The closure runs only when someone looks, so it costs a run nothing.
+    /// Explains the step to the user. The closure runs only when the event is inspected, so notes do not slow a run.
     #[inline(always)]
     pub fn note(&mut self, why: impl FnOnce() -> String) {
         if self.any.wants_notes() {

@@ -1,10 +1,11 @@
-//! Layers: a protocol that carries another one, as a connection carries what an application says.
+//! Layers: a protocol that wraps another, as a connection carries an application's messages.
 //!
-//! A layer is a protocol like any other, and the engine knows nothing of it: what it adds to the messages of the
-//! protocol inside travels as messages, what it remembers is state, and what it waits for are timers. So all of it can be
-//! seen, every fault befalls it, and the light-cone law holds. The protocol inside takes its steps in a [`Ctx`] of its own
-//! ([`Ctx::inner`]); what it did is handed to the layer in order, and the layer does it, or something in its place. A crash
-//! inside the activation falls between two effects of the layer: the disk then holds what was written before.
+//! To the engine a layer is an ordinary protocol, with ordinary messages, state and timers. So it is fully visible,
+//! subject to every fault, and obeys the light-cone law.
+//!
+//! The inner protocol runs in its own [`Ctx`] ([`Ctx::inner`]). The layer receives its effects in order, and carries
+//! out or replaces each. A crash inside the activation falls between two of the layer's effects, and the disk keeps the
+//! earlier writes.
 
 use std::fmt::Debug;
 
@@ -23,12 +24,12 @@ use crate::scenario::params;
 #[doc(hidden)]
 pub use crate::compat::layer::*;
 
-/// An effect of a protocol inside a layer; of a [`Effect::Persist`] also the disk as it then was.
+/// An effect of the inner protocol and, for [`Effect::Persist`], the disk after the write.
 pub type InnerEffect<Q> = (EffectOf<Q>, Option<<Q as Protocol>::Stable>);
 
 impl<P: Protocol> Ctx<'_, P> {
-    /// Lets a protocol inside this one take a step on a disk of its own, and tells what it did, in order. None of it
-    /// has happened: that is for the caller to do. Its picks are drawn from this protocol's.
+    /// Runs a step of an inner protocol on its own disk, and returns its effects for the caller to carry out. Random
+    /// picks come from this context.
     pub fn inner<Q: Protocol, R>(
         &mut self,
         mut disk: Q::Stable,
@@ -55,24 +56,21 @@ fn done<Q: Protocol>(any: &AnyCtx) -> Vec<InnerEffect<Q>> {
     done
 }
 
-/// A protocol that carries another one, `Q`, whose disk, operations and answers are its own.
+/// A protocol that wraps `Q`, and shares its disk, operations and results.
 pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::Ret> {
-    /// The protocol inside.
     fn inside(&self) -> &Q;
 
-    /// Its state on this node.
     fn state_inside(state: &Self::State) -> &Q::State;
 
-    /// Its state on this node, to be changed.
     fn state_inside_mut(state: &mut Self::State) -> &mut Q::State;
 
-    /// The layer's timer for one of its timers.
+    /// Wraps a timer of the inner protocol.
     fn timer_of(timer: Q::Timer) -> Self::Timer;
 
-    /// It sends a message.
+    /// Sends a message on behalf of the inner protocol.
     fn send_for(&self, state: &mut Self::State, to: NodeId, msg: Q::Msg, ctx: &mut Ctx<'_, Self>);
 
-    /// It starts. `around` makes the layer's state of its state.
+    /// Boots the inner protocol. `around` wraps the inner state in the layer's state.
     fn boot_inside(
         &self,
         ctx: &mut Ctx<'_, Self>,
@@ -84,7 +82,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
         state
     }
 
-    /// It takes a step.
+    /// Passes an event to the inner protocol, and carries out its effects.
     fn step_inside(&self, state: &mut Self::State, event: Event<'_, Q>, ctx: &mut Ctx<'_, Self>) {
         let ((), done) = ctx.inner(ctx.stable().clone(), |inner| {
             self.inside().on(Self::state_inside_mut(state), event, inner);
@@ -92,7 +90,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
         self.carry_out(state, done, ctx);
     }
 
-    /// Does what it did, as the layer does such things.
+    /// Carries out the inner protocol's effects through the layer.
     fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Q>>, ctx: &mut Ctx<'_, Self>) {
         for (effect, written) in done {
             match effect {
@@ -102,7 +100,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
                     }
                 }),
                 Effect::Send { to, msg } => self.send_for(state, to, msg, ctx),
-                // How long has been drawn already.
+                // The duration has already been drawn.
                 Effect::SetTimer { timer, after } => ctx.set_timer_after(Self::timer_of(timer), after),
                 Effect::Cancel(timer) => ctx.cancel(Self::timer_of(timer)),
                 Effect::Reply { op, ret } => ctx.reply(op, ret),
@@ -111,7 +109,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
         }
     }
 
-    /// Its invariants, watched through the layer.
+    /// The inner protocol's monitors, adapted to the layer.
     fn monitors_inside(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> = Vec::new();
         for monitor in &self.inside().monitors() {
@@ -121,7 +119,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     }
 }
 
-/// A monitor of the protocol inside, which is shown that protocol's part of what there is to see.
+/// Adapts an inner protocol's monitor by showing it only the inner state.
 struct InnerMonitor<Q: Protocol>(Box<dyn Monitor<Q>>);
 
 impl<Q: Protocol> Clone for InnerMonitor<Q> {
@@ -148,9 +146,7 @@ pub type Meaning = (&'static str, &'static str);
 /// The parameters of a layer and those of the protocol inside, written side by side in one object.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LayerParams<L, Q> {
-    /// The layer's.
     pub layer: L,
-    /// Those of the protocol inside.
     pub inside: Q,
 }
 
@@ -193,7 +189,7 @@ fn custom<E: serde::de::Error>(error: serde_json::Error) -> E {
     E::custom(error)
 }
 
-/// The parameters of a layer, over its usual ones, and the others.
+/// Splits `given` into the layer's parameters, merged over its defaults, and the inner protocol's.
 fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_json::Result<[Value; 2]> {
     let (mut layer, mut inside) = (object(usual)?, Map::new());
     for (name, value) in given {
@@ -203,7 +199,7 @@ fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_j
     Ok([layer, inside].map(Value::Object))
 }
 
-/// Two lists of parameters, one after the other, into `N` places.
+/// Concatenates two parameter lists, padded to length `N` with empty entries.
 pub const fn joined<const N: usize>(one: &[Meaning], other: &[Meaning]) -> [Meaning; N] {
     let mut all = [("", ""); N];
     let mut place = 0;

@@ -1,7 +1,7 @@
-//! What a protocol is: a pure state machine, and the narrow window through which it sees the world.
+//! The `Protocol` trait: a pure state machine, and the types through which it interacts with the simulator.
 //!
-//! A handler sees its own state, the event, its **local** clock and its own chance, and nothing else: no true time, no
-//! network, no other node. What it does is an ordered list of effects; a crash may fall between any two of them.
+//! A handler sees only its own state, the event, its **local** clock and its own random numbers: not true time, the
+//! network or other nodes. It produces an ordered list of effects, and a crash may fall between any two of them.
 
 pub(crate) mod any;
 pub(crate) mod any_ctx;
@@ -29,43 +29,43 @@ use crate::promise::Promises;
 use crate::scenario::Scenario;
 use crate::time::Ns;
 
-/// A distributed protocol, all roles of it, its clients included. Immutable configuration lives in `&self`. All of it can be
-/// read by several threads at once: the explorer does.
+/// A distributed protocol with all its roles, including clients. `&self` holds the immutable configuration. The types
+/// are `Send + Sync` because the explorer shares them between threads.
 pub trait Protocol: Sized + Send + Sync + 'static {
-    /// What a person can set, as a JSON object; `Default` gives the usual values.
+    /// The user's parameters, serialized as a JSON object.
     type Params: Clone + Debug + Default + PartialEq + Serialize + DeserializeOwned;
     /// Volatile state: lost in any crash.
     type State: Clone + Eq + Hash + Debug + Send + Sync;
     /// State on disk: survives a crash, lost to amnesia. `Default` is an empty disk.
     type Stable: Clone + Eq + Hash + Debug + Default + Send + Sync;
-    /// What nodes send one another.
+    /// The messages between nodes.
     type Msg: Clone + Eq + Hash + Debug + Send + Sync;
-    /// What a timer is for. A node has at most one timer of each value; setting it again replaces it.
+    /// Identifies a timer. A node has at most one timer of each value; setting it again replaces it.
     type Timer: Clone + Eq + Hash + Debug + Send + Sync;
-    /// What clients call, written as text in scripts: `put x 1`.
+    /// A client operation, written as text in scripts: `put x 1`.
     type Op: Clone + Eq + Hash + Debug + Display + FromStr<Err: Display> + Send + Sync;
-    /// What clients are told.
+    /// The result of a client operation.
     type Ret: Clone + Eq + Hash + Debug + Display + Send + Sync;
 
     /// Name on the command line, in files and links: `raft`.
     const NAME: &'static str;
-    /// Name for people: `Raft`.
+    /// The display name: `Raft`.
     const TITLE: &'static str;
-    /// The chapter of the course that it belongs to.
+    /// The protocol's chapter in the course.
     const CHAPTER: &'static str = "Nodes, networks, time";
-    /// One sentence on what it does.
+    /// A one-sentence description.
     const SUMMARY: &'static str;
     /// One line for each parameter: its name in [`Protocol::Params`] and what it means, with its unit.
     const PARAMS: &'static [(&'static str, &'static str)] = &[];
-    /// Operations that a person may want to try, as they are written.
+    /// Example operations to offer to the user.
     const OPS: &'static [&'static str] = &[];
     /// The first words of an operator's operations, such as `rollout`. Measures do not count them as users' calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
 
-    /// The protocol for these parameters and servers, or one sentence saying what is wrong with them.
+    /// Builds the protocol, or returns a one-sentence error if the parameters or node counts are invalid.
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String>;
 
-    /// The scenario that opens with no more said than the protocol's name, for so many servers (`None`: as usual).
+    /// The default scenario, optionally with a given number of servers.
     fn scenario(nodes: Option<u16>) -> Scenario {
         Scenario::new(Self::NAME, nodes.unwrap_or(3))
     }
@@ -75,19 +75,19 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// Sets what follows from a scenario's parameters, such as the number of servers and their names. Those who read or edit
-    /// a scenario call it before they start a run. It leaves alone a scenario whose parameters it cannot read.
+    /// Updates the parts of a scenario that follow from its parameters, such as the number and names of servers. Call
+    /// this after loading or editing a scenario. Must leave the scenario unchanged if the parameters do not parse.
     fn fit(_scenario: &mut Scenario) {}
 
-    /// What is on a node's disk before it first starts. Amnesia takes that, too.
+    /// A node's disk before its first boot. Amnesia resets the disk to `Default`, not to this.
     fn disk(&self, _node: NodeId) -> Self::Stable {
         Self::Stable::default()
     }
 
-    /// A node starts, for the first time or after a crash; [`Ctx::stable`] is what its disk holds.
+    /// Starts a node, initially or after a crash, and returns its volatile state. [`Ctx::stable`] holds its disk.
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> Self::State;
 
-    /// A node takes one step.
+    /// Handles one event at a node.
     fn on(&self, state: &mut Self::State, event: Event<'_, Self>, ctx: &mut Ctx<'_, Self>);
 
     /// The node's role and epoch, for its lane's weight and colour. Asked after every activation: keep it cheap.
@@ -95,13 +95,13 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Status { role: "node", weight: Weight::Thin, epoch: None }
     }
 
-    /// What a node that sets its clock for itself adds to what its machine's wall clock shows, in ns. Asked after every
+    /// The offset in ns that a node adds to its wall clock, if it synchronises the clock itself. Called after every
     /// activation.
     fn correction(&self, _state: &Self::State) -> i64 {
         0
     }
 
-    /// An epoch as the paper writes it: `3`, or a ballot's `1.C`; empty where a role says it all.
+    /// Formats an epoch as the paper does: `3`, or the ballot `1.C`. Empty to show only the role.
     fn epoch_name(&self, epoch: u64) -> String {
         epoch.to_string()
     }
@@ -123,8 +123,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         None
     }
 
-    /// The node's state as pictures, the most telling first. While a node is down it has no state, and only its disk can be
-    /// shown. A protocol that has a [`Protocol::log`] gets a picture `log` without describing it here.
+    /// The node's state as pictures, most important first. `state` is `None` while the node is down. A protocol with a
+    /// [`Protocol::log`] gets the picture `log` automatically.
     fn pictures(&self, _state: Option<&Self::State>, _stable: &Self::Stable) -> Vec<Picture> {
         Vec::new()
     }
@@ -139,35 +139,35 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// How a call ended that was told this. `None`: as [`CallResult::of_words`] says.
+    /// Classifies a call's result for measurements. `None` falls back to [`Outcome::of_words`].
     fn outcome(&self, _ret: &Self::Ret) -> Option<CallResult> {
         None
     }
 
-    /// The client's call that a message is part of, if it says so. With queues, causes alone cannot tell.
+    /// The client call that a message belongs to, if known. Causality alone cannot tell once requests are queued.
     fn call_of(&self, _msg: &Self::Msg) -> Option<OpId> {
         None
     }
 
-    /// A message for arrows, lists and the inspector.
+    /// Describes a message for arrows, lists and the inspector.
     fn describe(&self, msg: &Self::Msg) -> MsgView {
         let text = plain(&format!("{msg:?}"));
         MsgView { kind: "message", label: text.clone(), sentence: text, epoch: None, routine: false }
     }
 
-    /// How long a message is on the wire, in bytes. It counts where a link has a bandwidth.
+    /// A message's size in bytes. Matters only on links with limited bandwidth.
     fn size(&self, _msg: &Self::Msg) -> u32 {
         100
     }
 
-    /// The numbers in a message that somebody could lie about, by the paper's names: a value, a term, a ballot. What is
-    /// true or false is 1 or 0.
+    /// The numeric fields of a message that can be forged, under the paper's names: a value, a term, a ballot. Booleans
+    /// are 0 or 1.
     fn facts(&self, _msg: &Self::Msg) -> Vec<(&'static str, i64)> {
         Vec::new()
     }
 
-    /// The message with another number in the place of one of its [`Protocol::facts`]; `None`: it has no such number, or it
-    /// cannot be that.
+    /// Returns the message with one of its [`Protocol::facts`] changed; `None` if there is no such fact or the value is
+    /// invalid.
     fn with_fact(&self, _msg: &Self::Msg, _name: &str, _value: i64) -> Option<Self::Msg> {
         None
     }
@@ -182,13 +182,14 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// What it promises with these parameters, and under which faults. `lightcone hunt` tries to break that.
+    /// The protocol's guarantees with these parameters, and the faults that they tolerate. `lightcone hunt` tries to
+    /// break them.
     fn promises(&self) -> Promises {
         Promises::default()
     }
 }
 
-/// A value's `Debug` form as a reader would write it: text without its quotes, and a word for what says nothing.
+/// Tidies `Debug` output for display: strips quotes, and shows `()` as `timer`.
 fn plain(debug: &str) -> String {
     match debug.trim_matches('"') {
         "()" => "timer".to_owned(),
@@ -196,25 +197,21 @@ fn plain(debug: &str) -> String {
     }
 }
 
-/// Why a handler runs.
+/// The input of a handler.
 #[derive(Debug)]
 pub enum Event<'a, P: Protocol> {
-    /// A message arrived.
     Message {
-        /// Who sent it.
         from: NodeId,
-        /// What it says.
         msg: &'a P::Msg,
     },
     /// A timer fired; it is no longer set.
     Timer(P::Timer),
-    /// A person or the workload asks this client for an operation.
+    /// The script or the workload invokes an operation at this client.
     Op {
         /// The operation's identity: hand it back to [`Ctx::reply`].
         id: OpId,
-        /// What to do.
         op: P::Op,
-        /// The server to ask first; `None`: as the client thinks best.
+        /// The server to ask first; `None`: the client chooses.
         at: Option<NodeId>,
     },
 }
@@ -226,42 +223,35 @@ pub enum Effect<M, T, R> {
     Persist,
     /// A message was handed to the network.
     Send {
-        /// To whom.
         to: NodeId,
-        /// What.
         msg: M,
     },
-    /// A timer was set, to fire after so long on the local monotonic clock.
+    /// A timer was set. `after` is measured on the local monotonic clock.
     SetTimer {
-        /// What for.
         timer: T,
-        /// How long.
         after: Ns,
     },
-    /// A timer was cancelled.
     Cancel(T),
     /// A client's operation completed.
     Reply {
-        /// Which.
         op: OpId,
-        /// With what.
         ret: R,
     },
-    /// The handler said why; recorded only when someone asks, and no effect that a crash can fall behind.
+    /// An explanation from the handler. Recorded only on request, and not counted as a crash point.
     Note(String),
 }
 
-/// A protocol's own kind of [`Effect`].
+/// [`Effect`] with a protocol's types.
 pub type EffectOf<P> = Effect<<P as Protocol>::Msg, <P as Protocol>::Timer, <P as Protocol>::Ret>;
 
-/// How a lane is drawn.
+/// The line style of a node's lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Weight {
-    /// A follower, a participant, a client: thin.
+    /// For a follower, participant or client.
     Thin,
-    /// Someone who asks to lead: dashed.
+    /// For a candidate.
     Dashed,
-    /// A leader, a coordinator: thick.
+    /// For a leader or coordinator.
     Thick,
 }
 
@@ -270,31 +260,27 @@ pub enum Weight {
 pub struct Status {
     /// The role in the paper's word: `leader`.
     pub role: &'static str,
-    /// How heavy its lane is.
     pub weight: Weight,
     /// Term, ballot, view or transaction: the lane's colour. `None`: no epoch (grey).
     pub epoch: Option<u64>,
 }
 
-/// A node's state for a reader: fields in order, and a log or table if it has one.
+/// A node's state for display: its fields in order, and its log if it has one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct View {
-    /// Name and value.
     pub fields: Vec<Field>,
     /// Entries of a log, oldest first.
     pub log: Vec<LogItem>,
-    /// How many entries stand before the first one shown (a long log shows its end).
+    /// The number of entries omitted before `log`: a long log shows only its end.
     pub log_before: u64,
 }
 
-/// One field of a node's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Field {
     /// The paper's name: `votedFor`.
     pub name: &'static str,
-    /// Its value as text.
     pub value: String,
-    /// Whether it is on disk.
+    /// Whether the field is stored on disk.
     pub durable: bool,
 }
 
@@ -315,51 +301,49 @@ impl View {
     }
 }
 
-/// One entry of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogItem {
-    /// Its index, as the paper counts.
+    /// The index, numbered as in the protocol's paper.
     pub index: u64,
-    /// The epoch it was made in: its colour.
+    /// The epoch in which the entry was created, which sets its colour.
     pub epoch: Option<u64>,
-    /// What it says: `x=1`.
+    /// The entry's short text: `x=1`.
     pub text: String,
-    /// Whether this node knows it to be committed.
+    /// Whether this node knows that the entry is committed.
     pub committed: bool,
 }
 
-/// A stretch of a log.
+/// A range of a log, for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogView {
-    /// Its entries, oldest first.
+    /// Oldest first.
     pub items: Vec<LogItem>,
-    /// How many entries the whole log has.
+    /// The length of the whole log.
     pub length: u64,
-    /// How far a log that all servers are to share has come here; `None`: the log is the server's own, and its entries
-    /// need not agree with another's at the same index.
+    /// The server's progress in a replicated log; `None` for a local log, which need not match those of other servers.
     pub shared: Option<SharedUpTo>,
 }
 
-/// How far a server has come with a log that all are to share, by index; 0: not even with the first entry.
+/// A server's progress in a replicated log. An index of 0 means no entry yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SharedUpTo {
-    /// The last entry that it knows to be committed.
+    /// The index of the last entry known to be committed.
     pub committed: u64,
-    /// The last entry that it has executed.
+    /// The index of the last executed entry.
     pub applied: u64,
 }
 
-/// A message for a reader.
+/// A message's description for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MsgView {
-    /// The type in the paper's word: `AppendEntries`. Messages can be hidden by it.
+    /// The message type as the paper names it: `AppendEntries`. Users can hide messages by type.
     pub kind: &'static str,
     /// A short label for an arrow: `vote? 2`.
     pub label: String,
     /// A sentence in a teacher's words: `D asks for your vote in term 2; its log ends at 3 (term 1)`.
     pub sentence: String,
-    /// The epoch it speaks for: its colour.
+    /// The message's epoch, which sets its colour.
     pub epoch: Option<u64>,
-    /// Routine noise that folds: a heartbeat, and the answer to one.
+    /// Whether the diagram may fold this message away as routine, like heartbeats and their replies.
     pub routine: bool,
 }

@@ -1,7 +1,7 @@
-//! Monitors: invariants that watch a whole run from outside, and say in a sentence when one breaks.
+//! Monitors check invariants over a whole run, and describe each violation in a sentence.
 //!
-//! A monitor is ghost: it sees every node's state after every event, remembers what it likes, and influences nothing.
-//! History (one leader a term, ever) lives here and not in the protocol.
+//! A monitor sees the affected node's state after every event, and cannot influence the run. History that only an
+//! invariant needs (such as the leader of each term) belongs in the monitor, not in the protocol.
 
 use std::fmt;
 
@@ -11,32 +11,29 @@ use crate::protocol::Protocol;
 use crate::time::Ns;
 use crate::trace::Instant;
 
-/// What a monitor is shown after each event: the node of that event as it now is.
+/// A monitor's input: an event, and the state of its node afterwards.
 #[derive(Debug)]
 pub struct Seen<'a, P: Protocol> {
-    /// The protocol, for its configuration.
     pub protocol: &'a P,
-    /// The event.
     pub event: EventId,
-    /// When it happened, in true time, which no node knows.
+    /// The event's true time, which nodes cannot see.
     pub at: Ns,
     /// The operation that a client is asked for at this event.
     pub asked: Option<&'a P::Op>,
     /// The node's volatile state; `None` while it is down, and where it crashes inside this very activation.
     pub state: Option<&'a P::State>,
-    /// The node's disk.
     pub stable: &'a P::Stable,
-    /// Whether the node is byzantine, or has been before: what it said may not be what left it.
+    /// Whether the node is or has been Byzantine, so that its messages may have been altered.
     pub is_byzantine: bool,
 }
 
-/// What is around a node at the moment of an event.
+/// The state of the nodes and links at the moment of an event.
 #[derive(Clone, Copy)]
 pub(crate) struct Environment<'a> {
     pub nodes: Nodes,
     pub plan: &'a Plan,
     pub now: Instant,
-    /// Whether the node at a place is up.
+    /// Whether the node with this index is up.
     pub is_up: &'a dyn Fn(usize) -> bool,
 }
 
@@ -46,19 +43,17 @@ impl fmt::Debug for Environment<'_> {
     }
 }
 
-/// An invariant over a run. A run keeps copies of its monitors, to go on from where they stood: what one remembers may
-/// grow with the run, and is best kept where copies share it.
+/// An invariant over a run. Monitors are cloned for snapshots, so keep growing history in persistent collections.
 pub trait Monitor<P: Protocol>: Copied<P> {
-    /// The field's name for it: `election safety`.
+    /// The invariant's name in the literature: `election safety`.
     fn name(&self) -> &'static str;
 
-    /// Takes note of one event. Cost is paid on every event: look only at what changed.
+    /// Checks one event. Called for every event, so look only at what changed.
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>);
 }
 
-/// A monitor can be copied with all that it remembers; whatever is [`Clone`] can.
+/// Clones a boxed monitor. Implemented for every monitor that is [`Clone`].
 pub trait Copied<P: Protocol> {
-    /// A copy.
     fn copied(&self) -> Box<dyn Monitor<P>>;
 }
 
@@ -71,34 +66,34 @@ impl<P: Protocol, M: Monitor<P> + Clone + 'static> Copied<P> for M {
 /// A broken invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// Which monitor.
     pub monitor: &'static str,
-    /// The event at which it broke.
+    /// The event at which the invariant broke.
     pub event: EventId,
-    /// Other events without which it would not have: the other leader's election, the first decision.
+    /// Other events that contributed, such as the other leader's election.
     pub evidence: Vec<EventId>,
-    /// What happened, in a plain sentence.
+    /// A one-sentence description.
     pub text: String,
 }
 
-/// Where a monitor says what broke, and asks about the run beyond the node that it is shown.
+/// Lets a monitor report violations, and query the run's nodes and links.
 #[derive(Debug)]
 pub struct Report<'a> {
     pub(crate) event: EventId,
     pub(crate) environment: Environment<'a>,
     pub(crate) violations: &'a mut Vec<Violation>,
-    /// Whether violations still lack their monitor's name. To ask every monitor for it at every event would take long.
+    /// Whether new violations still lack their monitor's name. Names are filled in afterwards, to save a call per
+    /// monitor and event.
     pub(crate) is_unsigned: bool,
 }
 
 impl Report<'_> {
-    /// The invariant broke at the event just seen, given also what happened at `evidence`.
+    /// Reports a violation at the current event. `evidence` lists other events that contributed.
     pub fn violated(&mut self, text: String, evidence: impl IntoIterator<Item = EventId>) {
         let mut evidence = evidence.into_iter();
         self.add(text, &mut || evidence.next());
     }
 
-    /// Apart from [`Report::violated`], which is compiled for each kind of evidence.
+    /// The non-generic part of [`Report::violated`], compiled once.
     fn add(&mut self, text: String, evidence: &mut dyn FnMut() -> Option<EventId>) {
         let evidence = std::iter::from_fn(evidence).filter(|&event| event != self.event).collect();
         self.violations.push(Violation { monitor: "", event: self.event, evidence, text });
@@ -112,7 +107,6 @@ impl Report<'_> {
         self.is_unsigned = false;
     }
 
-    /// All nodes of the run.
     pub fn nodes(&self) -> Nodes {
         self.environment.nodes
     }

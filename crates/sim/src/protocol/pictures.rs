@@ -7,47 +7,40 @@ use crate::time::{LocalNs, Ns};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Picture {
-    /// What it is, in a word or two: `log`, `election timer`. Pictures of one name share a column, and labs ask for them by it.
+    /// A short name: `log`, `election timer`. Pictures with the same name share a column, and labs select pictures by
+    /// name.
     pub name: &'static str,
-    /// What it shows.
     pub form: Form,
-    /// The epoch that gives it its colour; `None`: it has none.
+    /// The epoch that sets the picture's colour; `None`: no colour.
     pub epoch: Option<u64>,
 }
 
-/// The kinds of pictures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Form {
     /// The end of a log.
     Log {
-        /// Its last entries, oldest first.
+        /// Oldest first.
         items: Vec<LogItem>,
-        /// How many entries stand before them.
+        /// The number of entries omitted before `items`.
         before: u64,
     },
-    /// One value.
     Value(Item),
     /// A set of values, or a map: `x=1`, `y=2`.
     Set(Vec<Item>),
     /// Rows of a few cells each.
     Table {
-        /// The columns' names.
         columns: &'static [&'static str],
-        /// The rows, each with a cell for each column.
         rows: Vec<Vec<String>>,
     },
     /// The time that is left until a moment.
     Countdown(Deadline),
     /// The node's wall clock, with its own correction.
     Clock,
-    /// A count against a quorum.
+    /// Progress towards a quorum of `need` out of `of`.
     Count {
-        /// How many the node has.
         have: u32,
-        /// How many it needs.
         need: u32,
-        /// How many there are.
         of: u32,
     },
     /// A span of time on the lane, such as a commit wait. It lasts as long as the protocol describes it with this text.
@@ -58,8 +51,8 @@ pub enum Form {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Deadline {
-    /// The timer that [`Protocol::describe_timer`](crate::protocol::Protocol::describe_timer) calls so. While it is not set,
-    /// nothing is drawn.
+    /// The timer that [`Protocol::describe_timer`](crate::protocol::Protocol::describe_timer) describes with this text.
+    /// While the timer is not set, nothing is drawn.
     Timer(String),
     /// A time on the node's wall clock, and how long the whole countdown is.
     Wall(LocalNs, Ns),
@@ -71,15 +64,14 @@ pub enum Deadline {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Item {
-    /// What it says: `milk`, `x=1`.
+    /// For example `milk` or `x=1`.
     pub text: String,
-    /// Its version, ballot or tags, which stand small beside it; empty if it has none.
+    /// A version, ballot or tags, shown in small type beside the text; may be empty.
     pub version: String,
-    /// How certain it is.
     pub standing: Standing,
 }
 
-/// How certain a value is.
+/// The certainty of a value, which affects how it is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Standing {
@@ -93,18 +85,15 @@ pub enum Standing {
 }
 
 impl Item {
-    /// A firm value without a version.
     pub fn new(text: impl ToString) -> Item {
         Item { text: text.to_string(), version: String::new(), standing: Standing::Firm }
     }
 
-    /// The same with a version.
     #[must_use]
     pub fn version(self, version: impl ToString) -> Item {
         Item { version: version.to_string(), ..self }
     }
 
-    /// The same with another standing.
     #[must_use]
     pub fn standing(self, standing: Standing) -> Item {
         Item { standing, ..self }
@@ -112,17 +101,14 @@ impl Item {
 }
 
 impl Picture {
-    /// A picture without a colour.
     pub fn new(name: &'static str, form: Form) -> Picture {
         Picture { name, form, epoch: None }
     }
 
-    /// One value.
     pub fn value(name: &'static str, item: Item) -> Picture {
         Picture::new(name, Form::Value(item))
     }
 
-    /// A set of values.
     pub fn set(name: &'static str, items: impl IntoIterator<Item = Item>) -> Picture {
         Picture::new(name, Form::Set(items.into_iter().collect()))
     }
@@ -137,7 +123,7 @@ impl Picture {
         Picture::new(name, Form::Countdown(Deadline::Timer(timer)))
     }
 
-    /// The same in an epoch's colour.
+    /// Colours the picture by an epoch.
     #[must_use]
     pub fn of_epoch(self, epoch: u64) -> Picture {
         Picture { epoch: Some(epoch), ..self }

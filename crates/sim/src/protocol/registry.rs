@@ -1,4 +1,4 @@
-//! How a protocol is offered to those who know only its name.
+//! Type-erased registry entries, for starting a protocol by name.
 
 use serde_json::{Map, Value};
 
@@ -13,12 +13,11 @@ use crate::validate::BadScenario;
 /// Starts a run of a valid scenario. Nothing has happened in it yet.
 pub type Start = fn(Scenario) -> Result<Box<dyn Session>, BadScenario>;
 
-/// Starts a run of this protocol.
 pub fn start<P: Protocol>(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
     start_with(scenario, Factory::of::<P>(), session::<P>)
 }
 
-/// Makes an engine a [`Run`] of its protocol, which is what [`Session::as_any`] shows.
+/// Wraps an engine in a typed [`Run`], to which [`Session::as_any`] can be downcast.
 type IntoSession = fn(Box<Engine>) -> Box<dyn Session>;
 
 fn session<P: Protocol>(engine: Box<Engine>) -> Box<dyn Session> {
@@ -33,11 +32,11 @@ fn start_with(
     Engine::start(scenario, factory).map(session)
 }
 
-/// Starts a run of an edited scenario that takes over from the run before the edit what that cannot have changed, and
-/// computes the rest as it would from the beginning; `None`: there is nothing to take over.
+/// Starts a run of an edited scenario, reusing the unaffected prefix of an earlier run. Returns `None` if nothing can
+/// be reused.
 pub type Resume = fn(&dyn Session, &Scenario) -> Result<Option<Box<dyn Session>>, BadScenario>;
 
-/// Resumes a run of this protocol; one of another has nothing to take over.
+/// The `Resume` function for `P`. Returns `None` for a run of another protocol.
 pub fn resume<P: Protocol>(
     run: &dyn Session,
     scenario: &Scenario,
@@ -70,48 +69,45 @@ fn check_params(factory: &Factory, params: Value, nodes: Nodes) -> Result<(), St
     })
 }
 
-/// The parameter that says what carries a protocol's messages: connections or datagrams. A protocol that is not about that
-/// can have it too, and with it those of a layer of connections ([`ProtocolEntry::connected`]).
+/// The name of the parameter that selects connections or datagrams. Setting it wraps a protocol in the connection
+/// layer, if it has [`ProtocolEntry::connected`].
 pub const TRANSPORT: &str = "transport";
 
-/// A protocol, its type forgotten.
+/// A type-erased protocol: its metadata and entry points.
 #[derive(Clone, Copy, Debug)]
 pub struct ProtocolEntry {
     /// Name on the command line, in files and links: `raft`.
     pub name: &'static str,
-    /// Name for people: `Raft`.
+    /// The display name: `Raft`.
     pub title: &'static str,
-    /// The chapter of the course that it belongs to.
+    /// The protocol's chapter in the course.
     pub chapter: &'static str,
-    /// One sentence on what it does.
+    /// A one-sentence description.
     pub summary: &'static str,
-    /// Its parameters and what they mean.
+    /// Each parameter's name and help text.
     pub params: &'static [(&'static str, &'static str)],
-    /// Operations to offer.
+    /// Example operations to offer to the user.
     pub ops: &'static [&'static str],
-    /// The scenario that opens by name, for so many servers or as many as usual.
+    /// Builds the default scenario, optionally with a given number of servers.
     pub scenario: fn(Option<u16>) -> Scenario,
     /// Named scenarios worth opening.
     pub examples: fn() -> Vec<(&'static str, Scenario)>,
-    /// Sets what follows from a scenario's parameters: [`Protocol::fit`].
+    /// See [`Protocol::fit`].
     pub fit: fn(&mut Scenario),
-    /// The parameters' usual values, a JSON object.
+    /// Returns the default parameters as a JSON object.
     pub default_params: fn() -> Value,
-    /// Starts a run of a valid scenario. Nothing has happened in it yet.
     pub start: Start,
-    /// Starts a run of an edited scenario from the run before the edit.
     pub resume: Resume,
-    /// Whether this text is an operation, and if not, why.
+    /// Checks that a text parses as an operation.
     pub check_op: fn(&str) -> Result<(), String>,
-    /// Whether these parameters suit so many nodes, and if not, why.
+    /// Checks that the parameters are valid for these nodes.
     pub check_params: fn(Value, Nodes) -> Result<(), String>,
-    /// The same protocol in a layer of connections, with the parameters of both, where a scenario may ask for that.
+    /// The entry of this protocol wrapped in the connection layer, if that is supported.
     pub connected: Option<fn() -> &'static ProtocolEntry>,
 }
 
 impl ProtocolEntry {
-    /// The protocol as a scenario with these parameters runs it: in a layer of connections, if it says what is to carry its
-    /// messages.
+    /// Returns the `connected` entry if there is one and `params` sets `transport`; otherwise this entry.
     pub fn carried(&self, params: &Map<String, Value>) -> &ProtocolEntry {
         match self.connected {
             Some(connected) if params.contains_key(TRANSPORT) => connected(),
@@ -119,7 +115,7 @@ impl ProtocolEntry {
         }
     }
 
-    /// The entry of a protocol whose code is elsewhere: it has a name, and says of all else that it is not here.
+    /// A placeholder for a protocol whose code is not loaded. Has only names, and fails to start.
     pub const fn elsewhere(name: &'static str, title: &'static str, chapter: &'static str) -> ProtocolEntry {
         const MISSING: &str = "the code of this protocol has not been loaded";
         ProtocolEntry {
@@ -141,7 +137,6 @@ impl ProtocolEntry {
         }
     }
 
-    /// The entry of a protocol: the one line that registers it.
     pub const fn of<P: Protocol>() -> ProtocolEntry {
         ProtocolEntry {
             name: P::NAME,

@@ -19,7 +19,6 @@ use crate::vectors::Vectors;
 pub struct TraceBuilder(Trace);
 
 impl TraceBuilder {
-    /// A trace without events.
     pub fn new(scenario: &Scenario, cuts: Vec<CutSpan>) -> TraceBuilder {
         let lane = Lane { statuses: vec![(0, Some(HOST))], ..Lane::new(Clock::new(ClockSpec::default())) };
         let nodes = scenario.node_set();
@@ -39,7 +38,6 @@ impl TraceBuilder {
         })
     }
 
-    /// The trace so far.
     pub fn trace(&self) -> &Trace {
         &self.0
     }

@@ -1,57 +1,56 @@
-//! What a recording holds.
+//! The `Recording` type and its events.
 
 use crate::pauses;
 use crate::recorded::order::{Order, Shift};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// An event as a log tells of it.
+/// An event as read from a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoggedEvent<'a> {
-    /// Whose: a place among the lanes.
+    /// The index of the event's host among the lanes.
     pub lane: u32,
-    /// When, in ns by the clock of its host; `None`: the log does not say.
+    /// The timestamp in ns by the host's clock, if the log has one.
     pub at: Option<u64>,
-    /// What happened.
+    /// The event's text.
     pub words: &'a str,
 }
 
-/// What a log tells of an event beside its words. Spans of a trace have all of it.
+/// Optional metadata of a logged event, such as a tracing span has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Detail<'a> {
-    /// The event: a place among the events.
+    /// The index of the event.
     pub event: u32,
-    /// How many ns it took.
+    /// The duration in ns.
     pub lasted: Option<u64>,
-    /// The event of which it is a part, and which waits for it.
+    /// The index of the parent span, which waits for this one.
     pub parent: Option<u32>,
-    /// Whether it failed.
     pub failed: bool,
-    /// What else is known of it, a line of `key=value` each.
+    /// One `key=value` per line.
     pub attributes: &'a str,
 }
 
-/// From which event another one heard, as places among the events.
+/// A message, as the indices of its sending and receiving events.
 pub type Message = (u32, u32);
 
-/// What happened, in a total order that agrees with what happened before what.
+/// A log's events, in a total order consistent with happens-before.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recording {
     pub(super) lanes: Vec<String>,
-    /// Whether the log says when things happened; else each event stands a [`STEP`] after the one before.
+    /// Whether the log has timestamps. If not, events are spaced one [`STEP`] apart.
     pub(super) is_timed: bool,
     pub(super) events: Vec<Event>,
-    /// Clocks that were behind, in order of time: the events stand where they happened, and not where these clocks had them.
+    /// The corrections applied to lagging host clocks, in order of time. Event times already include them.
     pub(super) shifts: Vec<Shift>,
-    /// What happened at all events, one after the other.
+    /// The text of all events, concatenated.
     pub(super) words: String,
-    /// By the event that sent them, and then by the one that heard.
+    /// Sorted by sending event, then by receiving event.
     pub(super) messages: Vec<Message>,
-    /// What lasted on its lane from one event to a later one, or until the end, by where it began.
+    /// Intervals on a lane, such as calls, sorted by their first event.
     pub(super) spans: Vec<Span>,
-    /// What is known of single events beside their words, by place. The spans of a trace are events, at their start.
+    /// Event metadata, sorted by event index. A tracing span is one event, at its start.
     pub(super) details: Vec<StoredDetail>,
-    /// All attributes, one after the other.
+    /// The attributes of all events, concatenated.
     pub(super) attributes: String,
 }
 
@@ -62,11 +61,11 @@ pub(super) struct StoredDetail {
     pub lasted: Option<Ns>,
     pub parent: Option<u32>,
     pub failed: bool,
-    /// Where its attributes end.
+    /// The end offset of this event's text in `Recording::attributes`.
     pub end: u32,
 }
 
-/// From which event to which something lasted; `None`: it was not over at the end.
+/// The indices of an interval's first and last events; `None` if it never ends.
 pub type Span = (u32, Option<u32>);
 
 /// One event. No two happen at one time.
@@ -74,21 +73,20 @@ pub type Span = (u32, Option<u32>);
 pub(super) struct Event {
     pub lane: u16,
     pub at: Ns,
-    /// Where its words end.
+    /// The end offset of this event's text in `Recording::words`.
     pub end: u32,
 }
 
-/// From one event to the next where only their order is known: the n-th stands at n of these.
+/// The spacing of events in a log without timestamps.
 pub const STEP: Ns = Ns::ms(10);
 
 impl Recording {
-    /// What a log tells. The events of each lane stand in their order, and of two that a message joins neither need stand
-    /// first. Fails if an event comes before itself, or if the log has more than can be held.
+    /// Builds a recording from a log. Each lane's events must be in order, but a receive may be listed before its send.
+    /// Fails on a causal cycle, an unknown index, or a log that is too large.
     ///
-    /// Where all events have a time, it is that. Hosts' clocks differ, so that a message may seem to arrive before it was sent:
-    /// then the receiver's clock counts as so much behind, from the beginning if a constant explains all of its messages, and
-    /// else from that message on (Lamport 1978, the rule for physical clocks). So no arrow goes back in time, and each lane
-    /// keeps its own order.
+    /// Timestamps are used if all events have one. If a message seems to arrive before it was sent, the receiver's
+    /// clock is moved forward: from the start if constant offsets explain all messages, otherwise from that message on
+    /// (Lamport 1978, the rule for physical clocks). So no arrow points back in time, and each lane keeps its order.
     pub fn new(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
@@ -97,7 +95,7 @@ impl Recording {
         pauses::at_once(Recording::with_pauses(lanes, logged, messages, &pauses::none))
     }
 
-    /// The same, a portion at a time.
+    /// Like `new`, but yields through `pause` between portions of work.
     pub async fn with_pauses(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
@@ -107,8 +105,7 @@ impl Recording {
         Recording::with_clocks(lanes, logged, messages, pause).await.map(|(recording, _)| recording)
     }
 
-    /// The same, and by how much the clock of each lane had to be set forward: [`Ns::ZERO`] where it was right, or where there
-    /// are no times.
+    /// Like `with_pauses`, but also returns how far each lane's clock was moved forward (zero without timestamps).
     pub async fn with_clocks(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
@@ -118,7 +115,7 @@ impl Recording {
         Recording::with_details(lanes, logged, &[], messages, pause).await
     }
 
-    /// The same, with what is known of events beside their words. Without times there are no lengths.
+    /// Like `with_clocks`, but with event metadata. Durations are dropped if the log has no timestamps.
     pub async fn with_details(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
@@ -165,7 +162,7 @@ impl Recording {
         Ok((recording, moved))
     }
 
-    /// Keeps what is known of events, whose places in the total order are given.
+    /// Stores event metadata. `places` maps indices in the log to indices in the total order.
     fn keep_details(&mut self, details: &[Detail<'_>], places: &[u32]) {
         let place = |event: u32| places.get(event as usize).copied();
         let mut sorted: Vec<(u32, &Detail<'_>)> =
@@ -184,7 +181,7 @@ impl Recording {
         }
     }
 
-    /// The same of a log without messages, of which some things lasted: calls of clients, or faults. They are drawn as bars.
+    /// Builds a recording with intervals (client calls or faults, drawn as bars) and no messages.
     pub fn of_spans(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
@@ -215,22 +212,20 @@ impl Recording {
         &self.lanes
     }
 
-    /// How many events there are.
     pub fn len(&self) -> usize {
         self.events.len()
     }
 
-    /// Whether nothing happened.
     pub fn is_empty(&self) -> bool {
         self.events.is_empty()
     }
 
-    /// Whether the log says when things happened; else only their order is known.
+    /// Whether the log has timestamps. If not, only the order of events is known.
     pub fn is_timed(&self) -> bool {
         self.is_timed
     }
 
-    /// When the last event happened, or all that lasted was over.
+    /// The time of the last event or the end of the last span, whichever is later.
     pub fn end(&self) -> Ns {
         let last = self.events.last().map_or(Ns::ZERO, |event| event.at);
         let end = |known: &StoredDetail| Some(self.events[known.event as usize].at + known.lasted?);
@@ -248,9 +243,9 @@ impl Recording {
         Some((from, from + request.lasted?))
     }
 
-    /// The request of which a span is a part.
+    /// The root span of the request that a span belongs to.
     fn root<'a>(&'a self, mut known: &'a StoredDetail) -> Option<&'a StoredDetail> {
-        // A damaged trace may go round in a circle.
+        // Bound the loop: a damaged trace may have a cycle of parents.
         for _ in 0..self.details.len() {
             match known.parent {
                 Some(parent) => (known, _) = self.known(parent as usize)?,
@@ -260,7 +255,7 @@ impl Recording {
         None
     }
 
-    /// What is known of an event beside its words, by its place in the total order, with its attributes.
+    /// The metadata and attributes of the event at this index of the total order.
     pub(super) fn known(&self, place: usize) -> Option<(&StoredDetail, &str)> {
         let found = self.details.binary_search_by_key(&place, |known| known.event as usize).ok()?;
         let from = found.checked_sub(1).map_or(0, |before| self.details[before].end as usize);
@@ -268,7 +263,7 @@ impl Recording {
         Some((known, self.attributes.get(from..known.end as usize).unwrap_or_default()))
     }
 
-    /// What happened at an event, by its place in the total order.
+    /// The text of the event at this index of the total order.
     pub(super) fn words(&self, place: usize) -> &str {
         let from = place.checked_sub(1).map_or(0, |before| self.events[before].end as usize);
         self.words.get(from..self.events[place].end as usize).unwrap_or_default()

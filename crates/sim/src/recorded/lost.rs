@@ -12,12 +12,13 @@ pub struct Lost<'a> {
     pub to: &'a str,
     /// [`FateKind::Dropped`], [`FateKind::Cut`] or [`FateKind::ToCrashed`].
     pub fate: FateKind,
-    /// How long after its sending it would have arrived.
+    /// The latency that the message would have had.
     pub after: Ns,
 }
 
 impl<'a> Lost<'a> {
-    /// Its line among the [`Detail::attributes`](super::Detail::attributes): `lightcone.lost=cut after 2500 ns to n3`.
+    /// Formats the message as a line of [`Detail::attributes`](super::Detail::attributes): `lightcone.lost=cut after
+    /// 2500 ns to n3`.
     pub fn attribute(&self) -> String {
         format!("{KEY}{} after {} ns to {}", self.fate.name(), self.after.0, self.to)
     }

@@ -1,11 +1,11 @@
-//! Runs that were recorded elsewhere: the log of a real system, seen as a run of ours is seen.
+//! Presents the log of a real system as a run.
 //!
-//! A [`Recording`] holds what happened in a total order that agrees with what happened before what, and opens as a
-//! [`Session`](crate::session::Session) over a [`Trace`](crate::trace::Trace) like any other; so cones, cuts, pictures, searches and exports need to know
-//! nothing of it. It cannot be changed: its script holds notes alone.
+//! A [`Recording`] holds events in a total order consistent with happens-before. It opens as an ordinary
+//! [`Session`](crate::session::Session) over a [`Trace`](crate::trace::Trace), so cones, cuts, diagrams, searches and
+//! exports need no special case. It is read-only: its script may hold only notes.
 //!
-//! A scenario of the protocol [`NAME`] names it: as text among its parameters, or, where that would be long, by its hash,
-//! by which it is found among those that this process was given.
+//! A scenario with the protocol [`NAME`] embeds the recording as text in its parameters. For a long recording it holds
+//! only a hash, which is looked up among the recordings that this process has loaded.
 
 mod builder;
 mod events;
@@ -28,28 +28,27 @@ use crate::scenario::{Action, Scenario, VERSION};
 use crate::session::Session;
 use crate::validate::{BadScenario, MAX_SERVERS};
 
-/// The name under which scenarios have a recording in the place of a protocol.
+/// The value of `Scenario::protocol` for a recording.
 pub const NAME: &str = "log";
 
-/// The name under which scenarios have a sketch in the place of a protocol. The crate `lightcone-sketch` runs them.
+/// The value of `Scenario::protocol` for a sketch. The crate `lightcone-sketch` runs sketches.
 pub const SKETCH: &str = "sketch";
 
-/// Whether a scenario is a sketch.
 pub fn is_sketch(scenario: &Scenario) -> bool {
     scenario.protocol == SKETCH
 }
 
-/// Whether a scenario is a recording or a sketch: nobody can crash a node in it, cut it in two, set it up otherwise or explore it.
+/// Whether a scenario is a recording or a sketch. Neither supports fault injection, reconfiguration or exploration.
 pub fn is_recorded(scenario: &Scenario) -> bool {
     scenario.protocol == NAME || is_sketch(scenario)
 }
 
-/// Whether it is a recording that is too long to travel with its scenario, and is only named there.
+/// Whether the scenario refers to its recording by hash, because it is too long to embed.
 pub fn is_kept(scenario: &Scenario) -> bool {
     is_recorded(scenario) && scenario.params.contains_key("kept")
 }
 
-/// What runs recordings. It is no protocol to be chosen, and has no scenario of its own.
+/// The registry entry that plays recordings. Not offered as a protocol.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "The log of a real system, as a run",
     params: &[
@@ -70,7 +69,7 @@ pub const ENTRY: ProtocolEntry = ProtocolEntry {
 
 const UNCHANGEABLE: &str = "this was recorded, and what has happened cannot be changed";
 
-/// Whether a scenario asks of its recording no more than it can give.
+/// Checks that a scenario matches its recording, and that its script holds only notes.
 fn check(scenario: &Scenario, recording: &Recording) -> Result<(), BadScenario> {
     let lanes = recording.lanes().len();
     if scenario.version != VERSION {

@@ -13,9 +13,9 @@ const DENIALS: [&str; 4] = ["no", "not", "without", "0"];
 /// Values that deny an error: `error=nil`.
 const EMPTY_VALUES: [&str; 5] = ["nil", "null", "none", "false", "0"];
 
-/// How many events an exchange has.
+/// The window size of `densest_exchange`, in events.
 const EXCHANGE: usize = 12;
-/// How many events are shown before an error.
+/// The number of events shown before an error.
 const LEAD: usize = 6;
 
 /// Whether a line of a log reports an error: `ERROR disk full`, `java.io.IOException`, but not `error=nil`.
@@ -43,18 +43,19 @@ pub fn reports_error(line: &str) -> bool {
 }
 
 impl Recording {
-    /// The first line that reports an error, and a few events before it.
+    /// The time range from a few events before the first error up to that error.
     pub fn first_error(&self) -> Option<(Ns, Ns)> {
         let place = (0..self.len()).find(|&place| reports_error(self.words(place)))?;
         Some((self.events[place.saturating_sub(LEAD)].at, self.events[place].at))
     }
 
-    /// The first dozen events with the most messages between them. `None`: the log is short, or has no such messages.
+    /// The time range of the 12 consecutive events with the most messages among them. `None` if the log is short or has
+    /// no such messages.
     pub fn densest_exchange(&self) -> Option<(Ns, Ns)> {
         if self.len() <= 2 * EXCHANGE {
             return None;
         }
-        // By the first event of an exchange.
+        // The message count of each window, indexed by its first event.
         let mut counts = vec![0_u32; self.len() - EXCHANGE + 1];
         for &(from, to) in &self.messages {
             let first = (to as usize + 1).saturating_sub(EXCHANGE);

@@ -1,4 +1,4 @@
-//! A total order, and times, that agree with what happened before what.
+//! Computes a total order and times for logged events, consistent with happens-before.
 
 use crate::pauses;
 use crate::recorded::events::{LoggedEvent, Message, STEP};
@@ -9,13 +9,12 @@ use crate::validate::BadScenario;
 pub(super) struct Order {
     pub events: Vec<(u32, Ns)>,
     pub is_timed: bool,
-    /// By lane: by how much its clock was set forward in all, in ns.
+    /// The total forward correction of each lane's clock, in ns.
     pub moved: Vec<u64>,
-    /// From when on it was, and by how much.
     pub shifts: Vec<Shift>,
 }
 
-/// From a moment on, the clock of a lane was so much behind.
+/// A clock correction: starting at `from`, the lane's clock lagged by `by`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Shift {
     pub lane: u16,
@@ -23,10 +22,10 @@ pub(super) struct Shift {
     pub by: Ns,
 }
 
-/// A clock that falls back by less than this, in ns, is not told anew: nobody would see it.
+/// The smallest change in a clock's lag that is recorded, in ns. Smaller ones would not be visible.
 const LEAST_SHIFT: u64 = 1_000_000;
 
-/// After so many rounds it is given up to explain all messages by clocks that are wrong by a constant.
+/// The maximum number of rounds in the search for constant clock offsets.
 const ROUNDS: usize = 64;
 
 impl Order {
@@ -44,7 +43,7 @@ impl Order {
         pause().await;
         let times: Option<Vec<u64>> = logged.iter().map(|event| event.at).collect();
         let Some(times) = times.filter(|times| !times.is_empty()) else {
-            // As the file has them, if that can be; else what is as deep in the past of others comes together.
+            // Keep the file's order if it is causal; otherwise sort by Lamport time.
             let in_file = messages.iter().all(|(from, to)| from < to);
             let events = if in_file { (0..logged.len() as u32).collect() } else { by_level };
             let events = events.into_iter().zip(1..).map(|(event, place)| (event, Ns(STEP.0 * place)));
@@ -72,14 +71,14 @@ impl Order {
     }
 }
 
-/// From when on each clock was behind, and by how much, given that for each event.
+/// Condenses the clock lag at each event into a list of changes.
 fn shifts(lanes: usize, events: &[(u32, Ns)], logged: &[LoggedEvent<'_>], behind: &[u64]) -> Vec<Shift> {
     let mut known = vec![None; lanes];
     let news = events.iter().filter_map(|&(event, at)| {
         let (lane, by) = (logged[event as usize].lane, behind[event as usize]);
         let before = &mut known[lane as usize];
         let is_new = before.map_or(by > 0, |before: u64| by >= before.saturating_add(LEAST_SHIFT));
-        // A clock that is wrong from its first event on was so before.
+        // A clock that lags at its first event is assumed to lag from the start.
         let from = if before.is_none() { Ns::ZERO } else { at };
         *before = Some(if is_new { by } else { before.unwrap_or(0) });
         is_new.then_some(Shift { lane: lane as u16, from, by: Ns(by) })
@@ -89,8 +88,8 @@ fn shifts(lanes: usize, events: &[(u32, Ns)], logged: &[LoggedEvent<'_>], behind
     shifts
 }
 
-/// By how much the clock of each lane is to be set forward so that no message arrives before it was sent, if it is enough
-/// to do that once.
+/// Finds a constant offset for each lane so that no message arrives before it was sent. Returns zeros if the search
+/// does not converge.
 fn offsets(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message], times: &[u64]) -> Vec<u64> {
     let mut behind = std::collections::BTreeMap::new();
     for &(from, to) in messages {
@@ -119,13 +118,13 @@ fn offsets(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message], times
     vec![0; lanes]
 }
 
-/// What each event comes after and before, beside its neighbours on its lane.
+/// The direct causal predecessors of each event.
 struct Causes {
-    /// Of each event, the one before it on its lane.
+    /// For each event, the previous one on its lane.
     previous: Vec<Option<u32>>,
-    /// Messages by receiver.
+    /// Messages sorted by receiving event.
     incoming: Vec<Message>,
-    /// Where those of each event begin, and where the last end.
+    /// Event `i` receives `incoming[begins[i]..begins[i + 1]]`.
     begins: Vec<u32>,
 }
 
@@ -145,7 +144,7 @@ impl Causes {
         self.incoming[from..to].iter().map(|&(from, _)| from)
     }
 
-    /// How many events at most lead to each: its Lamport clock.
+    /// Computes each event's Lamport time. Fails on a cycle.
     async fn levels(&self, messages: &[Message], pause: &impl AsyncFn()) -> Result<Vec<u32>, BadScenario> {
         let count = self.previous.len();
         let mut next = vec![None; count];
@@ -182,8 +181,8 @@ impl Causes {
         Ok(levels)
     }
 
-    /// Times that grow along each lane and each message, given an order in which causes come first: what stands at one time
-    /// is told apart by a number. And by how much each clock was set forward for that: at each event, and in all.
+    /// Assigns times that increase along each lane and message. `order` must list causes first. Returns each event's
+    /// (time, tie-breaker), each event's clock correction, and each lane's final correction.
     async fn settle(
         &self,
         order: &[u32],
@@ -201,7 +200,7 @@ impl Causes {
                 (at, number + 1)
             };
             let incoming = self.incoming(event).map(after).max().unwrap_or_default();
-            // The clock was behind, and what follows on it is as much later.
+            // If a message arrives before it was sent, move this lane's clock forward from here on.
             *offset = offset.saturating_add(incoming.0.saturating_sub(own));
             behind[event as usize] = *offset;
             let previous = self.previous[event as usize].map(after).unwrap_or_default();
@@ -211,7 +210,7 @@ impl Causes {
     }
 }
 
-/// Where the things of each owner begin in a list that is sorted by owner, and behind the last where they end.
+/// Returns each owner's start offset in a list sorted by owner, followed by the list's length.
 pub(super) fn begins(owners: usize, list: impl Iterator<Item = u32>) -> Vec<u32> {
     let mut begins = vec![0; owners + 1];
     list.for_each(|owner| begins[owner as usize + 1] += 1);

@@ -1,4 +1,4 @@
-//! A recording as a run: a trace that grows as a run's does, with the same clocks.
+//! Plays a recording as a session, building its trace and logical clocks event by event.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ use crate::trace::{
 use crate::validate::BadScenario;
 use crate::vectors::{Line, Vectors, ZERO};
 
-/// All hosts are of one kind, of which a log says nothing.
+/// The status of every host: logs have no roles.
 pub(super) const HOST: Status = Status { role: "", weight: Weight::Thin, epoch: None };
 
 /// Plays a recording as a session.
@@ -35,21 +35,21 @@ pub(super) struct Replay {
     trace: Arc<Trace>,
 }
 
-/// A recording, and where in it things stand.
+/// A recording with lookup indexes.
 struct Past {
     recording: Arc<Recording>,
-    /// Of each event its place on its lane, counted from 1.
+    /// Each event's position on its lane, counted from 1.
     places: Vec<u32>,
-    /// Where the messages of each event begin among those of the recording.
+    /// The offset of each event's sent messages in `recording.messages`.
     sent: Vec<u32>,
-    /// Messages by receiver, as places among those of the recording.
+    /// Indices into `recording.messages`, sorted by receiving event.
     incoming: Vec<u32>,
-    /// Where those of each event begin.
+    /// The offset of each event's messages in `incoming`.
     incoming_starts: Vec<u32>,
-    /// What lasted, by the events at which it began and ended: its place among what lasted on its lane, from 1.
+    /// Maps an interval's first event to the interval's number on its lane, from 1. `ended` does so for its last event.
     begun: BTreeMap<u32, u32>,
     ended: BTreeMap<u32, u32>,
-    /// Events that are parts of others: the whole and the part, sorted.
+    /// Sorted (parent, child) pairs of spans.
     parts: Vec<(u32, u32)>,
 }
 
@@ -110,7 +110,7 @@ impl Replay {
         Ok(Replay { scenario, past: Arc::new(Past::new(recording)), trace: Arc::new(trace) })
     }
 
-    /// The same recording under an edited scenario. Nothing of it can have changed but notes and names.
+    /// Reuses this replay for an edited scenario; `None` if the recording differs or the scenario ends too early.
     pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Replay>, BadScenario> {
         if scenario.protocol != self.scenario.protocol
             || scenario.params != self.scenario.params
@@ -122,13 +122,13 @@ impl Replay {
         Ok(Some(Replay { scenario: scenario.clone(), past: self.past.clone(), trace: self.trace.clone() }))
     }
 
-    /// The place of an event in the recording, which has the order of the trace.
+    /// An event's index in the recording, which has the same order as the trace.
     fn place(&self, id: EventId) -> Option<usize> {
         let key = self.trace.event(id)?.key;
         self.trace.count_until(key).checked_sub(1)
     }
 
-    /// The place of the event that sent a message.
+    /// The recording's index of the event that sent a message.
     fn sender(&self, id: MsgId) -> Option<usize> {
         self.place(EventId { node: id.node, index: self.trace.message(id)?.event })
     }
@@ -138,7 +138,7 @@ impl Replay {
     }
 }
 
-/// The clocks of the hosts, each as far behind as its events say.
+/// Builds the hosts' clocks, with the lag inferred from their messages.
 fn clocks(recording: &Recording) -> Vec<Clock> {
     let mut clocks = vec![Clock::new(ClockSpec::default()); recording.lanes.len()];
     for shift in &recording.shifts {
@@ -153,7 +153,7 @@ fn clocks(recording: &Recording) -> Vec<Clock> {
     clocks
 }
 
-/// Lets the next event of a recording happen.
+/// Appends the recording's next event to the trace.
 fn happen(trace: &mut Trace, past: &Past, event: usize) {
     let EventId { node, index } = past.id(event);
     let (lane, at) = (usize::from(node.number()), past.at(event));
@@ -162,7 +162,7 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
         past.incoming[from..to].iter().map(|&message| arrive(trace, past, message)).collect();
     let lamport = tick(trace, lane, &incoming);
     incoming.sort_unstable();
-    // The last in the total order, so that all others have come before it.
+    // Key the event by its last message in the total order, so that the others have arrived by then.
     let (key, kind, cause) = match incoming.pop() {
         Some(id) => (Key::message((at, 0), node, id), EventKind::Message, Cause::Message(id)),
         None => (Key::local(at, node, index), EventKind::Local, Cause::Local),
@@ -231,7 +231,7 @@ fn lost(past: &Past, event: usize) -> impl Iterator<Item = MessageRecord> {
     })
 }
 
-/// Delivers a message, by its place in the recording.
+/// Marks the recording's message at this index as delivered, and returns its ID.
 fn arrive(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
     let (from, to) = past.recording.messages[message as usize];
     let sender = past.id(from as usize);
@@ -243,7 +243,7 @@ fn arrive(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
     MsgId::new(sender.node, seq)
 }
 
-/// Ticks the lane's clocks once, after those of all that it has heard of.
+/// Ticks the lane's logical clocks, merging those of all incoming messages. Returns the Lamport time.
 pub(super) fn tick(trace: &mut Trace, lane: usize, incoming: &[MsgId]) -> u32 {
     let Trace { nodes, lanes, vectors, .. } = trace;
     let last_step = lanes[lane].events.iter().rev().find(|event| event.kind.is_activation());
@@ -309,7 +309,7 @@ impl Session for Replay {
     }
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
-        // Spans lie beside and within each other, and are no list.
+        // Spans overlap and nest, so they are not shown as a log.
         self.trace.lane(node).filter(|_| self.past.recording.details.is_empty())?;
         let length = u64::from(self.trace.node_count_until(node, now));
         let shown = before.min(length) + 1..=before.saturating_add(count).min(length);
@@ -395,7 +395,7 @@ impl Session for Replay {
         let record = lane.ops.get(number.checked_sub(1)? as usize)?;
         let words = |index| self.words(EventId { node: id.client, index });
         let request = words(record.invoked)?;
-        // `write x 1: ok`
+        // Strip the repeated request from a line such as `write x 1: ok`.
         let answer = |logged: &str| logged.strip_prefix(request)?.strip_prefix(": ").map(str::to_owned);
         let logged = record.returned.and_then(words);
         Some((request.to_owned(), logged.map(|logged| answer(logged).unwrap_or_else(|| logged.to_owned()))))

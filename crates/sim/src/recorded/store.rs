@@ -1,4 +1,4 @@
-//! Where the recording of a scenario is: in it, or among those that this process was given.
+//! Finds a scenario's recording: embedded in its parameters, or in this process's cache.
 
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -13,20 +13,20 @@ use crate::recorded::events::{Recording, STEP};
 use crate::scenario::Scenario;
 use crate::validate::BadScenario;
 
-/// So many bytes of text a scenario takes with it. A longer recording is referred to by its hash, so that neither a copy of
-/// the scenario nor its link costs more.
+/// The maximum size of an embedded recording, in bytes. A longer one is referred to by hash, to keep scenarios and
+/// links small.
 const MOST_INSIDE: usize = 100_000;
-/// So many recordings are kept; then the oldest is forgotten.
+/// The number of recordings cached. The oldest is evicted first.
 const CACHE_SIZE: usize = 16;
-/// So many bytes are hashed at once.
+/// The number of bytes hashed between two pauses.
 const HASHED: usize = 1 << 20;
-/// How many bytes a name may have, as in any scenario.
+/// The maximum length of a node's name in any scenario, in bytes.
 const MOST_NAME: usize = 40;
 
 /// Recordings by their hashes, the oldest first.
 static CACHE: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
 
-/// Keeps a recording for scenarios that refer to it, and tells its hash.
+/// Caches a recording and returns its hash.
 async fn keep(recording: Recording, pause: &impl AsyncFn()) -> String {
     let hash = recording.hash(pause).await;
     let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
@@ -44,12 +44,12 @@ fn find_cached(hash: &str) -> Option<Arc<Recording>> {
     cache.iter().find(|(known, _)| known == hash).map(|(_, recording)| recording.clone())
 }
 
-/// The scenario that opens a recording. What it is called is told where the recording is missing.
+/// Builds the scenario that opens a recording. `title` names the log in the error shown if the recording is missing.
 pub fn scenario(recording: Recording, title: &str) -> Scenario {
     pauses::at_once(scenario_with_pauses(recording, title, &pauses::none))
 }
 
-/// The same, a portion at a time.
+/// Like `scenario`, but yields through `pause` between portions of work.
 pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &impl AsyncFn()) -> Scenario {
     let mut scenario = Scenario::new(NAME, recording.lanes.len() as u16);
     scenario.workload.clients = 0;
@@ -70,7 +70,7 @@ pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &imp
     scenario
 }
 
-/// The same scenario with its recording in it, however long that is: for a file that is to open elsewhere.
+/// Returns the scenario with its recording embedded, however long, so that it can be opened elsewhere.
 pub fn whole(scenario: &Scenario) -> Result<Scenario, BadScenario> {
     let mut whole = scenario.clone();
     if whole.params.remove("kept").is_some() {
@@ -79,7 +79,6 @@ pub fn whole(scenario: &Scenario) -> Result<Scenario, BadScenario> {
     Ok(whole)
 }
 
-/// The recording of a scenario.
 pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
     if let Some(name) = scenario.params.keys().find(|name| !["log", "kept", "title"].contains(&name.as_str()))
     {
@@ -101,7 +100,7 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
     }
 }
 
-/// A name of no more bytes than one may have.
+/// Shortens a host's name to one line of at most `MOST_NAME` bytes.
 fn short(name: &str) -> String {
     let name = crate::ids::one_line(name.trim());
     if name.len() <= MOST_NAME {
@@ -113,7 +112,8 @@ fn short(name: &str) -> String {
 }
 
 impl Recording {
-    /// A hash of what happened, as hex digits. Details are not in it, so that links to a log outlast a reader that finds more.
+    /// Hashes the recording to hex digits. Omits details, so that links stay valid when a later parser extracts more of
+    /// them.
     async fn hash(&self, pause: &impl AsyncFn()) -> String {
         let mut hasher = PortableHasher::default();
         (&self.lanes, self.is_timed, self.events.len()).hash(&mut hasher);

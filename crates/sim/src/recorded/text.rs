@@ -1,21 +1,25 @@
-//! A recording as text: small enough for a link, and plain enough to be read.
+//! A compact, readable text format for recordings, used in links.
 //!
 //! ```text
 //! time
 //! =front-end
 //! =kv-node 10
-//! 0 asks for 90
+//! 0+0 asks for 90
 //! 1+2500<1 looks for 90
 //! ```
 //!
-//! The first line says whether the times are those of a log (`time`) or only their order is known (`order`). Hosts follow, and
-//! then the events: the place of the host, how many ns after the event before, from which events it heard (so many before this
-//! one), and what happened. Where something ends that lasted, a bar and a number say how many events before it began: `0+5|2 write 1:
-//! ok`; a bar alone begins what is never over. A tilde and a number say how many ns an event lasted: `1+2500<1~90000 looks for 90`.
-//! After that, `^3` says that it is a part of what began 3 events before, and `!` that it failed. What else is known of it follows
-//! its words after a backslash and a bar: `1+2500~90000^3! looks for 90\|key=90\nhits=0`.
-//! A backslash stands before a backslash, and before an `n` that is a line break. After a host's name, a backslash and a bar say that
-//! its clock was behind, from which ns on and by how many: `=kv-node 10\|0+5000000000`.
+//! The first line is `time` if the log has timestamps, and `order` if not. Lines that start with `=` name the hosts. A
+//! suffix such as `\|0+5000000000` says from which time the host's clock lagged, and by how much, in ns.
+//!
+//! Each further line is an event: the host's index, the markers below, a space and the text.
+//!
+//! - `+2500`: happens 2500 ns after the previous event.
+//! - `<1`: receives a message sent 1 event earlier.
+//! - `|2`: ends an interval that began 2 events earlier. A bare `|` begins one that never ends.
+//! - `~90000`: lasts 90000 ns. After the tilde, `^3` names the parent, 3 events earlier, and `!` marks a failure.
+//!
+//! Attributes follow the text after `\|`: `1+2500~90000^3! looks for 90\|key=90\nhits=0`. Backslashes and line breaks
+//! are escaped as `\\`, `\n` and `\r`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -27,7 +31,7 @@ use crate::time::Ns;
 use crate::validate::BadScenario;
 
 impl Recording {
-    /// The recording as text. Reads back as the same.
+    /// Serializes the recording. The inverse of `from_text`.
     pub fn to_text(&self) -> String {
         let mut incoming = self.messages.clone();
         incoming.sort_unstable_by_key(|&(from, to)| (to, std::cmp::Reverse(from)));
@@ -47,7 +51,7 @@ impl Recording {
         let ends: BTreeMap<u32, Option<u32>> =
             self.spans.iter().map(|&(from, to)| (to.unwrap_or(from), to.map(|to| to - from))).collect();
         for (event, place) in self.events.iter().zip(0..) {
-            // Memory takes all that is written to it.
+            // Writing to a string cannot fail.
             let _ = write!(text, "{}", event.lane);
             if self.is_timed {
                 let _ = write!(text, "+{}", event.at.since(before).0);
@@ -98,7 +102,7 @@ impl Recording {
         }
         recording.shifts.sort_by_key(|shift| (shift.from, shift.lane));
         recording.spans.sort_unstable();
-        // One event begins one thing.
+        // At most one interval begins at an event.
         recording.spans.dedup_by_key(|&mut (from, _)| from);
         recording.messages.sort_unstable();
         recording.messages.dedup();
@@ -122,7 +126,7 @@ impl Recording {
         Some(())
     }
 
-    /// Adds the event of a line, if that is one which may stand here.
+    /// Parses and appends an event; `None` if the line is invalid.
     fn read_event(&mut self, line: &str) -> Option<()> {
         let (head, words) = line.split_once(' ')?;
         let (head, known) = head.split_once('~').map_or((head, None), |(head, known)| (head, Some(known)));
@@ -168,9 +172,9 @@ impl Recording {
     }
 }
 
-/// Writes what is known of an event: `~90000^3!`.
+/// Writes an event's duration, parent and failure flag: `~90000^3!`.
 fn push_known(text: &mut String, known: &StoredDetail) {
-    // Memory takes all that is written to it.
+    // Writing to a string cannot fail.
     if known.lasted.is_some() || known.parent.is_some() || known.failed {
         text.push('~');
     }
@@ -185,7 +189,7 @@ fn push_known(text: &mut String, known: &StoredDetail) {
     }
 }
 
-/// Reads the same without the tilde; `None`: it is none.
+/// Parses the output of `push_known`, without the tilde; `None` if it is invalid.
 fn read_known(text: &str, event: u32) -> Option<StoredDetail> {
     let (text, failed) = text.strip_suffix('!').map_or((text, false), |text| (text, true));
     let (length, parent) = text.split_once('^').map_or((text, None), |(text, back)| (text, Some(back)));
@@ -203,7 +207,7 @@ fn read_known(text: &str, event: u32) -> Option<StoredDetail> {
     Some(StoredDetail { event, lasted, parent, failed, end: 0 })
 }
 
-/// Words, and the attributes after them. No backslash that is written for itself stands before a bar.
+/// Splits text from attributes at the first `\|` whose backslash is not itself escaped.
 fn split_attributes(text: &str) -> (&str, Option<&str>) {
     let mut escaped = false;
     for (place, c) in text.char_indices() {
@@ -215,7 +219,7 @@ fn split_attributes(text: &str) -> (&str, Option<&str>) {
     (text, None)
 }
 
-/// Before this all events happen: there is room for what is reckoned with times.
+/// The upper bound on times, which leaves room for arithmetic without overflow.
 const LATEST: u64 = 1 << 62;
 
 fn bad(line: u32, text: &str) -> BadScenario {

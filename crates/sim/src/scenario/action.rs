@@ -5,27 +5,26 @@ use serde::{Deserialize, Serialize};
 use super::Action;
 use crate::ids::NodeId;
 
-/// In which way a node is byzantine.
+/// A kind of Byzantine behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum How {
-    /// It says one thing to the first half of its peers and another to the second half.
+    /// Tells the truth to the first half of its peers, and lies to the second half.
     Equivocate,
-    /// It lies about one number.
+    /// Alters one number in its messages.
     Lie,
-    /// What it sends never leaves.
+    /// Drops its outgoing messages.
     Silent,
-    /// Beside each message it sends again what it sent to the same node before.
+    /// With each message, resends the previous one to the same receiver.
     Replay,
-    /// In no way any more: all that it was made before ends.
+    /// Ends all earlier Byzantine behaviour.
     Honest,
 }
 
 impl How {
-    /// All of them.
     pub const ALL: [How; 5] = [How::Equivocate, How::Lie, How::Silent, How::Replay, How::Honest];
 
-    /// Its name in scripts.
+    /// The name used in scripts.
     pub const fn name(self) -> &'static str {
         match self {
             How::Equivocate => "equivocate",
@@ -38,7 +37,7 @@ impl How {
 }
 
 impl Action {
-    /// A clock is set ahead or back, at once, or made to run fast or slow.
+    /// Builds an action that steps a node's clock, changes its drift, or both.
     pub fn clock(node: NodeId, offset: Option<i64>, drift_ppm: Option<i64>) -> Action {
         Action::Clock {
             node,

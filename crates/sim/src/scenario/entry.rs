@@ -1,7 +1,6 @@
-//! Script entries as they are written: one flat object, whose `do` says which fields it has.
+//! Parses script entries. Each is a flat JSON object whose `do` field selects the other fields.
 //!
-//! Read by hand rather than by a derived reader: an error can then say which field an action lacks or does not know, and the
-//! page stays small.
+//! The parser is hand-written, so that errors can name an action's missing or unknown field, and the wasm stays small.
 
 use std::str::FromStr;
 
@@ -12,11 +11,11 @@ use crate::ids::{BadId, EntryId, excerpt};
 use crate::scenario::{Entry, KINDS, kinds, shorthand, spelling};
 use crate::time::Ns;
 
-/// The fields of what is written as one object, each until it has been read.
+/// A JSON object whose fields are removed as they are parsed.
 pub(crate) struct Fields {
     pub what: String,
     pub rest: Map<String, Value>,
-    /// The names that were looked for in vain. A field that is left over may be a misspelling of one.
+    /// Names that were looked up but missing. A leftover field may be a misspelling of one.
     absent: Vec<String>,
 }
 
@@ -27,7 +26,7 @@ impl Fields {
         Fields { what, rest, absent: Vec::new() }
     }
 
-    /// What stands in a field, if anything does.
+    /// Removes and returns a field's value; `None` if it is missing or null.
     pub fn take(&mut self, name: &str) -> Option<Value> {
         let value = self.rest.remove(name);
         if value.is_none() {
@@ -60,7 +59,7 @@ impl Fields {
         self.take(name).map(|value| shorthand::time(name, &value)).transpose()
     }
 
-    /// Lets a field that is read as a number hold a time with a sign.
+    /// Converts a signed time such as `"-50ms"` in this field to a number of ns.
     pub fn offset_to_ns(&mut self, name: &str) {
         self.rest.get_mut(name).into_iter().for_each(shorthand::offset_to_ns);
     }
@@ -94,7 +93,7 @@ impl Fields {
         text.map(|text| text.parse().map_err(|bad: BadId| format!("`{name}`: {bad}"))).transpose()
     }
 
-    /// A text that there must be.
+    /// Reads a required string field.
     pub fn words(&mut self, name: &str) -> Read<String> {
         let text = self.text(name)?;
         self.must(name, text)
@@ -109,7 +108,7 @@ impl Fields {
         Ok(Entry { id, at, rank, action })
     }
 
-    /// Whether all has been read.
+    /// Fails if an unknown field is left.
     pub fn end(&self) -> Read<()> {
         let Some(name) = self.rest.keys().next() else { return Ok(()) };
         let hint = spelling::hint(name, &self.absent.iter().map(String::as_str).collect::<Vec<_>>());
@@ -117,7 +116,7 @@ impl Fields {
     }
 }
 
-/// A value in an error: enough of it to be found.
+/// Shortens a JSON value for an error message.
 pub(crate) fn shown(value: &Value) -> String {
     excerpt(&value.to_string())
 }

@@ -1,8 +1,8 @@
-//! Random faults with rates: known before the run begins, so that nothing that happens in it can change them.
+//! Random faults. They are drawn before the run, so its events cannot affect them.
 //!
-//! Time is cut into slots, eight to the mean time between two faults. Whether a fault begins in a slot, when, and how long
-//! it lasts follows from the seed, the node (or link) and the slot's number alone. Each becomes what a script entry would
-//! be, with [`EntryId::CHANCE`] where that has its number.
+//! Time is divided into slots of an eighth of the mean time between faults. Whether a fault begins in a slot, when, and
+//! for how long depends only on the seed, the node or link, and the slot number. Each fault becomes script entries with
+//! the ID [`EntryId::CHANCE`].
 
 use serde::Serialize;
 
@@ -15,23 +15,21 @@ use crate::time::Ns;
 #[doc(hidden)]
 pub use crate::compat::faults::*;
 
-/// So many slots to the mean time between two faults.
+/// The number of slots per mean time between faults.
 const SLOTS: u64 = 8;
 
-/// A kind of fault that befalls servers (or links between servers) at random.
+/// A kind of fault that hits servers, or links between them, at random.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Fault {
-    /// What happens.
     pub what: RandomFaultKind,
     /// The mean time between two such faults at one server, or on one direction of one link between two servers.
     pub every: Ns,
-    /// It lasts at least so long.
+    /// The minimum duration or, for `What::Clock`, the minimum size of the offset.
     pub min: Ns,
-    /// It lasts at most so long; absent: to the end of the run. Of [`RandomFaultKind::Clock`], which has no end: how far the clock is
-    /// set at most, ahead or behind, and `min` how far at least.
+    /// The maximum duration; `None`: until the end of the run. For [`What::Clock`], the maximum size of the offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max: Option<Ns>,
-    /// Of [`RandomFaultKind::Slow`] alone: how long each step takes meanwhile.
+    /// The duration of each step during the fault. Only for [`What::Slow`].
     #[serde(skip_serializing_if = "is_zero")]
     pub step: Ns,
 }
@@ -40,17 +38,16 @@ fn is_zero(span: &Ns) -> bool {
     *span == Ns::ZERO
 }
 
-/// What happens at random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RandomFaultKind {
-    /// A server stops; when it is over it starts again from its disk.
+    /// A server crashes, and restarts from its disk when the fault ends.
     Crash,
-    /// A server stops and loses its disk; when it is over it starts again, empty.
+    /// A server crashes, and restarts with an empty disk when the fault ends.
     Amnesia,
-    /// A server stands still.
+    /// A server's process pauses while its clocks keep running.
     Pause,
-    /// A server's machine is suspended: it stands still, and its clocks with it.
+    /// A server's machine is suspended, including its clocks.
     Suspend,
     /// A server takes [`Fault::step`] for each of its steps.
     Slow,
@@ -67,14 +64,14 @@ impl Fault {
         (self.every.0 / SLOTS).max(1)
     }
 
-    /// How many draws it takes up to a time.
+    /// The number of random draws needed to schedule this fault up to `until`.
     pub(crate) fn draws(&self, servers: u16, until: Ns) -> u64 {
         let servers = u64::from(servers);
         let places = if self.what == RandomFaultKind::Cut { servers * (servers - 1) } else { servers };
         (until.0 / self.slot() + 1).saturating_mul(places)
     }
 
-    /// What happens, and what ends it.
+    /// The actions that begin and end one occurrence of the fault.
     fn actions(
         &self,
         node: NodeId,
@@ -109,10 +106,10 @@ impl Fault {
     }
 }
 
-/// When the script ends the fault at this place of `faults`, if it does.
+/// The time at which the script ends `faults[place]`, if it does.
 fn last_moment(scenario: &Scenario, place: u64) -> Option<Ns> {
     let ends = |entry: &&Entry| matches!(entry.action, Action::EndFaults { fault } if fault.is_none_or(|number| u64::from(number) == place + 1));
-    // Chance acts at rank 0, and must not act before the entry.
+    // Random faults end at rank 0, so add 1 ns if that would come before the entry.
     scenario.script.iter().filter(ends).map(|entry| entry.at + Ns(u64::from(entry.rank > 0))).min()
 }
 
@@ -120,7 +117,7 @@ fn last_moment(scenario: &Scenario, place: u64) -> Option<Ns> {
 pub(crate) fn entries(scenario: &Scenario) -> Vec<Entry> {
     let chance = Chance::new(scenario.seed);
     let mut entries = Vec::new();
-    // No two things of chance happen to one node at one instant: the later one waits for a nanosecond.
+    // A node gets at most one random event per instant: a second one is delayed by a nanosecond.
     let mut taken = Set::new();
     for (fault, place) in scenario.faults.iter().zip(0..) {
         let (slot, last) = (fault.slot(), last_moment(scenario, place));

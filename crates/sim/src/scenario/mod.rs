@@ -43,32 +43,31 @@ pub struct Scenario {
     pub version: u32,
     /// The protocol's name: `raft`.
     pub protocol: String,
-    /// The protocol's parameters; what is absent has its default.
+    /// The protocol's parameters. Missing ones take their defaults.
     #[serde(default)]
     pub params: Map<String, Value>,
-    /// How many servers.
+    /// The number of servers.
     pub nodes: u16,
-    /// What nodes are called on the screen, where not by their id.
+    /// Display names. Other nodes are shown by their ID.
     #[serde(default, skip_serializing_if = "sorted::Map::is_empty")]
     pub names: sorted::Map<NodeId, String>,
-    /// Latency, loss and duplication.
     #[serde(default)]
     pub network: Network,
-    /// What befalls servers and links at random. (It is part of the world, as the network is, and no deed of a person.)
+    /// Random faults of servers and links. Like the network, they are part of the setup, not of the script.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<Fault>,
-    /// Clocks that do not run true from the beginning.
+    /// Initial clock settings. Other nodes' clocks show true time.
     #[serde(default)]
     pub clocks: sorted::Map<NodeId, ClockSpec>,
-    /// What clients do unasked.
+    /// The operations that clients call automatically.
     #[serde(default)]
     pub workload: Workload,
-    /// Decides every chance.
+    /// The seed of all random decisions.
     pub seed: u64,
-    /// When the run ends.
+    /// The end of the run, in true time.
     #[serde(deserialize_with = "shorthand::deserialize_time")]
     pub until: Ns,
-    /// Everything a person did to it. Order in the list means nothing beyond (time, rank).
+    /// The user's interventions. They act in order of (time, rank), whatever their order in the list.
     #[serde(default)]
     pub script: Vec<Entry>,
 }
@@ -97,8 +96,8 @@ impl Scenario {
         Nodes { servers: self.nodes, clients: self.workload.clients }
     }
 
-    /// Whether both are of one world: they differ at most in what was done to it, what nodes are called, and when it ends.
-    /// From one to the other leads an edit; any other change makes a new run.
+    /// Whether the scenarios differ at most in script, names and end time. Such a change is an edit; any other makes a
+    /// new run.
     pub fn is_same_world(&self, other: &Scenario) -> bool {
         let bare = |scenario: &Scenario| Scenario {
             script: Vec::new(),
@@ -115,13 +114,13 @@ impl Scenario {
         EntryId(self.script.iter().map(|entry| entry.id.0).max().unwrap_or(0).saturating_add(1))
     }
 
-    /// A sentence with the names that people see in place of nodes' own. An event's or a message's id stays what it is, and
-    /// `I` is whoever speaks. (`A` is the node: no sentence of a protocol begins with that article.)
+    /// Replaces node IDs in a sentence by display names. Leaves event, message and timer IDs alone, and treats `I` as
+    /// the pronoun. `A` is always the node, so protocols must not begin a sentence with that article.
     pub fn named(&self, text: String) -> String {
         self.with_names(text, true)
     }
 
-    /// The same of a sentence in which nobody speaks, so that `I` is a node.
+    /// Like `named`, but treats `I` as a node: for sentences that are not in the first person.
     pub fn named_of_all(&self, text: String) -> String {
         self.with_names(text, false)
     }
@@ -140,7 +139,7 @@ impl Scenario {
             let is_id = word == "I" && somebody_speaks
                 || digit && matches!(after, ':' | '#' | '@')
                 || matches!(before, '=' | '`');
-            // Most words cannot be a node's, and parsing them would build an error message each.
+            // Skip words that cannot be node IDs, because each failed parse builds an error message.
             let may_be_node = word.bytes().skip(1).all(|byte| !byte.is_ascii_lowercase());
             let node = if is_id || !may_be_node { None } else { word.parse().ok() };
             named += node.and_then(|node: NodeId| self.names.get(&node)).map_or(word, String::as_str);
@@ -150,7 +149,7 @@ impl Scenario {
         named
     }
 
-    /// Removes one of `faults`, and the entries that end it. Entries that end a later one follow it to its place.
+    /// Removes a random fault and its `EndFaults` entries, and renumbers the references to later faults.
     pub fn remove_fault(&mut self, place: usize) {
         self.faults.remove(place);
         let removed = place as u32 + 1;
@@ -162,7 +161,7 @@ impl Scenario {
         }
     }
 
-    /// Adds an entry with a fresh id and tells that id.
+    /// Adds an entry with a fresh ID, and returns that ID.
     pub fn push(&mut self, at: Ns, action: Action) -> EntryId {
         let id = self.next_entry();
         self.script.push(Entry { id, at, rank: 0, action });
@@ -170,29 +169,28 @@ impl Scenario {
     }
 }
 
-/// One thing that a person did.
+/// One intervention in a script.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
-    /// Its stable number.
+    /// Stable across edits of the script.
     pub id: EntryId,
-    /// When it acts, in true time.
+    /// The true time at which the entry acts.
     pub at: Ns,
-    /// Orders what was put at one instant after what had already been played there.
+    /// Breaks ties at one time: an entry with a higher rank acts after the events already played there.
     #[serde(skip_serializing_if = "is_default")]
     pub rank: u32,
-    /// What it does.
     #[serde(flatten)]
     pub action: Action,
 }
 
-/// The number of the copy that the network makes of a message by chance.
+/// The `MsgId::copy` of a random duplicate.
 pub(crate) const CHANCE_COPY: u32 = 2;
-/// The number of the form that chance gives a message: a network that corrupts it, or a node that chance makes lie.
+/// The `MsgId::copy` of a message altered by network corruption or a random Byzantine fault.
 pub(crate) const CHANCE_FORM: u32 = 0;
 
 impl Entry {
-    /// The number of the copy that this entry makes, if it duplicates: its own, beyond that of chance, so that taking
-    /// out another entry renames nothing.
+    /// The `MsgId::copy` of the copies that this entry makes. Derived from its ID, so removing another entry does not
+    /// change it.
     pub(crate) fn copy_number(&self) -> u32 {
         copy_number(self.id)
     }
@@ -206,46 +204,45 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// How a node's clock runs from the beginning.
+/// A node's initial clock settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClockSpec {
-    /// What it shows at the beginning, in ns.
+    /// The wall clock's reading at the start, in ns.
     pub offset: i64,
-    /// How fast it runs, in parts per million beyond true: 1,000,000 is twice as fast.
+    /// The drift relative to true time, in parts per million: 1,000,000 is twice as fast.
     pub drift_ppm: i64,
-    /// How fast its wall clock runs beyond the monotonic one, in parts per million of it: −1,000,000 stops it.
+    /// The wall clock's drift relative to the monotonic clock, in parts per million: −1,000,000 stops it.
     #[serde(skip_serializing_if = "is_default")]
     pub rate_ppm: i64,
-    /// By how much the node believes its wall clock to be wrong at most, at the beginning.
+    /// The node's assumed bound on its wall clock's error at the start.
     #[serde(skip_serializing_if = "is_default")]
     pub uncertainty: Ns,
-    /// By how much that bound grows, in parts per million of its monotonic clock.
+    /// The growth of `uncertainty`, in parts per million of monotonic time.
     #[serde(skip_serializing_if = "is_default")]
     pub uncertainty_ppm: u32,
 }
 
-/// What the clients do unasked.
+/// The operations that clients call automatically.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Workload {
-    /// How many clients there are, busy or not.
+    /// The number of clients, including idle ones.
     #[serde(default = "one")]
     pub clients: u16,
-    /// When a client calls again.
     #[serde(default)]
     pub mode: WorkloadMode,
-    /// Open: from one call to the next. Closed: from a reply to the next call.
+    /// The time between calls (open loop), or from a reply to the next call (closed loop).
     #[serde(default, deserialize_with = "shorthand::deserialize_time")]
     pub every: Ns,
-    /// When the first client calls first.
+    /// The time at which the workload starts.
     #[serde(default, deserialize_with = "shorthand::deserialize_time")]
     pub start: Ns,
-    /// After how many operations a client stops; absent: never.
+    /// The number of operations per client; `None`: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
-    /// What is called, in shares of the weights; `{n}` becomes the client's count of operations, `{c}` its number.
-    /// `{uniform:N}`, `{zipf:N}` and `{hot:N:PERCENT}` become a random key from 1 to N.
-    /// Empty: the clients wait to be asked.
+    /// Operation templates, drawn by weight. `{n}` becomes the client's operation count, and `{c}` its number.
+    /// `{uniform:N}`, `{zipf:N}` and `{hot:N:PERCENT}` become a random key from 1 to N. If empty, clients call only
+    /// scripted operations.
     #[serde(default)]
     pub ops: Vec<WeightedOp>,
 }
@@ -267,26 +264,25 @@ impl Default for Workload {
     }
 }
 
-/// When a client calls again.
+/// Decides when a client makes its next call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorkloadMode {
-    /// When its last call has returned.
+    /// Closed loop: waits for the previous call to return.
     #[default]
     Closed,
-    /// At its own pace.
+    /// Open loop: calls at a fixed interval, without waiting for replies.
     Open,
-    /// At random moments, whatever is under way: so many times a second on average, all clients together. `every` is not used.
+    /// Poisson arrivals at this mean rate per second, over all clients. Ignores `every`.
     Poisson(u32),
 }
 
-/// An operation and its share.
+/// An operation and its relative frequency.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WeightedOp {
-    /// As the protocol writes it: `put x {n}`.
+    /// A template in the protocol's syntax: `put x {n}`.
     pub op: String,
-    /// Its share.
     #[serde(default = "unit_weight")]
     pub weight: u32,
 }

@@ -1,11 +1,12 @@
-//! Script entries that describe their timer or message, where Lightcone writes its causal id.
+//! Script entries that select their timer or message by description instead of by ID.
 //!
 //! ```json
 //! { "at": "100ms", "do": "fire", "timer": { "node": "B", "purpose": "election timeout" } }
 //! { "at": "105ms", "do": "drop", "message": { "from": "B", "to": "A", "kind": "RequestVote" } }
 //! ```
 //!
-//! Only a run knows the ids. So the entries are resolved in order of time, each in the run that the earlier ones have made.
+//! Only a run knows the ids. So the entries are resolved in order of time, each in the run that the earlier ones have
+//! made.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -19,22 +20,23 @@ use crate::session::{Pending, PendingItem, Progress, Session};
 use crate::time::Ns;
 use crate::validate::{BadScenario, bad, check_entry, read_draft};
 
-/// At most so many entries of a script describe their target.
+/// The maximum number of entries that select their target by description.
 pub const MAX_NAMED: usize = 1_000;
-/// The runs that resolve a script have at most so many events in all.
+/// The total event budget of the runs that resolve a script.
 pub const MAX_EVENTS: u64 = 2_000_000;
 
 /// The entries of a script whose targets have no ids yet.
 #[derive(Clone, Debug, Default)]
 pub struct NamedEntries {
     pub(super) entries: Vec<NamedEntry>,
-    /// The scenario as it was written, if it calls nodes by name. Only the protocol knows the names of tiers.
+    /// The original JSON, kept if it refers to nodes by name. Such names can be resolved only once the protocol has
+    /// supplied them.
     pub(super) written: Option<Value>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct NamedEntry {
-    /// With a placeholder for its target.
+    /// The entry, with a placeholder as its target.
     pub entry: Entry,
     pub description: Description,
 }
@@ -48,7 +50,7 @@ pub(super) struct Description {
     receiver: Option<NodeId>,
     /// The timer's purpose, or the message's kind; `None`: any.
     label: Option<String>,
-    /// Which of those that fit, from 1.
+    /// Selects the n-th match, counted from 1.
     nth: u32,
 }
 
@@ -68,7 +70,7 @@ impl Description {
         fields.end().map(|()| Some(Description { node, receiver, label, nth }))
     }
 
-    /// The purpose or kind of a timer or message of the described nodes; `None`: it belongs to others.
+    /// A pending timer's purpose or message's kind; `None` if its nodes do not match the description.
     fn label_of(&self, run: &dyn Session, pending: &Pending) -> Option<String> {
         match (pending.what, self.receiver) {
             (PendingItem::Timer(id), None) if id.node == self.node => Some(pending.label.clone()),
@@ -92,7 +94,7 @@ impl Description {
         all.into_iter().filter(|(label, _)| fits(label)).map(|(_, pending)| pending).collect()
     }
 
-    /// Says that nothing fits, and what there is.
+    /// Builds the error for a description without a match, listing the alternatives.
     fn missing(&self, run: &dyn Session, at: Ns) -> String {
         let label = self.label.as_ref().map_or(String::new(), |label| format!(" `{}`", excerpt(label)));
         let nth = if self.nth > 1 { format!(" number {}", self.nth) } else { String::new() };
@@ -111,11 +113,11 @@ impl Description {
 }
 
 impl NamedEntries {
-    /// Adds the parts that call nodes by name to a scenario that has been [fitted](ProtocolEntry::fit): its script, clocks, links
-    /// and places. [`NamedEntries::resolve`] begins with this.
+    /// Resolves node names in the script, clocks, links and places, and adds those parts to a
+    /// [fitted](ProtocolEntry::fit) scenario. [`NamedEntries::resolve`] calls this first.
     ///
     /// # Errors
-    /// One of these parts is invalid, or no node has such a name.
+    /// One of these parts is invalid, or a name is unknown.
     pub fn resolve_nodes(&mut self, scenario: &mut Scenario) -> Result<(), BadScenario> {
         let Some(mut written) = self.written.take() else { return Ok(()) };
         node_names::to_ids(&mut written, scenario);
@@ -134,11 +136,11 @@ impl NamedEntries {
         Ok(())
     }
 
-    /// Finishes what only the protocol can tell: turns times among the parameters into nanoseconds, finds the targets, and adds
-    /// the entries to the script.
+    /// Completes the steps of loading that need the protocol: converts times in parameters to nanoseconds, finds the
+    /// described targets, and adds their entries to the script.
     ///
     /// # Errors
-    /// The scenario is invalid, nothing fits a description at its entry's time, or a limit is exceeded.
+    /// The scenario is invalid, a description has no match at its entry's time, or a limit is exceeded.
     pub fn resolve(mut self, scenario: &mut Scenario, protocol: &ProtocolEntry) -> Result<(), BadScenario> {
         self.resolve_nodes(scenario)?;
         shorthand::params_to_ns(scenario, protocol);
@@ -166,7 +168,7 @@ impl NamedEntries {
 }
 
 impl NamedEntry {
-    /// The entry with its target's id. Entries of one time act in the order of the list.
+    /// Returns the entry with its target's ID filled in. Simultaneous entries act in list order.
     fn resolve(&self, run: &dyn Session, earlier: &[Entry]) -> Read<Entry> {
         let Entry { at, rank, .. } = self.entry;
         let same_time: Vec<&Entry> = earlier.iter().filter(|entry| entry.at == at).collect();
@@ -177,14 +179,14 @@ impl NamedEntry {
         {
             return self.with(target, 0);
         }
-        // The target may have been made at this very time: then the entry acts after all that has happened.
+        // The target may have been created at exactly this time: rank the entry after the events there.
         let (now, trace) = (Key::end_of(at), run.trace());
         let target = self.find(run, now, &same_time).ok_or_else(|| self.description.missing(run, at))?;
         let last = trace.last_event(now).and_then(|id| trace.event(id)).filter(|event| event.at() == at);
         self.with(target, last.map_or(rank, |event| rank.max(event.key.rank + 1)))
     }
 
-    /// The target at a moment. Two equal entries of one time mean two targets.
+    /// Finds the target at `now`, skipping targets taken by simultaneous entries of the same kind.
     fn find(&self, run: &dyn Session, now: Key, same_time: &[&Entry]) -> Option<PendingItem> {
         let is_taken = |what: PendingItem| {
             let target = match what {

@@ -1,4 +1,4 @@
-//! How messages travel.
+//! A scenario's network settings: latency, loss, bandwidth and the timing model.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,71 +6,65 @@ use super::{Place, is_default};
 use crate::ids::NodeId;
 use crate::time::Ns;
 
-/// How messages travel.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Network {
-    /// How long a message takes.
     #[serde(default)]
     pub latency: Latency,
-    /// How many of a million messages are lost.
+    /// The probability of losing a message, in parts per million.
     #[serde(default)]
     pub loss_ppm: u32,
-    /// How many of a million messages arrive twice.
+    /// The probability of duplicating a message, in parts per million.
     #[serde(default)]
     pub duplicate_ppm: u32,
-    /// What the model promises of time.
     #[serde(default, skip_serializing_if = "is_asynchronous")]
     pub timing: Timing,
-    /// How many messages are held back so that others overtake them; absent: none. Only where timing is asynchronous.
+    /// Random extra delays that reorder messages. Only with asynchronous timing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reorder: Option<Reorder>,
-    /// How many bytes a second each direction of a link carries: a message leaves only when all before it have left
-    /// ([`Protocol::size`](crate::protocol::Protocol::size) says how long it is). Absent: without bound. Only where timing
-    /// is asynchronous.
+    /// Bytes per second in each direction of a link; `None`: unlimited. Messages are transmitted one at a time, with
+    /// their size from [`Protocol::size`](crate::protocol::Protocol::size). Only with asynchronous timing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bandwidth: Option<u64>,
-    /// How many messages at most wait at the sender's end of a link while another one leaves. What finds no room is lost
-    /// at once (tail drop). Absent: any number.
+    /// The number of messages that can wait at a link while one is transmitted. Further messages are lost (tail drop).
+    /// `None`: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<u32>,
-    /// How many of a million messages are altered as they set out: one of the numbers that they hold. A message that holds
-    /// none is spoilt, and its receiver throws it away.
+    /// The probability of altering one number in a message, in parts per million. A corrupted message without numbers
+    /// is discarded.
     #[serde(default, skip_serializing_if = "is_default")]
     pub corrupt_ppm: u32,
-    /// Links that differ.
+    /// Overrides for individual links.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<LinkSpec>,
-    /// Places where nodes are, where messages from one to another take longer. Only where timing is asynchronous.
+    /// Node locations, with extra latency between them. Only with asynchronous timing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<Place>,
-    /// When a cut stops a message.
     #[serde(default)]
     pub cut_rule: CutRule,
 }
 
-/// What a model promises of time (Lynch, *Distributed Algorithms*, 1996, §2, §8 and §23).
+/// The timing model (Lynch, *Distributed Algorithms*, 1996, §2, §8 and §23).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Timing {
-    /// Nothing: a message takes as long as its link's latency says, and steps take no time.
+    /// No bounds: delays follow the link's latency distribution, and steps take no time.
     #[default]
     Asynchronous,
-    /// Bounds: every delay lies in [c, 1] of a unit, whatever the link's latency says, and so does every step (after
-    /// Attiya, Dwork, Lynch and Stockmeyer, *Bounds on the Time to Reach Agreement in the Presence of Timing Uncertainty*,
-    /// 1994).
+    /// Delays and steps have lower and upper bounds, and link latencies are ignored (after Attiya, Dwork, Lynch and
+    /// Stockmeyer, *Bounds on the Time to Reach Agreement in the Presence of Timing Uncertainty*, 1994).
     SemiSynchronous {
         /// The longest delay.
         unit: Ns,
-        /// The shortest in thousandths of the longest, of delays and steps alike.
+        /// The ratio of the shortest to the longest delay or step, in thousandths.
         c: u32,
-        /// The longest step of a node: two of its activations are at least a step apart. 0: they take no time.
+        /// The longest duration of a node's step; 0: steps take no time.
         steps: Ns,
     },
-    /// Rounds: what is sent in a round arrives exactly when it ends, before timers that are due then, whatever the
-    /// link's latency says.
+    /// Messages arrive exactly at the end of the round in which they were sent, before timers due then. Link latencies
+    /// are ignored.
     Synchronous {
-        /// How long a round is; the first begins with the run.
+        /// The length of a round. The first begins at time 0.
         round: Ns,
     },
 }
@@ -79,23 +73,23 @@ fn is_asynchronous(timing: &Timing) -> bool {
     *timing == Timing::Asynchronous
 }
 
-/// How many messages are held back, and for how long, so that others overtake them.
+/// Delays random messages so that others overtake them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Reorder {
-    /// How many of a million.
+    /// The probability of delaying a message, in parts per million.
     pub ppm: u32,
-    /// For at most so long beyond their latency; each time as likely.
+    /// The maximum extra delay. The delay is drawn uniformly.
     pub by: Ns,
 }
 
-/// When a cut stops a message.
+/// Decides which messages a cut link drops.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CutRule {
-    /// If the link is cut at any instant from sending to arrival.
+    /// A message is dropped if its link is cut at any instant from sending to arrival.
     #[default]
     InFlight,
-    /// Only if the link is cut at the moment of arrival.
+    /// A message is dropped only if its link is cut when it arrives.
     AtArrival,
 }
 
@@ -103,32 +97,25 @@ pub enum CutRule {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Latency {
-    /// Always the same.
     Constant(Ns),
-    /// Even between two bounds.
     Uniform {
-        /// At least.
         min: Ns,
-        /// At most.
         max: Ns,
     },
-    /// A least latency, and beyond it an exponential tail.
+    /// A minimum latency plus an exponential tail.
     Exponential {
-        /// At least.
         min: Ns,
-        /// The mean of all, `min` included.
+        /// The mean of the total latency, including `min`.
         mean: Ns,
     },
     /// Log-normal: half of all messages take less than the median, one in a hundred more than `p99`.
     LogNormal {
-        /// The 50 % quantile.
         median: Ns,
         /// The 99 % quantile: the tail. (The standard deviation of the logarithm is ln(p99/median)/2.326.)
         p99: Ns,
     },
-    /// Pareto: one message in 2^α takes more than twice the least, one in 10^α more than ten times that.
+    /// One message in 2^α takes more than twice `min`, and one in 10^α more than ten times `min`.
     Pareto {
-        /// The least.
         min: Ns,
         /// α in thousandths: 1500 is 1.5. At 2000 or less the variance is infinite, at 1000 or less the mean is.
         shape: u32,
@@ -144,38 +131,30 @@ impl Default for Latency {
     }
 }
 
-/// One direction of a link that differs from the rest.
+/// Overrides for one direction of a link. A field that is `None` takes the value from `Network`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LinkSpec {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
-    /// Its latency; absent: the network's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub latency: Option<Latency>,
-    /// Its loss; absent: the network's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub loss_ppm: Option<u32>,
-    /// Its duplication; absent: the network's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duplicate_ppm: Option<u32>,
-    /// What is held back; absent: as on the network.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reorder: Option<Reorder>,
-    /// Its bytes a second; absent: the network's.
+    /// In bytes per second.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bandwidth: Option<u64>,
-    /// How many messages wait at its sender's end; absent: as on the network.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<u32>,
-    /// Its corruption; absent: the network's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub corrupt_ppm: Option<u32>,
 }
 
 impl LinkSpec {
-    /// A link that does not differ.
+    /// A link without overrides.
     pub fn usual(from: NodeId, to: NodeId) -> LinkSpec {
         LinkSpec {
             from,

@@ -1,4 +1,4 @@
-//! Names in the place of node ids, in a scenario as a person writes it: `db`, `web 2`, `web.2`, or `web` for a whole tier.
+//! Resolves node names in hand-written scenarios: `db`, `web 2`, `web.2`, or `web` for a whole tier.
 
 use std::mem::take;
 
@@ -10,13 +10,14 @@ use crate::validate::MAX_ENTRIES;
 
 /// The lists whose items name nodes. The keys of `clocks` do so, too.
 const LISTS: [&str; 3] = ["/script", "/network/links", "/network/places"];
-/// The fields of such an item that hold one node.
+/// The fields that hold a single node, in the items of `LISTS`.
 const FIELDS: [&str; 7] = ["/node", "/client", "/from", "/to", "/timer/node", "/message/from", "/message/to"];
 
-/// Gives the ids that a text stands for. A text without any stays as it is.
+/// Returns the node IDs that a name stands for. An empty result leaves the name unchanged.
 type Lookup<'a> = &'a mut dyn FnMut(&str) -> Vec<String>;
 
-/// `DB` is an id only in a scenario with that many servers. A text such as `50ms` is no node at all.
+/// Whether a text is a node name rather than an ID. `DB` is an ID only if there are that many servers; `50ms` is
+/// neither.
 fn is_name(text: &str, servers: u64) -> bool {
     let is_id = |node: NodeId| node.is_client() || text.len() == 1 || u64::from(node.number()) < servers;
     text.starts_with(|c: char| !c.is_ascii_digit()) && !text.parse().is_ok_and(is_id)

@@ -1,14 +1,12 @@
-//! Reads a protocol's parameters from JSON.
+//! Deserializes a protocol's parameters from a JSON object.
 //!
-//! They are an object. The reader of serde_json would take a list as well, and all of that would be compiled for the parameters of
-//! every protocol.
+//! serde_json's deserializer also accepts an array for a struct, and that code would be compiled for every protocol.
 
 use serde::de::value::StringDeserializer;
 use serde::de::{DeserializeOwned, DeserializeSeed, Deserializer, Error as _, MapAccess, Visitor};
 use serde::forward_to_deserialize_any;
 use serde_json::{Error, Value, map};
 
-/// These parameters as their protocol has them, or what is wrong with them.
 pub(crate) fn read<T: DeserializeOwned>(params: Value) -> Result<T, Error> {
     T::deserialize(Params(params))
 }
@@ -48,10 +46,9 @@ impl<'de> Deserializer<'de> for Params {
     }
 }
 
-/// The fields of an object.
 struct Fields {
     rest: map::IntoIter,
-    /// Of the field whose name was read last.
+    /// The value of the field whose name was read last.
     value: Value,
 }
 

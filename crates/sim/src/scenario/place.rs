@@ -1,4 +1,4 @@
-//! Places where nodes are, and how far apart these are.
+//! Node locations, and the latencies between them.
 
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
@@ -13,17 +13,15 @@ use crate::time::Ns;
 /// A city, or a data centre, with some of the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Place {
-    /// What it is called.
     pub name: String,
-    /// Who is there.
     pub nodes: Vec<NodeId>,
-    /// How much longer a message takes between this place and each one before it in the list.
+    /// The extra latency to each earlier place in the list.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub away: Vec<Ns>,
 }
 
 impl Network {
-    /// How much longer a message takes from one node to another because they are in two places.
+    /// The extra latency between the places of two nodes; zero within one place.
     pub fn apart(&self, one: NodeId, other: NodeId) -> Ns {
         let place = |node| self.places.iter().position(|place| place.nodes.contains(&node));
         let (Some(one), Some(other)) = (place(one), place(other)) else { return Ns::ZERO };

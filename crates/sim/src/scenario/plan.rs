@@ -1,7 +1,7 @@
-//! The script, compiled: for each thing that can be touched, what the person did to it.
+//! The script, compiled into lookup tables by target.
 //!
-//! The whole script is known before the run begins, so what befalls a message is decided when it is sent, from the
-//! entries that name it, the cuts of its link and the spans in which everything waits.
+//! The whole script is known in advance. So a message's fate is decided when it is sent, from the entries that name it,
+//! its link's cuts and the hold-all periods.
 
 use crate::clock::{Change, Clock};
 use crate::engine::is_silent;
@@ -13,47 +13,46 @@ use crate::time::Ns;
 use crate::trace::{CutSpan, EventKind, Instant, NEVER};
 use crate::workload::Pace;
 
-/// What a person did, by target.
+/// The script's entries and the random faults, indexed by target.
 #[derive(Clone, Debug)]
 pub(crate) struct Plan {
     pub nodes: Nodes,
-    /// By message, in order of (time, rank, id).
+    /// The interventions on each message, in order of (time, rank, ID).
     pub messages: Map<MsgId, Vec<Touch>>,
-    /// By timer, in the same order.
+    /// The interventions on each timer, in order of (time, rank, ID).
     pub timers: Map<TimerId, Vec<Touch>>,
-    /// After how many effects a node crashes inside an activation, and the entry that says so.
+    /// Crashes inside activations, as (effects before the crash, script entry).
     pub crashes_inside: Map<EventId, (u32, EntryId)>,
     /// Cuts by (sender, receiver), in order of time.
     pub cuts: Map<(NodeId, NodeId), Vec<CutSpan>>,
-    /// Spans in which everything waits, `[from, to)`.
+    /// The hold-all periods, as `[from, to)`.
     pub held: Vec<(Instant, Instant)>,
-    /// The clock of each node.
     pub clocks: Vec<Clock>,
-    /// What happens to nodes.
+    /// Scheduled environment events: crashes, pauses, cuts and so on.
     pub environment: Map<(Instant, NodeId, EntryId), EventKind>,
     /// Remarks, by the event they are pinned to.
     pub notes: Map<EventId, Vec<EntryId>>,
     /// Entries that act whatever happens in the run.
     pub acted: Vec<EntryId>,
-    /// Entries of which it is known without the run whether they act: those that hold all, and remarks but for their event.
+    /// The entries that the event loop need not track as having acted: see `is_silent`.
     pub silent: Set<EntryId>,
-    /// How long a step of a node takes from such an event of the environment on.
+    /// The step duration that each `Slow` or `Quick` environment event sets.
     pub steps: Map<(Instant, NodeId, EntryId), Ns>,
-    /// From when on the writes of a node take how long, in order of time.
+    /// Each node's changes of disk write latency, in order of time; `None`: writes are instant.
     pub disks: Map<NodeId, Vec<(Instant, Option<Latency>)>>,
-    /// What people forge: which number, and what it then is.
+    /// The field and new value of each `Rewrite` entry.
     pub rewrites: Map<EntryId, (String, i64)>,
-    /// When nodes are byzantine, in order of time.
+    /// Each node's Byzantine periods, in order of time.
     pub byzantine: Map<NodeId, Vec<ByzantineSpan>>,
-    /// How many kinds of random faults the scenario has.
+    /// The length of `Scenario::faults`.
     pub random_faults: usize,
-    /// Operations that people ask for.
+    /// Scripted client operations.
     pub ops: Map<EntryId, ScriptedOp>,
     /// The pace of the clients whose load changes.
     pub paces: Map<NodeId, Pace>,
 }
 
-/// A person's touch on a message or timer.
+/// A scripted intervention on a message or timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Touch {
     pub at: Instant,
@@ -61,24 +60,20 @@ pub(crate) struct Touch {
     pub what: TouchKind,
 }
 
-/// The ways to touch a message or timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TouchKind {
-    /// It is lost; a timer: it does not fire by itself.
+    /// Drops a message, or suppresses a timer.
     Drop,
-    /// It arrives (fires) now.
+    /// Delivers a message, or fires a timer, at the entry's time.
     Deliver,
-    /// It stands still.
     Hold,
-    /// It goes on.
     Release,
-    /// It is copied.
     Duplicate,
-    /// A forged form takes its place.
+    /// Replaces a message with a forgery.
     Rewrite,
 }
 
-/// An operation that a person asks of a client.
+/// A scripted client operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ScriptedOp {
     pub at: Instant,
@@ -88,7 +83,7 @@ pub(crate) struct ScriptedOp {
 }
 
 impl Plan {
-    /// Compiles the script of a scenario whose numbers are known to be sane.
+    /// Compiles the script of a validated scenario.
     pub fn new(scenario: &Scenario) -> Plan {
         let nodes = scenario.node_set();
         let clocks =
@@ -129,26 +124,23 @@ impl Plan {
         plan
     }
 
-    /// A person touches a message.
     pub fn touch(&mut self, entry: &Entry, message: MsgId, what: TouchKind) {
         let touch = Touch { at: (entry.at, entry.rank), entry: entry.id, what };
         self.messages.or_default(message).push(touch);
     }
 
-    /// A person touches a timer.
     pub fn touch_timer(&mut self, entry: &Entry, timer: TimerId, what: TouchKind) {
         let touch = Touch { at: (entry.at, entry.rank), entry: entry.id, what };
         self.timers.or_default(timer).push(touch);
     }
 
-    /// A node's clock changes.
     pub fn set_clock(&mut self, entry: &Entry, node: NodeId, change: Change) {
         if let Some(index) = self.nodes.index(node) {
             self.clocks[index].set((entry.at, entry.rank), change, entry.id);
         }
     }
 
-    /// Something happens to a node.
+    /// Schedules an environment event. A crash, recovery or resume also restarts a suspended machine's clock.
     pub fn happen(&mut self, entry: &Entry, node: NodeId, kind: EventKind) {
         if let Some(index) = self.nodes.index(node) {
             let wakes = {
@@ -162,7 +154,7 @@ impl Plan {
         }
     }
 
-    /// From here on everything waits for the person, or no longer.
+    /// Starts or ends a period in which all messages and timers are held.
     pub fn hold_all(&mut self, at: Instant, on: bool, entry: EntryId) {
         match self.held.last_mut() {
             Some(open) if open.1 == NEVER => {
@@ -177,7 +169,7 @@ impl Plan {
         self.acted.push(entry);
     }
 
-    /// One direction of a link is cut.
+    /// Cuts one direction of a link.
     pub fn cut(&mut self, entry: &Entry, sender: NodeId, receiver: NodeId, until: Option<Ns>) {
         let from = (entry.at, entry.rank);
         let exists = |node| self.nodes.index(node).is_some();
@@ -197,9 +189,9 @@ impl Plan {
         }
     }
 
-    /// The links between groups of nodes are cut.
+    /// Cuts the links between groups of nodes.
     pub fn part(&mut self, entry: &Entry, groups: &[Vec<NodeId>], one_way: bool, until: Option<Ns>) {
-        // All at once: one after another, in no order, each would move all that stand behind it.
+        // Insert the new keys in bulk: single out-of-order inserts into the sorted vector would be quadratic.
         let exists = |node| self.nodes.index(node).is_some();
         let is_new = |&(from, to): &(NodeId, NodeId)| {
             exists(from) && exists(to) && !self.cuts.contains_key(&(from, to))
@@ -212,7 +204,7 @@ impl Plan {
         }
     }
 
-    /// Cuts end.
+    /// Ends the active cuts on matching links; `None` matches any node.
     pub fn heal(&mut self, at: Instant, entry: EntryId, from: Option<NodeId>, to: Option<NodeId>) {
         for (&(sender, receiver), spans) in self.cuts.iter_mut() {
             if from.is_none_or(|node| node == sender) && to.is_none_or(|node| node == receiver) {
@@ -223,7 +215,7 @@ impl Plan {
         }
     }
 
-    /// A node lies, or no longer.
+    /// Adds a Byzantine period or, for `How::Honest`, ends the active ones.
     pub fn lie(&mut self, node: NodeId, lying: ByzantineSpan) {
         if self.nodes.index(node).is_none() {
             return;
@@ -241,7 +233,7 @@ impl Plan {
         }
     }
 
-    /// A node that turns byzantine, or honest again, has an event of it.
+    /// Adds environment events at the start and end of each Byzantine period.
     fn add_byzantine_events(&mut self) {
         let mut events = Vec::new();
         for (&node, spans) in self.byzantine.iter() {
@@ -256,7 +248,7 @@ impl Plan {
         self.environment.extend(events);
     }
 
-    /// How long a write to a node's disk takes that begins at this instant; `None`: no time.
+    /// The latency of a disk write that begins at `at`; `None`: instant.
     #[inline]
     pub fn disk(&self, node: NodeId, at: Instant) -> Option<&Latency> {
         if self.disks.is_empty() {
@@ -266,13 +258,12 @@ impl Plan {
         changes[..changes.partition_point(|&(from, _)| from <= at)].last()?.1.as_ref()
     }
 
-    /// After how many effects a node crashes inside this event, and by which entry.
+    /// If the node crashes inside this event, the number of effects before the crash and the script entry.
     #[inline]
     pub fn crash_inside(&self, event: EventId) -> Option<(u32, EntryId)> {
         if self.crashes_inside.is_empty() { None } else { self.crashes_inside.get(&event).copied() }
     }
 
-    /// The spans in which a node is byzantine.
     pub fn lying(&self, node: NodeId) -> impl Iterator<Item = &ByzantineSpan> {
         let spans = if self.byzantine.is_empty() { None } else { self.byzantine.get(&node) };
         spans.into_iter().flatten()
@@ -283,7 +274,7 @@ impl Plan {
         !self.byzantine.is_empty() && self.lying(node).any(|lying| lying.from <= by)
     }
 
-    /// A node whose links are cut or healed has an event of it, one for each entry and instant.
+    /// Adds cut and heal events at the receiving node, one per entry and instant.
     fn add_cut_events(&mut self) {
         let mut events = Vec::new();
         for span in self.cuts.values().flatten() {
@@ -311,7 +302,7 @@ impl Plan {
         spans.iter().filter(|span| span.from <= arrival && sent < span.to).min_by_key(|span| span.from)
     }
 
-    /// When a timer fires, given what the person does to it. `acted` is told the entries that do something.
+    /// The instant at which a timer fires, after applying the script. Calls `acted` for each entry that takes effect.
     pub fn due(
         &self,
         id: TimerId,
@@ -332,13 +323,13 @@ impl Plan {
         due
     }
 
-    /// The span of holding that a moment lies in.
+    /// The hold-all period that contains `at`.
     pub fn held_at(&self, at: Instant) -> Option<(Instant, Instant)> {
         self.held.iter().find(|&&(from, to)| from <= at && at < to).copied()
     }
 
-    /// When a timer fires, or a workload calls, that was set at one time for another: under hold-all both wait for the
-    /// person, and when that ends, what is overdue comes at once.
+    /// Postpones a timer or workload call that is set or due during a hold-all period, until at least just after that
+    /// period.
     pub fn waited_for(&self, set: Instant, natural: Instant) -> Instant {
         match self.held_at(set).or_else(|| self.held_at(natural)) {
             Some((_, NEVER)) => NEVER,

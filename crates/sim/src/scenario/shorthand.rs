@@ -1,5 +1,5 @@
-//! What a person may write in a scenario or a lab, and Lightcone never writes: times with a unit, entries without an id, and
-//! an `until` in `faults`.
+//! Shorthands accepted in hand-written scenarios and labs: times with a unit, entries without an ID, and `until` in
+//! `faults`. Lightcone never writes them.
 
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -9,7 +9,7 @@ use crate::registry::ProtocolEntry;
 use crate::scenario::Scenario;
 use crate::time::Ns;
 
-/// A number with a unit of time. A bare number in quotes is text.
+/// Parses a time that has a unit; `None` for other text, including a bare number.
 fn with_unit(text: &str) -> Option<Ns> {
     let has_unit = text.starts_with(|c: char| c.is_ascii_digit()) && text.ends_with('s');
     if has_unit { text.parse().ok() } else { None }
@@ -29,7 +29,7 @@ pub fn times_to_ns(value: &mut Value) {
     }
 }
 
-/// Replaces the times among a scenario's parameters by nanoseconds. A parameter that is usually a text stays one.
+/// Converts times in a scenario's parameters to nanoseconds, except in parameters whose default is a string.
 pub(super) fn params_to_ns(scenario: &mut Scenario, protocol: &ProtocolEntry) {
     let usual = (protocol.carried(&scenario.params).default_params)();
     for (name, value) in &mut scenario.params {
@@ -49,7 +49,7 @@ pub fn number_entries(script: &mut [Value], first: u64) {
     }
 }
 
-/// The time in the field of this name: nanoseconds, or a text with a unit.
+/// Parses a time: a number of nanoseconds, or a string with a unit. `name` is used in the error.
 pub(crate) fn time(name: &str, value: &Value) -> Read<Ns> {
     let time = value.as_u64().map(Ns).or_else(|| with_unit(value.as_str()?));
     time.ok_or_else(|| not_a_time(&format!("`{name}`"), value))
@@ -62,7 +62,7 @@ fn not_a_time(subject: &str, value: &Value) -> String {
     )
 }
 
-/// The same for a derived reader.
+/// `time`, for `#[serde(deserialize_with)]`.
 pub(super) fn deserialize_time<'de, D: Deserializer<'de>>(from: D) -> Result<Ns, D::Error> {
     let value = Value::deserialize(from)?;
     time("", &value).map_err(|_| serde::de::Error::custom(not_a_time("a time", &value)))

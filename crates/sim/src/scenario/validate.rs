@@ -1,4 +1,4 @@
-//! Scenarios from outside: read, checked, and refused with one clear sentence that says what and where.
+//! Parses and validates untrusted scenarios. Each error is one sentence that names the problem and its location.
 
 use std::fmt;
 
@@ -17,32 +17,29 @@ use crate::scenario::{
 use crate::sorted::Set;
 use crate::time::Ns;
 
-/// At most so many servers.
 pub const MAX_SERVERS: u16 = 1_000;
-/// At most so many clients.
 pub const MAX_CLIENTS: u16 = 64;
-/// At most so many random arrivals a second.
+/// The maximum Poisson rate, in calls per second.
 pub const MAX_RATE: u32 = 10_000_000;
-/// A run ends by then: an hour.
+/// The maximum length of a run: an hour.
 pub const MAX_UNTIL: Ns = Ns::s(3_600);
-/// At most so many script entries.
 pub const MAX_ENTRIES: usize = 10_000;
-/// The partitions of a script cut at most so many links in all: two halves of a thousand nodes are half a million.
+/// The maximum total of links that a script's partitions cut. Splitting 1,000 nodes in half cuts 500,000.
 pub const MAX_CUT_LINKS: u64 = 2_000_000;
-/// An offset of at most so many nanoseconds either way: ten years.
+/// The maximum clock offset in either direction, in ns: ten years.
 pub const MAX_OFFSET: i64 = 315_360_000_000_000_000;
-/// A link carries at most so many bytes a second.
+/// In bytes per second.
 pub const MAX_BANDWIDTH: u64 = 1_000_000_000_000;
-/// At most so many messages wait at a link.
+/// The maximum queue length of a link, in messages.
 pub const MAX_QUEUE: u32 = 1_000_000;
-/// At most so many measured latencies make a distribution.
+/// The maximum number of samples in an empirical latency distribution.
 pub const MAX_MEASURED: usize = 1_000;
-/// Random faults take at most so many draws, an eighth of which become faults.
+/// The maximum number of draws for random faults. About an eighth of them become faults.
 const MAX_DRAWS: u64 = 400_000;
-/// At most so many bytes in an operation, a note or a name.
+/// The maximum length of a text field in a script entry, in bytes.
 pub const MAX_TEXT: usize = 1_000;
 
-/// What is wrong with a scenario, in one sentence.
+/// A one-sentence error about an invalid scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadScenario(pub String);
 
@@ -58,7 +55,7 @@ pub(super) fn bad<T>(text: impl Into<String>) -> Result<T, BadScenario> {
     Err(BadScenario(text.into()))
 }
 
-/// Reads a scenario from JSON. It is well-formed then; [`check`] says whether its numbers make sense.
+/// Parses a scenario from JSON. Use [`check`] to validate its values.
 pub fn parse(json: &str) -> Result<Scenario, BadScenario> {
     let value: Value =
         serde_json::from_str(json).map_err(|error| BadScenario(format!("this is not JSON: {error}")))?;
@@ -78,7 +75,7 @@ pub fn from_value(value: Value) -> Result<Scenario, BadScenario> {
     }
 }
 
-/// The same for a scenario whose entries may describe their targets. These entries are not in the script yet.
+/// Like `from_value`, but allows entries that select their target by description. Returns those separately, unresolved.
 pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
     let written = node_names::set_aside(&mut value);
     let (scenario, named) = read_draft(value)?;
@@ -143,7 +140,7 @@ fn check_name(scenario: &Scenario, name: &str) -> Result<(), BadScenario> {
     bad(format!("the scenario is for `{}`, not for `{name}`", excerpt(&scenario.protocol)))
 }
 
-/// The protocol of a scenario, with its parameters; or what is wrong with these.
+/// Builds a scenario's protocol, validating its parameters and operations.
 pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
     match configure(checked_params(Factory::of::<P>(), scenario)?, scenario.node_set()) {
         Ok(protocol) => Ok(protocol),
@@ -151,7 +148,7 @@ pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
     }
 }
 
-/// All parameters of a scenario, once it is known that they and its operations suit the protocol.
+/// Validates a scenario's parameters and operations, and returns the parameters merged with the defaults.
 fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, BadScenario> {
     any_protocol(factory, scenario)?;
     all_params(factory, scenario)
@@ -164,7 +161,7 @@ fn refusal(error: BadParams) -> BadScenario {
     }
 }
 
-/// The same without its type.
+/// The type-erased version of `protocol`.
 pub(crate) fn any_protocol(
     factory: &Factory,
     scenario: &Scenario,
@@ -178,7 +175,7 @@ pub(crate) fn any_protocol(
     made.map_err(refusal)
 }
 
-/// Whether every operation that the script and the workload ask for is one.
+/// Checks that every operation in the script and the workload parses.
 fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Result<(), BadScenario> {
     for entry in &scenario.script {
         if let Action::Op { op, .. } = &entry.action {
@@ -201,7 +198,7 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
     Ok(())
 }
 
-/// The scenario's parameters over the usual ones. `None`: the protocol's parameters are no object, so nothing can be set.
+/// The scenario's parameters merged over the defaults; `None` if the protocol's parameter type is not a JSON object.
 fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, BadScenario> {
     let Value::Object(mut all) = (factory.default_params)() else { return Ok(None) };
     if scenario.params.keys().any(|name| !all.contains_key(name)) {
@@ -211,7 +208,7 @@ fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, B
     Ok(Some(Value::Object(all)))
 }
 
-/// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
+/// Adds the scenario's parameters one after another, so that the error names the first that is unknown or invalid.
 fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadScenario> {
     let Value::Object(mut all) = (factory.default_params)() else { return Ok(()) };
     let nodes = scenario.node_set();
@@ -232,7 +229,7 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
         }
         let was_text = all.insert(name.clone(), value.clone()).is_some_and(|usual| usual.is_string());
         if let Some(error) = read_error(&all) {
-            // A number in the place of a name: read as text, it gets the error that lists the names.
+            // A number was given for a named choice: retry it as a string, to get the error that lists the names.
             let as_text = (was_text && value.is_number()).then(|| {
                 all.insert(name.clone(), value.to_string().into());
                 read_error(&all)
@@ -244,7 +241,7 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
     Ok(())
 }
 
-/// Whether a scenario's numbers make sense, whatever its protocol.
+/// Validates the parts of a scenario that do not depend on its protocol.
 pub fn check(scenario: &Scenario) -> Result<(), BadScenario> {
     if scenario.version != VERSION {
         return bad(format!("format version {} is unknown: the present one is {VERSION}", scenario.version));
@@ -280,7 +277,7 @@ pub fn check(scenario: &Scenario) -> Result<(), BadScenario> {
     within("script: entries", scenario.script.len(), 0, MAX_ENTRIES)
 }
 
-/// How many links a partition cuts, to and fro.
+/// The number of links between a partition's groups, counting both directions.
 fn cut_links(entry: &Entry) -> u64 {
     let Action::Partition { groups, .. } = &entry.action else { return 0 };
     let square = |count: usize| (count as u64).pow(2);
@@ -289,7 +286,7 @@ fn cut_links(entry: &Entry) -> u64 {
 
 pub(super) fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
     let name = format!("script entry {}", entry.id);
-    // The highest numbers are kept for what is made from them: copies, and the end of an instant.
+    // Reserve the highest values: copy numbers are derived from IDs, and the top rank marks the end of an instant.
     within(&format!("{name}: id"), entry.id.0, 1, u32::MAX - 16)?;
     within(&format!("{name}: rank"), entry.rank, 0, u32::MAX - 16)?;
     within(&format!("{name}: at"), entry.at, Ns::ZERO, MAX_UNTIL)?;
@@ -352,7 +349,7 @@ fn check_places(network: &super::Network) -> Result<(), BadScenario> {
     Ok(())
 }
 
-/// What may be said of the network and of a single link alike.
+/// Validates the settings that the network and a single link have in common.
 fn check_line(
     name: &str,
     reorder: Option<Reorder>,

@@ -1,4 +1,4 @@
-//! What clients call unasked: which operation, and when.
+//! Generates the workload: chooses each client's operations and their times.
 
 use std::fmt::Write;
 
@@ -8,7 +8,7 @@ use crate::plan::Plan;
 use crate::scenario::{Latency, Workload, WorkloadMode};
 use crate::time::Ns;
 
-/// The questions that chance answers about one call. Its keys are drawn from `KEYS` on.
+/// Numbers for the independent random draws of one call: its operation, its time and, from `KEYS` on, its keys.
 const WHICH: u32 = 0;
 const WHEN: u32 = 1;
 const KEYS: u32 = 2;
@@ -18,7 +18,7 @@ impl Workload {
         self.mode == WorkloadMode::Closed
     }
 
-    /// When a client calls first. Without random arrivals, clients begin evenly spread over one period.
+    /// The time of a client's first call. Except with Poisson arrivals, clients start evenly spread over one period.
     pub(crate) fn first_call(&self, chance: Chance, plan: &Plan, client: NodeId) -> Ns {
         if let WorkloadMode::Poisson(_) = self.mode {
             return self.next_call(chance, plan, client, 1, self.start);
@@ -27,7 +27,7 @@ impl Workload {
         self.start + Ns(spread as u64)
     }
 
-    /// When a client makes its n-th call, if it begins to wait for that now.
+    /// The time of a client's n-th call, after a pause that starts at `now`.
     pub(crate) fn next_call(&self, chance: Chance, plan: &Plan, client: NodeId, n: u32, now: Ns) -> Ns {
         let pause = match self.mode {
             WorkloadMode::Closed | WorkloadMode::Open => self.every,
@@ -44,7 +44,7 @@ impl Workload {
         !self.ops.is_empty() && calls < self.count.unwrap_or(u32::MAX)
     }
 
-    /// The place of the client's n-th operation among `ops`, drawn by weight.
+    /// The index in `ops` of the client's n-th operation, drawn by weight.
     pub(crate) fn which(&self, chance: Chance, client: NodeId, n: u32) -> Option<usize> {
         let total: u64 = self.ops.iter().map(|op| u64::from(op.weight)).sum();
         let mut left = below(&mut chance.workload(client, n, WHICH), total);
@@ -57,13 +57,12 @@ impl Workload {
         })
     }
 
-    /// The client's n-th operation.
     pub(crate) fn choose(&self, chance: Chance, client: NodeId, n: u32) -> Option<String> {
         Some(fill(&self.ops[self.which(chance, client, n)?].op, chance, client, n))
     }
 }
 
-/// The operation's text with the client's count and number in it, and with random keys.
+/// Fills in a template's placeholders: the operation count, the client's number and random keys.
 pub fn fill(template: &str, chance: Chance, client: NodeId, n: u32) -> String {
     let mut parts = template.split('{');
     let mut text = String::with_capacity(template.len() + 8);
@@ -99,8 +98,8 @@ fn key(name: &str, mut draw: Draw) -> Option<u64> {
     }
 }
 
-/// Key k comes with a chance in proportion to 1/k. A key between two powers of two is proposed with a chance in proportion to
-/// 1/(the lower power), and kept with the chance (the lower power)/k. So whole numbers suffice.
+/// Draws key k with probability proportional to 1/k, by rejection sampling in integers. With p the largest power of two
+/// up to k, proposes k in proportion to 1/p and accepts it with probability p/k.
 fn zipf(draw: &mut Draw, count: u64) -> u64 {
     loop {
         let power = 1 << below(draw, u64::from(count.ilog2()) + 1);
@@ -120,13 +119,14 @@ pub(crate) struct Change {
     pub percent: u32,
 }
 
-/// A client's pace: from when on it is what, in thousandths of a percent. Before the first step it is 100 %.
+/// A client's call rate as a step function: (start time, rate in thousandths of a percent). Before the first step it is
+/// 100 %.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pace(Vec<(Ns, u64)>);
 
 impl Pace {
     const USUAL: u64 = 100_000;
-    /// A ramp is so many steps.
+    /// The number of steps that approximate a ramp.
     const STEPS: u64 = 100;
 
     fn at(&self, time: Ns) -> u64 {
@@ -147,7 +147,7 @@ impl Pace {
         self.0.splice(place(from)..place(until), steps);
     }
 
-    /// When a pause ends that begins now, and that would take so long at 100 %.
+    /// The end time of a pause that begins at `now` and would last `pause` at a pace of 100 %.
     fn end_of(&self, mut now: Ns, pause: Ns) -> Ns {
         let mut left = u128::from(pause.0.max(1)) * u128::from(Pace::USUAL);
         let mut pace = self.at(now);

@@ -1,8 +1,7 @@
-//! Latencies, promises of time, links, clocks and random faults as they are written: one of several kinds by its name, with
-//! numbers by theirs.
+//! Parses latencies, timing models, links, clocks and random faults from JSON.
 //!
-//! Derived readers of so many small shapes would take as many bytes of the page as all of the network; and here an error
-//! says in one sentence what would be right.
+//! The parsers are hand-written for clearer errors, and because derived ones would add as much wasm as the whole
+//! network module.
 
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
@@ -14,7 +13,7 @@ use crate::scenario::shorthand::time;
 use crate::scenario::{ClockSpec, CutRule, Latency, LinkSpec, Reorder, Timing, WorkloadMode};
 use crate::time::Ns;
 
-/// The one name in an object, and what it stands for; a bare text is a name that stands for nothing.
+/// Splits an enum value into tag and contents: an object with one key, or a bare string with null contents.
 fn kind(value: &Value) -> Option<(&str, &Value)> {
     match value {
         Value::String(name) => Some((name, &Value::Null)),
@@ -29,14 +28,14 @@ fn whole(name: &str, value: Option<&Value>) -> Result<u64, String> {
     value.and_then(Value::as_u64).ok_or_else(|| format!("`{name}` must be a whole number"))
 }
 
-/// The numbers of these names in an object, which has no others. What begins with `?` is 0 where it is absent. All are times
-/// but `shape`, `c` and `ppm`.
+/// Reads the named numbers from an object, rejecting other fields. A name that starts with `?` is optional and defaults
+/// to 0. All are times, except `shape`, `c` and `ppm`.
 fn numbers<const N: usize>(of: &str, value: &Value, names: [&str; N]) -> Result<[u64; N], String> {
     let mut found = [0; N];
     fill(of, value, &names, &mut found).map(|()| found)
 }
 
-/// The same for any number of them.
+/// The non-generic part of `numbers`.
 fn fill(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<(), String> {
     let known = |name: &str| names.iter().any(|known| known.trim_start_matches('?') == name);
     let Some(object) = value.as_object().filter(|object| object.keys().all(|name| known(name))) else {
@@ -112,7 +111,7 @@ fn reorder(value: &Value) -> Result<Reorder, String> {
     Ok(Reorder { ppm: small("ppm", ppm)?, by: Ns(by) })
 }
 
-/// The place of a word among those that are known.
+/// The index of `word` in `known`, or an error that lists the choices.
 fn place(name: &str, word: &str, known: &[&str]) -> Result<usize, String> {
     let place = known.iter().position(|known| *known == word);
     place.ok_or_else(|| format!("`{name}` is one of {}; this is `{}`", known.join(", "), excerpt(word)))
@@ -155,7 +154,7 @@ fn link(fields: &mut Fields) -> Read<LinkSpec> {
     })
 }
 
-/// Reads what is one object of named fields, of which none may be left over.
+/// Deserializes an object with `read`, rejecting leftover fields.
 pub(super) fn object<'de, D: Deserializer<'de>, T>(
     from: D,
     what: &str,

@@ -1,4 +1,4 @@
-//! Two runs over one another: what they have in common, from when on they differ, and by how much.
+//! Compares two runs: their common events, and where they diverge.
 
 use crate::ids::{EventId, MsgId, NodeId};
 use crate::order::Key;
@@ -10,32 +10,31 @@ use crate::trace::{Cause, EventRecord, Trace};
 #[doc(hidden)]
 pub use crate::compat::compare::*;
 
-/// What two runs have in common.
+/// The events that two runs have in common.
 ///
-/// They are compared line by line: what a node has done differently once shapes all that it does after, so each line has
-/// a part in common and then none. What a run has not computed yet does not count as different: both are looked at as far
-/// as both have come.
+/// Each node has a common prefix: after its first difference, all its events count as different. Only the time that
+/// both runs have reached is compared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Common {
-    /// How many events of each node both runs have.
+    /// The length of each node's common prefix.
     counts: Map<NodeId, u32>,
     parting: Divergence,
 }
 
-/// Where two runs part.
+/// The point at which two runs diverge, and the size of the difference.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Divergence {
-    /// The first event that only one of them has; `None`: they are the same.
+    /// The earliest event that only one run has; `None` if the runs are equal.
     pub at: Option<Key>,
-    /// How many events the first one has that the other has not.
+    /// The number of events that only the first run has.
     pub only_first: usize,
-    /// How many the other one has that the first has not.
+    /// The number of events that only the second run has.
     pub only_second: usize,
 }
 
 impl Common {
-    /// Compares two runs. An event is the same if it looks the same from outside, nothing on its line differed before,
-    /// and what brought it about was the same: the same words, from an event that is the same itself.
+    /// Compares two runs. An event is common if its records are equal, all earlier events of its node are common, and
+    /// its input is the same: an equal operation, or an equal message from a common event.
     pub fn of(first: &dyn Session, second: &dyn Session) -> Common {
         let (one, other) = (first.trace(), second.trace());
         let mut common = Common::default();
@@ -100,7 +99,7 @@ impl Common {
         parting
     }
 
-    /// How many events of a node both runs have.
+    /// The number of a node's events that both runs have.
     pub fn count(&self, node: NodeId) -> u32 {
         self.counts.get(&node).copied().unwrap_or(0)
     }
@@ -110,7 +109,7 @@ impl Common {
         id.index > 0 && id.index <= self.count(id.node)
     }
 
-    /// Whether both runs have this message, and the same becomes of it.
+    /// Whether both runs have this message, with the same fate.
     pub fn has_message(&self, first: &Trace, second: &Trace, id: MsgId) -> bool {
         let record = first.message(id);
         record.is_some_and(|record| {
@@ -121,12 +120,11 @@ impl Common {
         })
     }
 
-    /// Where they part.
     pub fn parting(&self) -> Divergence {
         self.parting
     }
 
-    /// How many events up to a moment only the first run has, and only the second.
+    /// The numbers of events up to `now` that only the first run has, and that only the second has.
     pub fn only_until(&self, one: &Trace, other: &Trace, now: Key) -> (usize, usize) {
         let now = now.min(Key::end_of(one.reached().min(other.reached())));
         let only = |trace: &Trace| {
@@ -138,7 +136,6 @@ impl Common {
 }
 
 impl Divergence {
-    /// Compares two runs.
     pub fn of(first: &dyn Session, second: &dyn Session) -> Divergence {
         Common::of(first, second).parting
     }

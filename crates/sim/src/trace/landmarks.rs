@@ -1,5 +1,5 @@
-//! Places in a run that one wants to go to: the next change of leader, the next violation, the next event of a node; and
-//! the events that tell the run's story ([`Trace::notable`]).
+//! Finds events to jump to, such as the next leader change or violation, and the highlights of a run
+//! ([`Trace::notable`]).
 
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
@@ -7,25 +7,24 @@ use crate::protocol::{Status, Weight};
 use crate::sorted::Set;
 use crate::trace::{Cause, EventKind, FateKind, OpRecord, Trace};
 
-/// What is looked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Landmark {
-    /// A node begins to lead, as its lane shows it, or to lead another epoch.
+    /// A node becomes leader (its lane turns thick), or leads a new epoch.
     Leader,
-    /// A monitor's first word about something.
+    /// A monitor reports a violation.
     Violation,
-    /// Something happens at this node.
+    /// Any event at this node.
     At(NodeId),
-    /// A script entry acts on a node, a link or a clock.
+    /// An environment event, such as a crash, a cut or a clock change.
     Fault,
-    /// A client is told what became of its operation.
+    /// A client's operation returns.
     Answer,
-    /// A message is lost: by chance, by a cut, or since nobody was there. The event is the one that sent it.
+    /// The sending of a message that is dropped, cut off or delivered to a crashed node.
     Loss,
 }
 
 impl Trace {
-    /// The next event after a moment that is such a place, with its key; for a loss, the sending of what is lost.
+    /// The first landmark of this kind after `now`, with its key.
     pub fn next_landmark(&self, now: Key, what: Landmark) -> Option<(EventId, Key)> {
         let after = |id: EventId| self.event(id).map(|event| (id, event.key)).filter(|&(_, key)| key > now);
         match what {
@@ -68,16 +67,15 @@ impl Trace {
         }
     }
 
-    /// The next event after a moment of which something holds.
+    /// The first event after `now` that satisfies `holds`.
     pub fn next_event(&self, now: Key, holds: impl Fn(&Trace, EventId) -> bool) -> Option<(EventId, Key)> {
         let found = self.order()[self.count_until(now)..].iter().copied().find(|&id| holds(self, id))?;
         self.event(found).map(|event| (found, event.key))
     }
 
-    /// The moments that tell the story of the run, in order; each is a stop of [`Trace::step`]. They are faults and their
-    /// ends, broken invariants, clocks that a node sets for itself, answers to clients and what decided them, and changes of a node's role or epoch. It is
-    /// the protocol's [`status`](crate::protocol::Protocol::status) that says when a role changes, so heartbeats, votes
-    /// on their way and followers that follow are not among them.
+    /// The highlights of the run, in order, as stops of [`Trace::step`]: faults and their ends, violations, clock
+    /// corrections, answers to clients and the events that decided them, and changes of role or epoch according to
+    /// [`status`](crate::protocol::Protocol::status). Routine events such as heartbeats are left out.
     pub fn notable(&self) -> Vec<Key> {
         let mut events: Vec<EventId> = self.violations().iter().map(|broken| broken.event).collect();
         for (node, lane) in self.lanes() {
@@ -97,7 +95,7 @@ impl Trace {
         stops
     }
 
-    /// The event that let a client's answer go, if that had to wait for others than the client: a majority, or a lock.
+    /// The event that sent an operation's answer, if the server had to wait first, for example for a quorum or a lock.
     fn decision(&self, op: &OpRecord) -> Option<EventId> {
         let answer = self.event(EventId { node: op.id.client, index: op.returned? })?;
         let Cause::Message(answer) = answer.cause else { return None };
@@ -108,8 +106,8 @@ impl Trace {
         }
     }
 
-    /// Events at which a node takes another role, or leads or asks to lead another epoch. What its own timer begins always
-    /// counts; of several nodes that are told the same, the first one.
+    /// The events at which a node changes role, or a leader or candidate changes epoch. Keeps only the first change to
+    /// each (role, epoch), and those caused by a timer.
     fn turns(&self) -> Vec<EventId> {
         let mut turns: Vec<(Key, EventId, Status)> = Vec::new();
         for (node, lane) in self.lanes() {
@@ -134,7 +132,7 @@ impl Trace {
     }
 }
 
-/// Whether a node does something else than before, or the same for another epoch.
+/// Whether the role changed, or the epoch of a leader or candidate.
 fn is_turn(before: Status, status: Status) -> bool {
     before.role != status.role || (status.weight != Weight::Thin && before.epoch != status.epoch)
 }

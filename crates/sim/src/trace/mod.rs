@@ -1,6 +1,6 @@
-//! What happened in a run: events, messages and their fates, timers, operations, clocks and violations.
+//! The record of a run: events, messages and their fates, timers, operations, clocks and violations.
 //!
-//! A trace knows no protocol. It holds identities and times; what a message says is asked of the
+//! A trace is independent of the protocol, and holds only IDs and times. Payloads come from the
 //! [`Session`](crate::session::Session).
 
 pub mod compare;
@@ -39,16 +39,15 @@ pub struct Trace {
     pub(crate) vectors: Vectors,
 }
 
-/// After how many events of a run it is noted how far each line has come, so that a moment is found in a long run by
-/// looking at little of it.
+/// The number of events between marks, a sparse index that speeds up seeking in long runs.
 pub(crate) const MARK_EVERY: usize = 128;
 
-/// How far each line had come after so many events of the run.
+/// An index entry, recorded after every `MARK_EVERY` events.
 #[derive(Clone, Debug)]
 pub(crate) struct Mark {
-    /// The last of these events.
+    /// The key of the last event before the mark.
     pub key: Key,
-    /// How many events each node had had.
+    /// Each node's event count at the mark.
     pub counts: Vec<u32>,
 }
 
@@ -61,32 +60,31 @@ pub(crate) const NEVER: Instant = (Ns::NEVER, u32::MAX);
 /// One node's worldline.
 #[derive(Clone, Debug)]
 pub struct Lane {
-    /// Its events, `A:1` first.
+    /// The node's events, `A:1` first.
     pub events: Vec<EventRecord>,
-    /// What it sent, `A#1` first.
+    /// The messages sent, `A#1` first.
     pub messages: Vec<MessageRecord>,
-    /// Copies that the network made of what it sent, and forged forms of it, by (seq, copy).
+    /// Duplicates and forgeries of the node's messages, by (seq, copy).
     pub copies: Map<(u32, u32), MessageRecord>,
-    /// Timers it set, `A@1` first.
+    /// The timers set, `A@1` first.
     pub timers: Vec<TimerRecord>,
-    /// Operations it called (clients), in the order of their calls.
+    /// A client's operations, in call order.
     pub ops: Vec<OpRecord>,
-    /// Its writes to disk that took time, in order.
+    /// The writes to a slow disk, in order.
     pub writes: Vec<WriteRecord>,
-    /// Its role and epoch, from each event (by index) at which they changed; `None` while it is down.
+    /// Changes of role or epoch, as (event index, new status); `None` while the node is down.
     pub statuses: Vec<(u32, Option<Status>)>,
-    /// By how much it corrects its wall clock for itself, from each event (by index) at which that changed.
+    /// Changes of the node's own wall clock correction, as (event index, ns).
     pub corrections: Vec<(u32, i64)>,
-    /// Its clocks.
     pub clock: Clock,
-    /// Its vector clock after each activation, in [`Trace::vectors`].
+    /// The vector clock after each activation, as a root in `Trace::vectors`.
     pub(crate) vectors: Vec<u32>,
-    /// What events heard beside the message that is their cause, by index: a log may tell of several that came together.
+    /// Messages received in addition to an event's cause, as (event index, message). A logged event can receive
+    /// several.
     pub(crate) also: Vec<(u32, MsgId)>,
 }
 
 impl Lane {
-    /// The worldline of a node to which nothing has happened yet.
     pub(crate) fn new(clock: Clock) -> Lane {
         Lane {
             events: Vec::new(),
@@ -103,7 +101,6 @@ impl Lane {
         }
     }
 
-    /// A message of its own, or a copy of one.
     pub(crate) fn message(&self, id: MsgId) -> Option<&MessageRecord> {
         if id.is_copy() {
             self.copies.get(&(id.seq, id.copy))
@@ -114,22 +111,21 @@ impl Lane {
 }
 
 impl Trace {
-    /// The nodes of the run.
     pub fn nodes(&self) -> Nodes {
         self.nodes
     }
 
-    /// Up to when the run has been computed.
+    /// The time up to which the run has been computed.
     pub fn reached(&self) -> Ns {
         self.reached
     }
 
-    /// Whether times are those at which things happened. In a recording without times they tell no more than the order.
+    /// Whether event times are real durations. If not, they only give the order.
     pub fn is_timed(&self) -> bool {
         self.is_timed
     }
 
-    /// Whether it is a sketch's. Its times have no unit: time 1 stands at one [`STEP`](crate::recorded::STEP).
+    /// Whether this is the trace of a sketch, whose unit of time is one [`STEP`](crate::recorded::STEP).
     pub fn is_sketch(&self) -> bool {
         self.is_sketch
     }
@@ -143,7 +139,7 @@ impl Trace {
             let tenths = at.0 / (crate::recorded::STEP.0 / 10);
             return format!("time {}.{}", tenths / 10, tenths % 10).replace(".0", "");
         }
-        // After the last event nothing is counted.
+        // Clamp to the last event.
         let last = self.order.last().and_then(|&last| self.event(last)).map_or(Ns::ZERO, |last| last.at());
         format!("event {}", at.min(last).0 / crate::recorded::STEP.0)
     }
@@ -153,7 +149,6 @@ impl Trace {
         &self.order
     }
 
-    /// A node's worldline.
     pub fn lane(&self, node: NodeId) -> Option<&Lane> {
         self.lanes.get(self.nodes.index(node)?)
     }
@@ -163,7 +158,6 @@ impl Trace {
         self.nodes.iter().zip(&self.lanes)
     }
 
-    /// An event.
     pub fn event(&self, id: EventId) -> Option<&EventRecord> {
         self.lane(id.node)?.events.get(id.index.checked_sub(1)? as usize)
     }
@@ -184,7 +178,7 @@ impl Trace {
         })
     }
 
-    /// The forged or altered form that went on in a message's place, where that was lost.
+    /// The forged or corrupted variant that replaced this message, if any.
     pub fn replaced_by(&self, id: MsgId) -> Option<MsgId> {
         let fate = self.message(id)?.fate;
         let lane = self.lane(id.node).filter(|_| fate.kind == FateKind::Dropped && fate.lost < fate.at)?;
@@ -193,7 +187,6 @@ impl Trace {
         form.map(|(&(_, copy), _)| MsgId { copy, ..id })
     }
 
-    /// A timer.
     pub fn timer(&self, id: TimerId) -> Option<&TimerRecord> {
         self.lane(id.node)?.timers.get(id.seq.checked_sub(1)? as usize)
     }
@@ -208,12 +201,11 @@ impl Trace {
         &self.violations
     }
 
-    /// Cut links.
     pub fn cuts(&self) -> &[CutSpan] {
         &self.cuts
     }
 
-    /// Spans in which everything waits for the person.
+    /// The hold-all periods, in which all messages and timers wait.
     pub fn held_spans(&self) -> &[(Instant, Instant)] {
         &self.held
     }
@@ -223,7 +215,7 @@ impl Trace {
         self.acted.contains(&entry)
     }
 
-    /// What an event sent: numbers of the node's messages.
+    /// The sequence numbers of the messages that an event sent.
     pub fn sends(&self, id: EventId) -> std::ops::Range<u32> {
         let Some(event) = self.event(id) else { return 1..1 };
         let before = self.event(EventId { index: id.index - 1, ..id }).map_or(0, |event| event.sent);
@@ -243,15 +235,15 @@ impl Trace {
         earlier.last().is_some_and(|write| write.over == id.index && !write.is_done)
     }
 
-    /// What timers an event set: numbers of the node's timers.
+    /// The sequence numbers of the timers that an event set.
     pub fn timers_set(&self, id: EventId) -> std::ops::Range<u32> {
         let Some(event) = self.event(id) else { return 1..1 };
         let before = self.event(EventId { index: id.index - 1, ..id }).map_or(0, |event| event.timers);
         before + 1..event.timers + 1
     }
 
-    /// The event that sent the message, set the timer, began the write or cut the way of this one: its cause among events. Of what a log tells
-    /// without a message, that is what its host did before.
+    /// The event that caused this one by sending its message, setting its timer or starting its disk write. For a
+    /// logged event without a message, the host's previous event.
     pub fn cause(&self, id: EventId) -> Option<EventId> {
         match self.event(id)?.cause {
             Cause::Message(message) => {
@@ -274,13 +266,13 @@ impl Trace {
         }
     }
 
-    /// The event that sent a message, or what a copy is one of.
+    /// The event that sent a message or, for a copy, its original.
     pub fn sender(&self, id: MsgId) -> Option<EventId> {
         let message = self.message(id.original())?;
         Some(EventId { node: id.node, index: message.event })
     }
 
-    /// All messages that an event handled: one in a run of ours, and as many as a log tells of in a recording.
+    /// The messages that an event received: at most one in a simulated run, any number in a recording.
     pub fn received_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
         let also = self.lane(id.node).map_or(&[][..], |lane| &lane.also);
         let first = also.partition_point(|&(index, _)| index < id.index);
@@ -295,12 +287,12 @@ impl Trace {
         also.chain(cause)
     }
 
-    /// How many marks stand at or before `now`.
+    /// The number of marks at or before `now`.
     pub(crate) fn marks_until(&self, now: Key) -> usize {
         self.marks.partition_point(|mark| mark.key <= now)
     }
 
-    /// How many events of the run happen at or before `now`.
+    /// The number of events at or before `now`.
     pub fn count_until(&self, now: Key) -> usize {
         let first = self.marks_until(now) * MARK_EVERY;
         let last = (first + MARK_EVERY).min(self.order.len());
@@ -309,7 +301,7 @@ impl Trace {
                 .partition_point(|&id| self.event(id).is_some_and(|event| event.key <= now))
     }
 
-    /// How many events of one node happen at or before `now`.
+    /// The number of a node's events at or before `now`.
     pub fn node_count_until(&self, node: NodeId, now: Key) -> u32 {
         let Some(index) = self.nodes.index(node) else { return 0 };
         let (marks, events) = (self.marks_until(now), &self.lanes[index].events);
@@ -318,7 +310,7 @@ impl Trace {
         (first + events[first..last].partition_point(|event| event.key <= now)) as u32
     }
 
-    /// How many events of each node happen at or before `now`, by the nodes' places. Returns their sum.
+    /// Fills `counts` with each node's number of events at or before `now`, and returns their sum.
     pub(crate) fn counts_until(&self, now: Key, counts: &mut Vec<u32>) -> usize {
         let (marks, sum) = (self.marks_until(now), self.count_until(now));
         counts.clear();
@@ -339,7 +331,7 @@ impl Trace {
         self.count_until(now).checked_sub(1).map(|place| self.order[place])
     }
 
-    /// The playhead one step on: at the next event, together with those that the same script entry causes at once.
+    /// The next playhead position. Simultaneous events of one script entry form a single step.
     pub fn step(&self, now: Key) -> Option<Key> {
         self.stop(self.count_until(now))
     }
@@ -356,7 +348,7 @@ impl Trace {
         })
     }
 
-    /// Where the playhead stops when an event has happened.
+    /// The playhead position at the end of the step that contains an event.
     pub(crate) fn stop_of(&self, id: EventId) -> Option<Key> {
         self.stop(self.count_until(self.event(id)?.key).checked_sub(1)?)
     }
@@ -379,7 +371,7 @@ impl Trace {
         one.key.instant() == next.key.instant() && (same_entry || both_start)
     }
 
-    /// By how much a node corrects its wall clock for itself at a moment; `None`: it has not begun to.
+    /// A node's own wall clock correction at a moment, in ns; `None` before its first correction.
     pub fn correction(&self, node: NodeId, now: Key) -> Option<i64> {
         let corrections = &self.lane(node)?.corrections;
         let index = corrections.len().min(1) as u32 * self.node_count_until(node, now);

@@ -1,4 +1,4 @@
-//! The total order of a run, and the playhead: a place in it.
+//! The total order of a run's events. A playhead is a position in this order.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,20 +8,20 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::ids::{EntryId, MsgId, NodeId, OpSource};
 use crate::time::Ns;
 
-/// A place in a run's total order: (true time, rank, node, kind, causal id), compared from left to right as numbers.
+/// A position in a run's total order: (true time, rank, node, kind, causal ID), compared lexicographically.
 ///
-/// It says nothing about when a thing entered a queue, so an edit elsewhere cannot reorder what happens here.
-/// A playhead is a key as well: all that is at or before it has happened.
+/// The order does not depend on when an event was queued, so an edit cannot reorder unrelated events. A playhead is
+/// also a key: all events at or before it have happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key {
     /// True time.
     pub at: Ns,
-    /// Orders what a person put at one instant after what had already been played there; 0 otherwise.
+    /// Orders a scripted intervention after the events already played at the same time; otherwise 0.
     pub rank: u32,
     node: u16,
     kind: u8,
     id: [u32; 3],
-    /// 0: a message's fate; 1: an event; 2: what follows from the event at once (a crash inside it, a reboot).
+    /// 0: a message's fate; 1: an event; 2: its immediate consequence (a crash inside it, or a reboot).
     sub: u8,
 }
 
@@ -31,14 +31,14 @@ const BOOT: u8 = 1;
 pub(crate) const MESSAGE: u8 = 2;
 pub(crate) const TIMER: u8 = 3;
 pub(crate) const OP: u8 = 4;
-/// A node has done a step that took time. It comes last, so that what arrives at that instant waits behind the rest.
+/// The end of a step that took time. Sorts last, so that events arriving at that instant queue behind the backlog.
 pub(crate) const WAKE: u8 = 5;
 
 impl Key {
     /// Before everything.
     pub const START: Key = Key { at: Ns::ZERO, rank: 0, node: 0, kind: 0, id: [0; 3], sub: 0 };
 
-    /// After all that happens up to `at`, whatever its rank.
+    /// The key after all events at time `at`, whatever their rank.
     pub const fn end_of(at: Ns) -> Key {
         Key { at, rank: u32::MAX, node: u16::MAX, kind: u8::MAX, id: [u32::MAX; 3], sub: u8::MAX }
     }
@@ -63,7 +63,7 @@ impl Key {
         Key::new(at, node, TIMER, [seq, 0, 0])
     }
 
-    /// An event of a recording that heard of no other, by its index.
+    /// The key of a logged event that received no message.
     pub(crate) fn local(at: Ns, node: NodeId, index: u32) -> Key {
         Key::new((at, 0), node, OP, [2, index, 0])
     }
@@ -80,17 +80,16 @@ impl Key {
         Key::new((at, 0), node, WAKE, [0; 3])
     }
 
-    /// Where a message's fate stands: just before the activation that it may cause.
+    /// The key of a message's fate: just before the activation that the message may cause.
     pub fn fate(at: (Ns, u32), to: NodeId, id: MsgId) -> Key {
         Key { sub: 0, ..Key::message(at, to, id) }
     }
 
-    /// The same thing at another instant.
     pub(crate) fn moved(self, (at, rank): (Ns, u32)) -> Key {
         Key { at, rank, ..self }
     }
 
-    /// What follows from this at once.
+    /// The key of this event's immediate consequence, such as a reboot.
     pub(crate) fn followed(self) -> Key {
         Key { sub: self.sub + 1, ..self }
     }
@@ -99,7 +98,7 @@ impl Key {
         self.kind
     }
 
-    /// Who asked for the operation, if it is one.
+    /// The source of the operation. Meaningful only for keys of kind `OP`.
     pub(crate) fn op_source(self) -> OpSource {
         match self.id {
             [0, entry, _] => OpSource::Entry(EntryId(entry)),
@@ -115,7 +114,7 @@ impl Key {
         self.id
     }
 
-    /// Time and rank: where an entry made at this playhead acts is the same time and one rank more.
+    /// Time and rank. An entry added at this playhead gets the same time and the next rank.
     pub fn instant(self) -> (Ns, u32) {
         (self.at, self.rank)
     }

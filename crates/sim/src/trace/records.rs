@@ -1,4 +1,4 @@
-//! Single things that happened: events, messages and their fates, timers, operations, cuts.
+//! The records in a trace: events, messages and their fates, timers, operations and cuts.
 
 use super::{Instant, NEVER};
 use crate::ids::{EntryId, MsgId, NodeId, OpId};
@@ -8,7 +8,6 @@ use crate::time::{LocalNs, Ns};
 /// Defines [`EventKind`] from a list of `Variant("name")`.
 macro_rules! event_kinds {
     ($($(#[doc = $doc:literal])+ $kind:ident($name:literal),)*) => {
-        /// What kind of event it is.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum EventKind {
             $($(#[doc = $doc])+ $kind,)*
@@ -26,10 +25,9 @@ macro_rules! event_kinds {
         }
     }
 
-            /// All kinds, in order.
             pub const ALL: &[EventKind] = &[$(EventKind::$kind),*];
 
-            /// Its name in files and on the command line.
+            /// The name used in files and on the command line.
             pub const fn name(self) -> &'static str {
                 match self {
                     $(EventKind::$kind => $name,)*
@@ -64,7 +62,7 @@ event_kinds! {
     Cut("cut"),
     /// It hears again.
     Heal("heal"),
-    // Beyond here in order of release: the place of a kind is in every hash.
+    // Add new kinds at the end: a kind's position is part of every run's hash.
     /// Its steps take time.
     Slow("slow"),
     /// They take none beyond the usual again.
@@ -84,7 +82,8 @@ event_kinds! {
 }
 
 impl EventKind {
-    /// What happened, as it follows the node's name, and more about it. `None`: it takes more to say what.
+    /// A headline to append to the node's name, and an explanation. `None` for kinds whose description needs more
+    /// context.
     pub const fn in_words(self) -> Option<(&'static str, &'static str)> {
         Some(match self {
             EventKind::Boot => (" starts", ""),
@@ -116,108 +115,95 @@ impl EventKind {
         matches!(self, Boot | Message | Timer | Op | Local | Written)
     }
 
-    /// Whether a fault of a node begins or ends with it. Restarts and changes of links do not count.
+    /// Whether this kind begins or ends a fault of a node. Excludes recovery and link changes.
     pub const fn is_node_fault(self) -> bool {
         !self.is_activation() && !matches!(self, EventKind::Recover | EventKind::Cut | EventKind::Heal)
     }
 }
 
-/// Why an event happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Cause {
     /// The run began.
     Start,
-    /// A message arrived.
     Message(MsgId),
-    /// A timer of the node itself, by its number.
+    /// The sequence number of the timer that fired.
     Timer(u32),
-    /// An operation of the node itself, by its place in [`Lane::ops`].
+    /// The operation's index in `Lane::ops`.
     Op(u32),
-    /// A script entry.
     Entry(EntryId),
-    /// Chance: one of the scenario's random faults.
+    /// One of the scenario's random faults.
     Chance,
-    /// Nothing that a log tells of.
+    /// No known cause. Only in recordings and sketches.
     Local,
-    /// A write to the node's slow disk was done, by its place in [`Lane::writes`](super::Lane::writes).
+    /// The index in [`Lane::writes`](super::Lane::writes) of the disk write that completed.
     Write(u32),
 }
 
 impl Cause {
-    /// A script entry, or chance where it stands for that.
     pub(crate) fn of(entry: EntryId) -> Cause {
         if entry.is_chance() { Cause::Chance } else { Cause::Entry(entry) }
     }
 }
 
-/// One event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventRecord {
-    /// Where it stands in the total order.
     pub key: Key,
-    /// What kind of event it is.
     pub kind: EventKind,
-    /// Why it happened.
     pub cause: Cause,
-    /// What the node's wall clock showed.
+    /// The node's wall clock reading.
     pub local: LocalNs,
-    /// Its Lamport clock; 0 on environment events, which have none.
+    /// The Lamport time; 0 for environment events.
     pub lamport: u32,
-    /// How many activations its node had had, this one included.
+    /// The node's total of activations, up to and including this event.
     pub activation: u32,
-    /// How many messages its node had sent, its own included.
+    /// The node's total of messages sent, up to and including this event.
     pub sent: u32,
-    /// How many timers its node had set, its own included.
+    /// The node's total of timers set, up to and including this event.
     pub timers: u32,
 }
 
 impl EventRecord {
-    /// When it happened, in true time.
+    /// The event's true time.
     pub fn at(&self) -> Ns {
         self.key.at
     }
 }
 
-/// One message (or copy): sent when, and what became of it.
+/// The timing and fate of a message or copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageRecord {
-    /// To whom.
     pub to: NodeId,
     /// The sender's event, by index.
     pub event: u32,
-    /// When it (or for a copy: the copy) set out.
+    /// The send time. For a copy, the time at which the copy was made.
     pub sent: Instant,
-    /// When it would arrive if nothing befell it.
+    /// The arrival time without interventions or losses.
     pub natural: Instant,
-    /// What becomes of it. Known in advance; to be shown only once the playhead is there ([`MessageRecord::fate_at`]).
+    /// The fate, which is known in advance. Use [`MessageRecord::fate_at`] to show it as of the playhead.
     pub fate: Fate,
-    /// Whether a person changed its way (not by a cut).
+    /// Whether a script entry other than a cut changed the message's fate.
     pub by_hand: bool,
-    /// When it arrived, if its receiver then stood still or was busy, so that it had to wait; [`Ns::NEVER`]: it had not.
+    /// The arrival time, if the message then waited for a paused or busy receiver; otherwise [`Ns::NEVER`].
     pub arrived: Ns,
 }
 
-/// What became of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fate {
-    /// What.
     pub kind: FateKind,
-    /// When it arrived, or would have; where it had to wait, when that was over.
+    /// The actual or would-be arrival time. For a message that waited at its receiver, the end of the wait.
     pub at: Instant,
-    /// When it was lost on the way, for those that were; else the same as `at`.
+    /// The time at which the message was lost in flight; otherwise equal to `at`.
     pub lost: Instant,
     /// The receiver's event that handled it, by index; 0 if none did.
     pub event: u32,
 }
 
-/// The fates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FateKind {
     /// On its way, or held.
     InFlight,
-    /// Handled by its receiver.
     Delivered,
-    /// Lost: by chance or by hand.
+    /// Lost at random, by a script entry, or to a full queue.
     Dropped,
     /// Stopped by a cut of its link.
     Cut,
@@ -226,7 +212,7 @@ pub enum FateKind {
 }
 
 impl FateKind {
-    /// Its name in files and on the command line.
+    /// The name used in files and on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             FateKind::InFlight => "in-flight",
@@ -239,87 +225,81 @@ impl FateKind {
 }
 
 impl MessageRecord {
-    /// Its fate as far as it has shown when all up to `now` has happened.
+    /// The fate as of `now`: `InFlight` until the message arrives or is lost.
     pub fn fate_at(&self, now: Instant) -> FateKind {
         if now < self.fate.lost.min(self.fate.at) { FateKind::InFlight } else { self.fate.kind }
     }
 
-    /// When it arrived, if it had to wait there.
+    /// The arrival time, if the message had to wait at its receiver.
     pub fn waits_from(&self) -> Option<Instant> {
         (self.arrived != Ns::NEVER).then_some((self.arrived, 0))
     }
 
-    /// Whether it is under way at a moment: sent, and neither arrived nor lost.
+    /// Whether the message is in flight at `now`: sent, and neither arrived nor lost.
     pub fn is_under_way(&self, now: Instant) -> bool {
         self.sent <= now && now < self.fate.lost.min(self.fate.at)
     }
 
-    /// Whether it never set out: the queue at its sender's end had no room for it, or a byzantine sender kept it back, or
-    /// sent another form of it.
+    /// Whether the message was dropped at its sender: the link's queue was full, or the message was withheld or
+    /// replaced.
     pub fn never_left(&self) -> bool {
         self.fate.kind == FateKind::Dropped && self.fate.lost == self.sent
     }
 
-    /// Whether it is never to arrive unless a person lets it.
+    /// Whether the message is held, with no release in the script.
     pub fn is_held(&self) -> bool {
         self.fate.kind == FateKind::InFlight && self.fate.at == NEVER
     }
 }
 
-/// One timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimerRecord {
-    /// The event that set it, by index.
+    /// The index of the event that set the timer.
     pub event: u32,
-    /// What the monotonic clock shows when it is due.
+    /// The due time on the node's monotonic clock, in ns.
     pub deadline: u64,
-    /// When it fires, in true time and rank, if nothing cancels it.
+    /// The true time and rank at which the timer fires, unless it is cancelled.
     pub due: Instant,
-    /// When that would be without a person's hand.
+    /// The value of `due` without script interventions.
     pub natural: Instant,
-    /// The event by which it was over (fired, cancelled, replaced, or its node crashed), by index; 0: still set.
+    /// The index of the event at which the timer fired, or was cancelled, replaced or lost in a crash; 0 while it is
+    /// set.
     pub over: u32,
-    /// Whether it was over because it fired.
     pub fired: bool,
 }
 
 /// One write to a slow disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WriteRecord {
-    /// The event whose step writes, by index.
+    /// The index of the event that began the writing step.
     pub step: u32,
-    /// The event at which the write began, by index: that one, or the end of the write before.
+    /// The index of the event at which this write began: `step`, or the completion of the step's previous write.
     pub event: u32,
-    /// The event by which it was over (done, or lost when its node crashed), by index; 0: under way.
+    /// The index of the event at which the write completed or was lost in a crash; 0 while in progress.
     pub over: u32,
-    /// Whether it was over because it was done.
+    /// Whether the write completed.
     pub is_done: bool,
 }
 
-/// One operation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpRecord {
-    /// Which.
     pub id: OpId,
-    /// The client's event at which it was called, by index.
+    /// The index of the client's event that invoked the operation.
     pub invoked: u32,
-    /// The client's event at which it returned, by index, if it has.
+    /// The index of the client's event at which the operation returned.
     pub returned: Option<u32>,
 }
 
 /// A span in which one direction of a link is cut: `[from, to)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CutSpan {
-    /// The sender's end.
     pub sender: NodeId,
-    /// The receiver's end.
     pub receiver: NodeId,
-    /// From when.
     pub from: Instant,
-    /// Until when; [`Ns::NEVER`] if it never heals.
+    /// The end of the cut; at [`Ns::NEVER`] if the link never heals.
     pub to: Instant,
-    /// The entry that cut it; [`EntryId::CHANCE`] if none did.
+    /// The entry that cut the link; [`EntryId::CHANCE`] for a random fault.
     pub entry: EntryId,
-    /// The entry that healed it, if another one did.
+    /// The `heal` entry that ended the cut, if any.
     pub healed_by: Option<EntryId>,
 }

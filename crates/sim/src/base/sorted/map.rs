@@ -16,61 +16,52 @@ pub struct Map<K, V> {
 }
 
 impl<K, V> Map<K, V> {
-    /// A map with nothing in it.
     pub const fn new() -> Map<K, V> {
         Map { items: Vec::new() }
     }
 
-    /// How many keys it has.
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
-    /// Keys and values, in order.
     pub fn iter(&self) -> Pairs<'_, K, V> {
         Pairs(&self.items)
     }
 
-    /// The keys, in order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + Clone {
         Keys(&self.items)
     }
 
-    /// The values, in order of their keys.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + Clone {
         Values(&self.items)
     }
 
-    /// Keys, and their values to be changed.
     pub fn iter_mut(&mut self) -> impl Iterator<Item = (&K, &mut V)> {
         self.items.iter_mut().map(|item| (&item.0, &mut item.1))
     }
 
-    /// Keeps only what this says of a key and its value.
     pub fn retain(&mut self, mut stays: impl FnMut(&K, &mut V) -> bool) {
         self.items.retain_mut(|item| stays(&item.0, &mut item.1));
     }
 
-    /// Takes everything out.
     pub fn clear(&mut self) {
         self.items.clear();
     }
 }
 
 impl<K: Ord, V> Map<K, V> {
-    /// The place of a key, or the place where it would stand. (A plain loop compiles to a third of what the library's search
-    /// does, and there is one for each pair of types.)
+    /// Returns the key's index, or its insertion point as `Err`. Hand-written because it is instantiated for each map
+    /// type, and compiles to a third of the size of the standard binary search.
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
         let (mut from, mut to) = (0, self.items.len());
-        // Most keys are added behind all others.
+        // Probe the last entry first: most keys are inserted at the end.
         let mut middle = to.saturating_sub(1);
         while from < to {
             match self.items[middle].0.borrow().cmp(key) {
@@ -83,14 +74,13 @@ impl<K: Ord, V> Map<K, V> {
         Err(from)
     }
 
-    /// Sorts what was appended, and keeps only the last of equal keys.
+    /// Sorts the entries after appending. For duplicate keys, keeps the last.
     fn restore_order(&mut self) {
         let count = self.items.len();
         let unique = sort_unique(self, count);
         self.items.truncate(unique);
     }
 
-    /// The value of a key.
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -101,7 +91,6 @@ impl<K: Ord, V> Map<K, V> {
         }
     }
 
-    /// The value of a key, to be changed.
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -112,7 +101,6 @@ impl<K: Ord, V> Map<K, V> {
         }
     }
 
-    /// Whether it has a key.
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -120,7 +108,6 @@ impl<K: Ord, V> Map<K, V> {
         self.place(key).is_ok()
     }
 
-    /// The value of a key, which is this one if the key is new.
     pub fn get_or_insert(&mut self, key: K, value: V) -> &mut V {
         let place = match self.place(&key) {
             Ok(place) => place,
@@ -132,7 +119,6 @@ impl<K: Ord, V> Map<K, V> {
         &mut self.items[place].1
     }
 
-    /// Gives a key a value, and hands back the one that it had.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.place(&key) {
             Ok(place) => Some(std::mem::replace(&mut self.items[place].1, value)),
@@ -143,7 +129,6 @@ impl<K: Ord, V> Map<K, V> {
         }
     }
 
-    /// Takes a key out, and hands back its value.
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
@@ -154,9 +139,8 @@ impl<K: Ord, V> Map<K, V> {
         }
     }
 
-    /// Keys and values in a range of keys, in order.
     pub fn range(&self, range: impl RangeBounds<K>) -> Pairs<'_, K, V> {
-        // The place of a bound, and whether its key stands there.
+        // Returns the key's index or insertion point, and 1 if the key is present.
         let bound = |key: &K| self.place(key).map_or_else(|place| (place, 0), |place| (place, 1));
         let from = match range.start_bound() {
             Bound::Included(first) => bound(first).0,
@@ -173,7 +157,6 @@ impl<K: Ord, V> Map<K, V> {
 }
 
 impl<K: Ord, V: Default> Map<K, V> {
-    /// The value of a key, which is the default if the key is new.
     pub fn or_default(&mut self, key: K) -> &mut V {
         self.get_or_insert(key, V::default())
     }
@@ -216,7 +199,7 @@ impl<'a, K, V> IntoIterator for &'a Map<K, V> {
 }
 
 impl<K: Ord, V> Extend<(K, V)> for Map<K, V> {
-    /// Takes many at once: all is sorted once. Of two with the same key the later counts.
+    /// Appends all items, then sorts once. For duplicate keys, the last wins.
     fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, items: I) {
         for item in items {
             append(&mut self.items, item);

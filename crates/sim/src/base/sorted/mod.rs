@@ -1,10 +1,11 @@
 //! Sorting, and maps and sets that are sorted vectors.
 //!
-//! An insertion at the end of a map costs little; one in the middle moves all that is behind it, so a large map whose keys
-//! come out of order is better collected and sorted once.
+//! Inserting at the end of a map is cheap, but inserting in the middle shifts all later entries. So a large map whose
+//! keys come out of order is better collected and sorted once.
 //!
-//! Measured with wrappers over `BTreeMap` and `BTreeSet` instead, on the engine, the explorer, the kit, Raft and Multi-Paxos at
-//! `opt-level` 2: the build takes about 1.4 times as long and gives 1.12 times the code. Runs take the same instructions, within 2 %.
+//! Measured with wrappers over `BTreeMap` and `BTreeSet` instead, on the engine, the explorer, the kit, Raft and
+//! Multi-Paxos at `opt-level` 2: the build takes about 1.4 times as long and gives 1.12 times the code. Runs take the
+//! same instructions, within 2 %.
 
 mod iter;
 mod map;
@@ -24,7 +25,7 @@ fn append<T>(items: &mut Vec<T>, item: T) {
     items.insert(items.len(), item);
 }
 
-/// `to_vec`. For items that own something, a plain loop compiles to a third as much.
+/// Equivalent to `to_vec`. For items that need dropping, a plain loop compiles to a third of the code.
 fn copy<T: Clone>(mut items: &[T]) -> Vec<T> {
     if const { !std::mem::needs_drop::<T>() } {
         return items.to_vec();

@@ -1,18 +1,18 @@
-//! Sorting. It works on the places of items, so it is compiled once for all types.
+//! Stable sorting through a vector of indices, so that the algorithm is compiled once for all types.
 
 use std::cmp::Ordering;
 
-/// Sorts in the natural order. What is equal keeps its order.
+/// Stable sort.
 pub fn sort<T: Ord>(items: &mut [T]) {
     sort_by(items, |one, other| one < other);
 }
 
-/// Sorts by a key. What has the same key keeps its order.
+/// Stable sort by a key.
 pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |one, other| key(one) < key(other));
 }
 
-/// Sorts by what is less. What is equal keeps its order.
+/// Stable sort by a less-than predicate.
 pub fn sort_by<T>(items: &mut [T], less: impl Fn(&T, &T) -> bool) {
     if items.len() < 2 {
         return;
@@ -21,7 +21,7 @@ pub fn sort_by<T>(items: &mut [T], less: impl Fn(&T, &T) -> bool) {
     settle(places, &mut |one, other| items.swap(one, other));
 }
 
-/// The places of so many things in their order. The library's sort is compiled here, once.
+/// Returns the indices `0..count` in sorted order. Not generic, so the standard sort is compiled once.
 fn order(count: usize, less: &dyn Fn(usize, usize) -> bool) -> Vec<usize> {
     let mut places: Vec<usize> = (0..count).collect();
     places
@@ -35,7 +35,8 @@ pub(super) trait Sortable {
     fn swap(&mut self, one: usize, other: usize);
 }
 
-/// Sorts, with repeats at the end, and returns how many items come before those. Of equal items, the last is no repeat.
+/// Sorts the items, moves duplicates to the end, and returns the number of unique items. Of equal items, the last is
+/// kept.
 pub(super) fn sort_unique(items: &mut dyn Sortable, count: usize) -> usize {
     let mut places = order(count, &|one, other| items.less(one, other));
     let mut unique = 0;
@@ -49,7 +50,7 @@ pub(super) fn sort_unique(items: &mut dyn Sortable, count: usize) -> usize {
     unique
 }
 
-/// Moves what stands at these places to the front, in their order.
+/// Applies a permutation: the item at `places[i]` moves to index `i`.
 fn settle(mut places: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..places.len() {
         let mut here = start;

@@ -8,36 +8,31 @@ use std::slice::Iter;
 use super::order::{Sortable, sort_unique};
 use super::{append, copy};
 
-/// A set in order.
 #[derive(PartialEq, Eq, Hash)]
 pub struct Set<T> {
     items: Vec<T>,
 }
 
 impl<T> Set<T> {
-    /// A set with nothing in it.
     pub const fn new() -> Set<T> {
         Set { items: Vec::new() }
     }
 
-    /// How many it holds.
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
-    /// Whether it holds none.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
-    /// All of it, in order.
     pub fn iter(&self) -> Iter<'_, T> {
         self.items.iter()
     }
 }
 
 impl<T: Ord> Set<T> {
-    /// The place of an item, or the place where it would stand; as in a map.
+    /// Binary search: returns the item's index, or its insertion point as `Err`.
     fn place<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,
@@ -55,14 +50,13 @@ impl<T: Ord> Set<T> {
         Err(from)
     }
 
-    /// Sorts what was appended, and keeps only the last of equal items.
+    /// Sorts the items after appending. Of equal items, keeps the last.
     fn restore_order(&mut self) {
         let count = self.items.len();
         let unique = sort_unique(self, count);
         self.items.truncate(unique);
     }
 
-    /// Whether it holds this.
     pub fn contains<Q: Ord + ?Sized>(&self, item: &Q) -> bool
     where
         T: Borrow<Q>,
@@ -70,7 +64,7 @@ impl<T: Ord> Set<T> {
         self.place(item).is_ok()
     }
 
-    /// Takes this in; whether it is new.
+    /// Returns whether the item is new.
     pub fn insert(&mut self, item: T) -> bool {
         let place = self.place(&item);
         if let Err(place) = place {
@@ -79,7 +73,6 @@ impl<T: Ord> Set<T> {
         place.is_err()
     }
 
-    /// Takes this out; whether it was there.
     pub fn remove<Q: Ord + ?Sized>(&mut self, item: &Q) -> bool
     where
         T: Borrow<Q>,
@@ -91,7 +84,6 @@ impl<T: Ord> Set<T> {
         place.is_ok()
     }
 
-    /// Whether another set holds all of this one.
     pub fn is_subset(&self, other: &Set<T>) -> bool {
         self.items.iter().all(|item| other.contains(item))
     }
@@ -134,7 +126,6 @@ impl<'a, T> IntoIterator for &'a Set<T> {
 }
 
 impl<T: Ord> Extend<T> for Set<T> {
-    /// Takes in one after another.
     fn extend<I: IntoIterator<Item = T>>(&mut self, items: I) {
         for item in items {
             self.insert(item);
@@ -143,7 +134,6 @@ impl<T: Ord> Extend<T> for Set<T> {
 }
 
 impl<T: Ord> FromIterator<T> for Set<T> {
-    /// Sorts once.
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Set<T> {
         let mut set = Set::new();
         for item in items {

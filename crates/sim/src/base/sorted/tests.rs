@@ -4,7 +4,7 @@ use std::hash::Hasher;
 use super::*;
 use crate::hash::PortableHasher;
 
-/// Numbers by chance, the same each time.
+/// Deterministic pseudo-random numbers.
 fn numbers(seed: u64, count: usize, below: u64) -> Vec<u64> {
     let mut state = seed;
     let mut next = || {

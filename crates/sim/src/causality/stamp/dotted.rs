@@ -1,10 +1,9 @@
 //! Dotted version vectors (Preguiça, Baquero, Almeida, Fonte and Gonçalves, *Dotted Version Vectors: Logical Clocks for
-//! Optimistic Replication*, 2010), and sets of them (Almeida, Gonçalves, Baquero and Fonte, *Scalable and Accurate Causality
-//! Tracking for Eventually Consistent Stores*, DAIS 2014).
+//! Optimistic Replication*, 2010), and sets of them (Almeida, Gonçalves, Baquero and Fonte, *Scalable and Accurate
+//! Causality Tracking for Eventually Consistent Stores*, DAIS 2014).
 //!
-//! A write has a **dot**, an event of the server that took it in, and a **past**, what its writer had read. A version
-//! vector alone would merge the two, and with the dot claim all earlier events of that server as well, which other clients
-//! made and this one never saw.
+//! A write has a **dot**, its event at the server that accepted it, and a **past**, the context that the client had
+//! read. A plain version vector merges the two, and so wrongly covers that server's earlier writes by other clients.
 
 use std::fmt;
 
@@ -13,7 +12,7 @@ use super::version::{Dot, VersionVector};
 use crate::ids::NodeId;
 use crate::sorted::Map;
 
-/// One write: its own event, apart from all that its writer knew.
+/// The dotted version vector of one write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Dvv<K = NodeId> {
     dot: Dot<K>,
@@ -21,34 +20,32 @@ pub struct Dvv<K = NodeId> {
 }
 
 impl<K: Ord + Copy> Dvv<K> {
-    /// A write that `by` takes in, which has so far taken in `known` (`update` of the 2010 paper): of one who has read
-    /// `past`.
+    /// Versions a write at server `by` (`update` in the 2010 paper). `past` is the client's context, and `known` the
+    /// server's.
     pub fn update(past: VersionVector<K>, known: &VersionVector<K>, by: K) -> Dvv<K> {
         let count = known.count(by).max(past.count(by)) + 1;
         Dvv { dot: Dot { by, count }, past }
     }
 
-    /// The write's own event.
     pub fn dot(&self) -> Dot<K> {
         self.dot
     }
 
-    /// What its writer knew.
+    /// The context that the client had read before the write.
     pub fn past(&self) -> &VersionVector<K> {
         &self.past
     }
 
-    /// Whether the other write is this one, or its writer knew of this one.
+    /// Whether this write equals `other` or is in its past.
     pub fn leq(&self, other: &Dvv<K>) -> bool {
         self.dot == other.dot || other.past.knows(self.dot)
     }
 
-    /// How the two lie to one another.
     pub fn compare(&self, other: &Dvv<K>) -> Relation {
         Relation::of(self.leq(other), other.leq(self))
     }
 
-    /// What one knows who reads all of these.
+    /// The causal context of a client that reads all these writes.
     pub fn context<'a>(writes: impl IntoIterator<Item = &'a Dvv<K>>) -> VersionVector<K>
     where
         K: 'a,
@@ -60,7 +57,7 @@ impl<K: Ord + Copy> Dvv<K> {
         })
     }
 
-    /// The writes of two replicas without those that another one has overwritten.
+    /// Merges the writes of two replicas, dropping those that have been overwritten.
     pub fn sync(one: &[Dvv<K>], other: &[Dvv<K>]) -> Vec<Dvv<K>> {
         let stays = |write: &Dvv<K>, others: &[Dvv<K>]| !others.iter().any(|other| write.lt(other));
         let ours = one.iter().filter(|write| stays(write, other));
@@ -73,43 +70,42 @@ impl<K: Ord + Copy> Dvv<K> {
     }
 }
 
-/// As the 2010 paper has it: the dot beside the past.
+/// The notation of the 2010 paper: the dot, then the past.
 impl<K: Ord + Copy + fmt::Display> fmt::Display for Dvv<K> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "({}){}", self.dot, self.past)
     }
 }
 
-/// All writes that a replica holds of one key, under one clock: for each server how many of its events are known, and the
-/// values of the last of these that nobody has overwritten. So a value's dot costs nothing.
+/// A replica's concurrent values of one key, under one clock. Stores an event count and the surviving values for each
+/// server, so a value's dot follows from its position.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct DvvSet<V, K = NodeId> {
     columns: Map<K, Column<V>>,
 }
 
-/// What is known of one server.
+/// One server's entry in a `DvvSet`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Column<V> {
-    /// How many of its events.
+    /// The number of the server's events that are known.
     count: u64,
-    /// The values of the last of them, the newest first.
+    /// The values not yet overwritten, newest first.
     values: Vec<V>,
 }
 
 impl<V> DvvSet<V, NodeId> {
-    /// Nothing has been written.
     pub const fn new() -> DvvSet<V, NodeId> {
         DvvSet { columns: Map::new() }
     }
 }
 
 impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
-    /// What one knows who reads it (`join` of the 2014 paper).
+    /// The causal context that a read returns (`join` in the 2014 paper).
     pub fn context(&self) -> VersionVector<K> {
         self.columns.iter().map(|(&by, column)| Dot { by, count: column.count }).collect()
     }
 
-    /// The values that nobody has overwritten, each with its dot.
+    /// The values not yet overwritten, each with its dot.
     pub fn values(&self) -> impl Iterator<Item = (Dot<K>, &V)> {
         self.columns.iter().flat_map(|(&by, column)| {
             let counts = (1..=column.count).rev();
@@ -117,17 +113,15 @@ impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
         })
     }
 
-    /// How many values there are.
     pub fn len(&self) -> usize {
         self.columns.values().map(|column| column.values.len()).sum()
     }
 
-    /// Whether there is no value.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Drops the values that this context covers (`discard`). What is known stays known.
+    /// Drops the values that the context covers (`discard` in the 2014 paper). The counts stay.
     pub fn discard(&mut self, context: &VersionVector<K>) {
         for (&by, column) in self.columns.iter_mut() {
             let newer = column.count.saturating_sub(context.count(by));
@@ -135,13 +129,13 @@ impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
         }
     }
 
-    /// What `by` holds once it has taken in a value from one who had read `context` (`update`: `discard`, then `event`).
-    /// The value's dot.
+    /// Writes a value at server `by` for a client that had read `context`, and returns its dot (`update` in the 2014
+    /// paper: `discard`, then `event`).
     pub fn update(&mut self, context: &VersionVector<K>, value: V, by: K) -> Dot<K> {
         self.discard(context);
         for (by, count) in context.iter() {
             let column = self.column(by);
-            // Of what the context knows beyond this replica no value is here to be kept.
+            // If the context is ahead, `discard` has emptied the column, so raising the count shifts no dot.
             column.count = column.count.max(count);
         }
         let column = self.column(by);
@@ -150,12 +144,12 @@ impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
         Dot { by, count: column.count }
     }
 
-    /// All that either replica knows, without what the other knows to be overwritten (`sync`).
+    /// Merges another replica's set, dropping values that either side has overwritten (`sync` in the 2014 paper).
     pub fn sync(&mut self, other: &DvvSet<V, K>) {
         for (&by, theirs) in &other.columns {
             let ours = self.column(by);
             let (newer, older) = if ours.count >= theirs.count { (&*ours, theirs) } else { (theirs, &*ours) };
-            // Of what both know, only what both still have: the older one's oldest value is the oldest that is left.
+            // Keep the values that only the newer side has seen, and those that both sides still hold.
             let ahead = usize::try_from(newer.count - older.count).unwrap_or(usize::MAX);
             let kept = newer.values.len().min(ahead.saturating_add(older.values.len()));
             *ours = Column { count: newer.count, values: newer.values[..kept].to_vec() };

@@ -1,28 +1,25 @@
 //! Interval tree clocks (Almeida, Baquero and Fonte, *Interval Tree Clocks: A Logical Clock for Dynamic Systems*,
-//! OPODIS 2008): a logical clock for processes that come and go, without names for them.
+//! OPODIS 2008): a logical clock for processes that join and leave, without global IDs.
 //!
-//! The line from 0 to 1 is shared out among those who live. A [`Stamp`] is an [`Id`], which says what part of the line its
-//! owner has, and an [`Events`], which says how high the count stands above each point of it. Who does something raises the
-//! count somewhere above its own part; nobody else can, so one stamp knows another exactly if its count is nowhere lower.
-//! Who invites another gives away half of its part, and who leaves hands its part on.
+//! The live processes partition the interval from 0 to 1. A [`Stamp`] consists of an [`Id`], the part that a process
+//! owns, and [`Events`], a counter for each point of the interval. An event raises the counter somewhere in the
+//! process's own part, so stamps compare pointwise. A fork splits a part in two, and a join merges two parts.
 //!
-//! Trees cannot be changed, and share what they have in common: a copy costs nothing. Every value is in normal form (§5.2),
-//! so that equal ones are equal trees. Operations go down the trees by recursion: an identity has one more level for each
-//! fork that was not joined again, so a program that forks without end must stop somewhere ([`Id::depth`]).
+//! Trees are immutable and shared, so clones are cheap. They are kept in normal form (§5.2), so equal values have equal
+//! trees. Operations are recursive, and each unjoined fork can add a level: a program that keeps forking must limit
+//! [`Id::depth`].
 
 use std::fmt;
 use std::sync::Arc;
 
 use super::Relation;
 
-/// What part of the line someone owns.
+/// The part of an interval that a process owns: none, all, or a part of each half.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Id {
-    /// Nothing of it.
     Zero,
-    /// All of it.
     One,
-    /// A part of the left half, and a part of the right half; not both nothing, and not both all.
+    /// The left and right halves. Never both `Zero` or both `One`.
     Halves(Arc<(Id, Id)>),
 }
 
@@ -36,7 +33,7 @@ impl Id {
         }
     }
 
-    /// Two identities that have nothing in common and are this one together; neither is nothing, unless this is (§5.3.2).
+    /// Splits the identity into two disjoint parts, both non-empty unless it is `Zero` (§5.3.2).
     fn split(&self) -> (Id, Id) {
         match self {
             Id::Zero => (Id::Zero, Id::Zero),
@@ -55,7 +52,7 @@ impl Id {
         }
     }
 
-    /// What two own together (§5.3.3). What both claim to own, which no two stamps of one seed do, counts once.
+    /// The union of two identities (§5.3.3). Tolerates overlap, which live stamps from one seed never have.
     fn sum(&self, other: &Id) -> Id {
         match (self, other) {
             (Id::Zero, id) | (id, Id::Zero) => id.clone(),
@@ -64,7 +61,7 @@ impl Id {
         }
     }
 
-    /// Whether some point belongs to both: never so for two that live at one time.
+    /// Whether the identities share a point. Never true for two live processes.
     pub fn overlaps(&self, other: &Id) -> bool {
         match (self, other) {
             (Id::Zero, _) | (_, Id::Zero) => false,
@@ -73,7 +70,6 @@ impl Id {
         }
     }
 
-    /// How often the line is halved to say it.
     pub fn depth(&self) -> u32 {
         match self {
             Id::Zero | Id::One => 0,
@@ -81,7 +77,7 @@ impl Id {
         }
     }
 
-    /// How many numbers it is written with.
+    /// The number of leaves.
     pub fn size(&self) -> u32 {
         match self {
             Id::Zero | Id::One => 1,
@@ -89,7 +85,7 @@ impl Id {
         }
     }
 
-    /// Whether no part of it can be written shorter.
+    /// Whether the tree is in normal form (§5.2).
     pub fn is_normal(&self) -> bool {
         match self {
             Id::Zero | Id::One => true,
@@ -102,17 +98,17 @@ impl Id {
     }
 }
 
-/// How many events are known above each point of the line.
+/// The event tree: a counter for each point of the interval.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Events {
-    /// The same number everywhere.
+    /// A constant count over the whole interval.
     Flat(u32),
-    /// A number everywhere, and more above the left or the right half; above one of them there is a point with no more.
+    /// A base count, plus additions for the left and right halves. In normal form, one half has a minimum of 0.
     Raised(u32, Arc<(Events, Events)>),
 }
 
 impl Events {
-    /// A number everywhere, and these above the halves, in normal form.
+    /// Builds a node from a base count and two halves, in normal form.
     fn raised(base: u32, left: Events, right: Events) -> Events {
         if let (Events::Flat(one), Events::Flat(other)) = (&left, &right)
             && one == other
@@ -152,7 +148,7 @@ impl Events {
         }
     }
 
-    /// The two halves, with what stands above the whole left out.
+    /// The two halves, relative to the base count.
     fn halves(&self) -> (Events, Events) {
         match self {
             Events::Flat(_) => (Events::Flat(0), Events::Flat(0)),
@@ -203,8 +199,7 @@ impl Events {
         }
     }
 
-    /// Raises the count above the owner's part as far as that makes it simpler, and no higher than what is known already
-    /// (§5.3.4, `fill`).
+    /// Simplifies the tree by raising counts within `id`, never above the existing maximum (§5.3.4, `fill`).
     fn fill(&self, id: &Id) -> Events {
         match (id, self) {
             (Id::One, _) => Events::Flat(self.top()),
@@ -224,12 +219,12 @@ impl Events {
         }
     }
 
-    /// Raises the count by one above a piece of the owner's part, where that makes the tree least larger (§5.3.4, `grow`).
-    /// `None`: the owner has no part.
+    /// Increments the count somewhere within `id`, where the tree grows least (§5.3.4, `grow`). `None` if `id` is
+    /// `Zero`.
     fn grow(&self, id: &Id) -> Option<(Events, Cost)> {
         match (id, self) {
             (Id::Zero, _) => None,
-            // What is all the owner's is flat by now: it was filled before.
+            // `fill` has run before, so a fully owned subtree is flat.
             (Id::One, _) => Some((Events::Flat(self.top() + 1), Cost::default())),
             (Id::Halves(ids), _) => {
                 let (left, right) = self.halves();
@@ -248,7 +243,7 @@ impl Events {
         }
     }
 
-    /// How many numbers it is written with.
+    /// The number of tree nodes.
     pub fn size(&self) -> u32 {
         match self {
             Events::Flat(_) => 1,
@@ -256,7 +251,7 @@ impl Events {
         }
     }
 
-    /// Whether no part of it can be written shorter.
+    /// Whether the tree is in normal form (§5.2).
     pub fn is_normal(&self) -> bool {
         match self {
             Events::Flat(_) => true,
@@ -269,14 +264,14 @@ impl Events {
     }
 }
 
-/// What growing costs: first of all numbers that are split in two (the paper's large constant N), then depth.
+/// The cost of `grow`, ordered first by the number of leaves split (the paper's large constant N), then by depth.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Cost {
     splits: u32,
     depth: u32,
 }
 
-/// A stamp: who someone is, and what it knows.
+/// A process's identity and the events that it knows.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Stamp {
     id: Id,
@@ -284,41 +279,37 @@ pub struct Stamp {
 }
 
 impl Stamp {
-    /// The first stamp of all: it owns the whole line, and nothing has happened.
+    /// The initial stamp, which owns the whole interval and has no events.
     pub const fn seed() -> Stamp {
         Stamp { id: Id::One, events: Events::Flat(0) }
     }
 
-    /// What its owner has of the line.
     pub fn id(&self) -> &Id {
         &self.id
     }
 
-    /// What it knows.
     pub fn events(&self) -> &Events {
         &self.events
     }
 
-    /// Whether its owner has nothing of the line: a stamp in a message, which only tells what is known.
+    /// Whether the stamp has no identity, as in a message.
     pub fn is_anonymous(&self) -> bool {
         self.id == Id::Zero
     }
 
-    /// Shares what its owner has with a newcomer: the stamp to keep and the one to give away, which know the same.
+    /// Splits the identity for a new process. Both stamps keep the same events.
     pub fn fork(&self) -> (Stamp, Stamp) {
         let (one, other) = self.id.split();
         let with = |id| Stamp { id, events: self.events.clone() };
         (with(one), with(other))
     }
 
-    /// What it knows, without an owner: the stamp to send.
+    /// Returns an anonymous copy to send in a message.
     pub fn peek(&self) -> Stamp {
         Stamp { id: Id::Zero, events: self.events.clone() }
     }
 
-    /// Something happens at its owner: the stamp knows one thing more than before, which no other stamp knows.
-    ///
-    /// An anonymous stamp has no place to count it in, and stays as it is.
+    /// Records a new local event. An anonymous stamp cannot record events, and is returned unchanged.
     pub fn event(&self) -> Stamp {
         let filled = self.events.fill(&self.id);
         let events = if filled == self.events {
@@ -329,28 +320,26 @@ impl Stamp {
         Stamp { id: self.id.clone(), events }
     }
 
-    /// All that either knows, and what both own together: a message is received (its stamp is anonymous), or another
-    /// process ends and hands on what it had.
+    /// Merges identities and events: used to receive a message, or to take over from a process that leaves.
     pub fn join(&self, other: &Stamp) -> Stamp {
         Stamp { id: self.id.sum(&other.id), events: self.events.join(&other.events) }
     }
 
-    /// Whether the other knows all that this one knows.
+    /// Whether `other` includes all events of this stamp.
     pub fn leq(&self, other: &Stamp) -> bool {
         self.events.leq(&other.events)
     }
 
-    /// How the two lie to one another.
     pub fn compare(&self, other: &Stamp) -> Relation {
         Relation::of(self.leq(other), other.leq(self))
     }
 
-    /// How many numbers it is written with: zeros and ones of the identity, and counts of the events.
+    /// The number of integers in the stamp's written form.
     pub fn size(&self) -> u32 {
         self.id.size() + self.events.size()
     }
 
-    /// Whether both its trees are in normal form. All that this module hands out is.
+    /// Whether both trees are in normal form. True of every stamp that this module returns.
     pub fn is_normal(&self) -> bool {
         self.id.is_normal() && self.events.is_normal()
     }

@@ -1,27 +1,24 @@
-//! Logical clocks as values: each says of two of its kind whether one knows all that the other knows.
+//! Logical clocks as plain values: version vectors, dotted version vectors and interval tree clocks.
 //!
-//! They are plain data. Nothing in the engine uses them; protocols that keep such a clock, and whoever wants to show one
-//! beside an event, do.
+//! Protocols and views use them; the engine does not.
 
 pub mod dotted;
 pub mod itc;
 pub mod version;
 
-/// How two logical times lie to one another.
+/// The causal order of two logical timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Relation {
-    /// The second knows all that the first knows, and more.
+    /// The first happened before the second.
     Before,
-    /// The first knows all that the second knows, and more.
+    /// The second happened before the first.
     After,
-    /// They know the same.
     Equal,
-    /// Each knows something that the other does not.
     Concurrent,
 }
 
 impl Relation {
-    /// The relation of two times of which each knows all of the other, or does not.
+    /// Combines two comparisons: `known` is first ≤ second, and `knows` is second ≤ first.
     pub const fn of(known: bool, knows: bool) -> Relation {
         match (known, knows) {
             (true, true) => Relation::Equal,

@@ -1,6 +1,6 @@
-//! The event loop without a trace. It follows the rules of [`super::step`] one by one, and forgets what has happened.
+//! The event loop without a trace. Mirrors the rules of `engine::step`, but records no history.
 //!
-//! `tests/tests/all/measured.rs` holds the two loops to each other, for every protocol and over random faults and edits.
+//! `tests/tests/all/measured.rs` checks that both loops agree, for every protocol and over random faults and edits.
 
 mod slots;
 mod step;
@@ -25,13 +25,13 @@ use crate::sorted::Map;
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// What is to happen, and for a message the slot that holds it.
+/// A key, and for a message the slot of its payload.
 type Queued = (Key, u32);
 
-/// One run of a scenario that keeps only what is under way.
+/// A run that keeps only current states and pending events.
 pub(crate) struct Untraced {
     pub scenario: Scenario,
-    /// Its lines stay empty.
+    /// `machine.lines` stays empty: payloads are in `messages` and `timers`.
     pub machine: Machine,
     pub reached: Ns,
     pub events: u64,
@@ -43,11 +43,11 @@ pub(crate) struct Untraced {
     queue: Queue<Queued>,
     messages: Slots,
     timers: Slots,
-    /// Those of the workload's operations that are the same at every call.
+    /// The workload's operations, parsed in advance; `None` for those with placeholders.
     constant_ops: Vec<Option<Arc<dyn Text>>>,
 }
 
-/// As [`LiveNode`](super::node::LiveNode), with the counts that a lane would have.
+/// Like `LiveNode`, plus the counters that a traced run reads from its lane.
 #[derive(Clone, Default)]
 struct Node {
     is_up: bool,
@@ -68,7 +68,8 @@ struct Node {
 }
 
 impl Untraced {
-    /// A run in which nothing has happened yet. `None`: the scenario has slow disks or forged messages, which need a trace.
+    /// Creates a run with no events yet. Returns `None` if the scenario has slow disks or forged messages, which need a
+    /// trace.
     pub fn start(scenario: Scenario, factory: &'static Factory) -> Result<Option<Untraced>, BadScenario> {
         crate::validate::check(&scenario)?;
         let mut machine = Machine::new(factory, &scenario)?;
@@ -110,7 +111,7 @@ impl Untraced {
         self.queue.plan();
     }
 
-    /// Computes further, at most so many events.
+    /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn compute(&mut self, until: Ns, max_events: u64, watch: &mut Watch<'_>) -> Progress {
         let enough = self.events.saturating_add(max_events);
         while self.events < enough {
@@ -142,7 +143,7 @@ impl Untraced {
 }
 
 impl Node {
-    /// The place of the timer with this number among those that are set, which are in order.
+    /// The index of timer `seq` in `timers`, which is sorted; `None` if it is not set.
     fn timer(&self, seq: u32) -> Option<usize> {
         self.timers.binary_search_by_key(&seq, |&(seq, _)| seq).ok()
     }

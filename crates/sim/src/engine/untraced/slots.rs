@@ -1,4 +1,4 @@
-//! Room for the messages or timers that are under way. A slot is used again when its value has been handled.
+//! A slab for the payloads of pending messages or timers. Freed slots are reused.
 
 use std::any::Any;
 
@@ -25,7 +25,7 @@ impl Slots {
         slot
     }
 
-    /// The value stays readable until the next one is kept.
+    /// Frees a slot. The value stays readable until the next `keep`.
     pub fn release(&mut self, slot: u32) {
         self.free.push(slot);
     }

@@ -1,4 +1,4 @@
-//! What one key of the queue does in an untraced run. Functions have the names of their twins in [`crate::engine::step`].
+//! The steps of an untraced run. Each function mirrors the one of the same name in `engine::step`.
 
 use std::sync::Arc;
 
@@ -16,7 +16,6 @@ use crate::rewrite::{Lie, Rewrites};
 use crate::time::Ns;
 use crate::trace::{EventKind, FateKind, MessageRecord, NEVER};
 
-/// What sets a handler going.
 enum Input {
     Boot,
     Message { from: NodeId, slot: u32 },
@@ -167,7 +166,7 @@ impl Untraced {
         }
     }
 
-    /// What a call asks, the server to ask first, and where it is written.
+    /// Returns a call's operation, the server to ask first, and the operation's source.
     fn operation(&self, id: OpId) -> Option<(Arc<dyn Text>, Option<NodeId>, OpOrigin<'_>)> {
         let (parse, workload) = (self.machine.factory.parse_op, &self.scenario.workload);
         match id.source {

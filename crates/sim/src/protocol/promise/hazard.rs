@@ -15,13 +15,10 @@ const ORDINARY_DRIFT_PPM: i64 = 200;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Hazard {
-    /// A message is lost.
     Loss,
-    /// A message arrives twice.
     Duplicate,
     /// A message takes longer than [`Promises::latency`].
     Delay,
-    /// A link is cut.
     Partition,
     /// A server stops.
     Crash,
@@ -78,7 +75,7 @@ const WORDS: [(Hazard, &str); 19] = [
 ];
 
 impl Hazard {
-    /// Its name in sentences: `lost disks`.
+    /// The name used in sentences: `lost disks`.
     pub const fn name(self) -> &'static str {
         WORDS[self as usize].1
     }
@@ -89,15 +86,12 @@ impl Hazard {
 pub struct Hazards(u32);
 
 impl Hazards {
-    /// No fault at all.
     pub const NONE: Hazards = Hazards(0);
-    /// Every kind.
     pub const ALL: Hazards = Hazards((1 << WORDS.len()) - 1);
     /// An asynchronous system with crash-recovery: every kind but lost disks, corruption and lies.
     pub const ASYNCHRONOUS: Hazards =
         Hazards::ALL.without(&[Hazard::Amnesia, Hazard::Corruption, Hazard::Lie, Hazard::ManyLiars]);
 
-    /// These kinds.
     pub const fn of(mut hazards: &[Hazard]) -> Hazards {
         let mut bits = 0;
         while let [first, rest @ ..] = hazards {
@@ -107,32 +101,28 @@ impl Hazards {
         Hazards(bits)
     }
 
-    /// The same with these kinds, too.
     pub const fn with(self, more: &[Hazard]) -> Hazards {
         Hazards(self.0 | Hazards::of(more).0)
     }
 
-    /// The same without these kinds.
     pub const fn without(self, fewer: &[Hazard]) -> Hazards {
         self.beyond(Hazards::of(fewer))
     }
 
-    /// Those of its kinds that the other set lacks.
+    /// The set difference: the kinds in `self` but not in `other`.
     pub const fn beyond(self, other: Hazards) -> Hazards {
         Hazards(self.0 & !other.0)
     }
 
-    /// Whether it has this kind.
     pub const fn has(self, hazard: Hazard) -> bool {
         self.0 & (1 << hazard as u32) != 0
     }
 
-    /// Whether the other set has all of its kinds.
+    /// Whether this set is a subset of `other`.
     pub const fn is_within(self, other: Hazards) -> bool {
         self.beyond(other).0 == 0
     }
 
-    /// Its kinds.
     pub fn iter(self) -> impl Iterator<Item = Hazard> {
         WORDS.into_iter().map(|(hazard, _)| hazard).filter(move |&hazard| self.has(hazard))
     }
@@ -240,7 +230,7 @@ fn longest(latency: &Latency) -> Option<Ns> {
     }
 }
 
-/// Random faults befall all servers.
+/// A random fault can hit every server, so it also counts as `ManyCrashes` or `ManyLiars`.
 fn of_random_fault(what: RandomFaultKind) -> &'static [Hazard] {
     match what {
         RandomFaultKind::Crash => &[Hazard::Crash, Hazard::ManyCrashes],

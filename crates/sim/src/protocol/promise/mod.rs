@@ -1,4 +1,5 @@
-//! What a protocol promises, and under which faults. `lightcone hunt`, the tests, the page and the docs read this.
+//! A protocol's guarantees, and the faults that they tolerate. `lightcone hunt`, the tests, the page and the docs read
+//! this.
 
 mod hazard;
 
@@ -8,7 +9,7 @@ pub use self::hazard::{Hazard, Hazards};
 use crate::ids::NodeId;
 use crate::time::Ns;
 
-/// Something that a run can be judged on.
+/// A property that a run can be checked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Guarantee {
@@ -40,24 +41,24 @@ impl fmt::Display for Guarantee {
 /// A guarantee, and the faults under which it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promise {
-    /// What holds.
     pub guarantee: Guarantee,
-    /// The faults that it tolerates. `None`: it is watched, but can break without any fault.
+    /// The faults tolerated. `None`: the guarantee is monitored, but can break without any fault.
     pub under: Option<Hazards>,
 }
 
 /// All promises of a protocol with its present parameters, and the systems on which a hunt should try them.
 ///
-/// A variant that leaves out a rule declares what the correct protocol does: then a hunt finds what the rule is for.
+/// A variant that leaves out a rule declares the same promises as the correct protocol, so that a hunt shows why the
+/// rule is needed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Promises {
-    /// The promises.
     pub list: Vec<Promise>,
-    /// A crash or a lie of more servers than this is [`Hazard::ManyCrashes`] or [`Hazard::ManyLiars`]. `None`: a minority.
+    /// The number of faulty servers tolerated; more count as [`Hazard::ManyCrashes`] or [`Hazard::ManyLiars`]. `None`:
+    /// a minority.
     pub faulty: Option<u16>,
-    /// `(needed, group)`: service during faults needs so many servers of each group of consecutive servers. `None`: a majority of
-    /// all servers.
+    /// `(needed, group)`: service during faults requires `needed` of every `group` consecutive servers. `None`: a
+    /// majority of all servers.
     pub quorum: Option<(u16, u16)>,
     /// The longest latency that the protocol's time-outs allow for. A longer one is a [`Hazard::Delay`].
     pub latency: Ns,
@@ -65,13 +66,13 @@ pub struct Promises {
     pub is_in_order: bool,
     /// The node whose clock the others take for true. Any error of that clock is a [`Hazard::Skew`].
     pub time_server: Option<NodeId>,
-    /// By how much a wall clock may be wrong without being a [`Hazard::Skew`], if its own error bound is no larger.
+    /// The wall clock error tolerated. An error beyond both this and the clock's own uncertainty is a [`Hazard::Skew`].
     pub skew: Ns,
-    /// Numbers of servers to try. Empty: that of the usual scenario.
+    /// Cluster sizes to try. If empty, the default scenario's size is used.
     pub sizes: &'static [u16],
     /// Options to try, each with its alternatives. An alternative sets one parameter or several: `pre_vote=true lease=140ms`.
     pub options: Vec<&'static [&'static str]>,
-    /// Mixes of operations to try, written as in a workload. Empty: those of the usual scenario.
+    /// Operation mixes to try, in workload syntax. If empty, the default scenario's workload is used.
     pub workloads: Vec<&'static [&'static str]>,
     /// Operations to call now and then, such as changes of membership. `{s}` stands for any server.
     pub rare_ops: &'static [&'static str],
@@ -107,7 +108,7 @@ impl Promises {
         self
     }
 
-    /// This invariant holds under other faults than the rest do. `None`: it is not promised.
+    /// Sets the faults that one invariant tolerates, overriding those for all invariants. `None`: not promised.
     pub fn invariant(self, name: &'static str, under: impl Into<Option<Hazards>>) -> Promises {
         self.and(Guarantee::Invariant(name), under.into())
     }
@@ -127,59 +128,49 @@ impl Promises {
         self.and(Guarantee::ServiceDuringFaults, under.into())
     }
 
-    /// Sets [`Promises::quorum`].
     pub fn quorum(self, needed: u16, group: u16) -> Promises {
         Promises { quorum: Some((needed, group)), ..self }
     }
 
-    /// Sets [`Promises::faulty`].
     pub fn faulty(self, servers: u16) -> Promises {
         Promises { faulty: Some(servers), ..self }
     }
 
-    /// Sets [`Promises::latency`].
     pub fn latency(self, latency: Ns) -> Promises {
         Promises { latency, ..self }
     }
 
-    /// Sets [`Promises::is_in_order`].
     pub fn in_order(self) -> Promises {
         Promises { is_in_order: true, ..self }
     }
 
-    /// Sets [`Promises::time_server`].
     pub fn time_server(self, node: NodeId) -> Promises {
         Promises { time_server: Some(node), ..self }
     }
 
-    /// Sets [`Promises::skew`].
     pub fn skew(self, skew: Ns) -> Promises {
         Promises { skew, ..self }
     }
 
-    /// Sets [`Promises::sizes`].
     pub fn sizes(self, sizes: &'static [u16]) -> Promises {
         Promises { sizes, ..self }
     }
 
-    /// Adds to [`Promises::options`].
     pub fn option(mut self, alternatives: &'static [&'static str]) -> Promises {
         self.options.push(alternatives);
         self
     }
 
-    /// Adds to [`Promises::workloads`].
     pub fn workload(mut self, ops: &'static [&'static str]) -> Promises {
         self.workloads.push(ops);
         self
     }
 
-    /// Sets [`Promises::rare_ops`].
     pub fn rare_ops(self, rare_ops: &'static [&'static str]) -> Promises {
         Promises { rare_ops, ..self }
     }
 
-    /// The promises in words, with one sentence for all that tolerate the same faults.
+    /// Describes the promises, with one sentence per set of tolerated faults.
     pub fn sentences(&self) -> Vec<String> {
         let mut groups: Vec<(Option<Hazards>, Vec<String>)> = Vec::new();
         let mut by_quorum = None;
@@ -205,7 +196,7 @@ impl Promises {
     }
 
     fn faults_in_words(&self, under: Hazards) -> String {
-        // How many servers may fail has a clause of its own below.
+        // The number of faulty servers gets its own clause below.
         let many = [Hazard::ManyCrashes, Hazard::ManyLiars];
         let (kinds, benign) = (under.without(&many), Hazards::ASYNCHRONOUS.without(&many));
         let (missing, more) = (benign.beyond(kinds), kinds.beyond(benign));

@@ -1,4 +1,4 @@
-//! Byzantine nodes: what leaves one is no longer what it says.
+//! Byzantine nodes, whose outgoing messages are altered, dropped or replayed.
 
 use serde_json::{Value, json};
 

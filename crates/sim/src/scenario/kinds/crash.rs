@@ -1,4 +1,4 @@
-//! Crashes, and the return from them.
+//! Crashes and recovery.
 
 use super::{Amnesia, Crash, CrashInside, Kind, Recover, Target, Words};
 use crate::plan::Plan;

@@ -52,7 +52,7 @@ macro_rules! define_action {
             $field:ident: $type:ty $(= $default:literal)? $(=> $limit:expr)?,
         )*},
     )*) => {
-        /// What a script entry does. Its target is named by causal id; where that does not exist, the entry is inert.
+        /// The action of a script entry. If its target does not exist in the run, the entry has no effect.
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
         pub enum Action {
             $($(#[doc = $doc])+ $kind { $($(#[doc = $field_doc])+ $field: $type,)* },)*
@@ -64,21 +64,21 @@ macro_rules! define_action {
         pub const KINDS: [&str; [$($name),*].len()] = [$($name),*];
 
         impl Action {
-            /// The name of its kind: the value of `do`.
+            /// The name of the action's kind: the value of `do`.
             pub fn name(&self) -> &'static str {
                 match self {
                     $(Action::$kind { .. } => $name,)*
                 }
             }
 
-            /// Looks at it as an entry of its kind.
+            /// Calls `with` on this action's `Kind` implementation.
             pub(crate) fn look<R>(&self, with: impl FnOnce(&dyn Kind) -> R) -> R {
                 match self {
                     $(Action::$kind { $($field),* } => with(&$kind { $($field),* }),)*
                 }
             }
 
-            /// Checks its fields. `entry` is what errors call its entry, and `at` when that acts.
+            /// Validates the fields. `entry` names the entry in errors, and `at` is its time.
             pub(crate) fn check(&self, entry: &str, at: Ns) -> Result<(), BadScenario> {
                 match self {
                     $(Action::$kind { $($field),* } => {
@@ -104,7 +104,7 @@ macro_rules! define_action {
             }
         }
 
-        /// Reads what an entry does.
+        /// Parses an action from an entry's fields.
         pub(super) fn read(fields: &mut Fields) -> Read<Action> {
             match fields.what.as_str() {
                 $($name $(| $alias)* => Ok(Action::$kind {$(

@@ -17,7 +17,7 @@ impl Kind for EndFaults<'_> {
         Target::Everything
     }
 
-    /// The random faults are drawn before the plan is made, and end there.
+    /// Only marks the entry as having acted: `faults::entries` has already ended the faults.
     fn plan(&self, plan: &mut Plan, entry: &Entry) {
         if self.fault.unwrap_or(1) as usize <= plan.random_faults {
             plan.acted.push(entry.id);

@@ -17,22 +17,20 @@ use crate::validate::{BadScenario, MAX_OFFSET, MAX_TEXT, MAX_UNTIL, bad, check_l
 pub(super) enum Limit {
     /// The least and the greatest value of a number.
     Range(i64, i64),
-    /// A number is a time with a sign, by which a clock is wrong.
+    /// The number is a signed clock offset in ns.
     Offset,
-    /// A time is not before the entry's own.
+    /// The time must not precede the entry's time.
     NotBeforeEntry,
-    /// A text is not empty.
     NotEmpty,
-    /// A node is a client.
     Client,
 }
 
-/// Where a value stands.
+/// The entry and field that a value belongs to, for validation.
 #[derive(Clone, Copy)]
 pub(super) struct Site<'a> {
-    /// What errors call the entry.
+    /// The entry's name in error messages.
     pub entry: &'a str,
-    /// When the entry acts.
+    /// The entry's time.
     pub at: Ns,
     pub field: &'a str,
 }
@@ -51,7 +49,7 @@ pub(super) trait Field: Sized {
     /// The value of an absent field; `None`: it is required.
     const ABSENT: Option<Self> = None;
 
-    /// Takes it out of an entry, if it is there.
+    /// Removes and parses the field, if present.
     fn read(fields: &mut Fields, name: &str) -> Read<Option<Self>>;
 
     fn check(&self, _site: Site<'_>, _limit: Option<Limit>) -> Result<(), BadScenario> {
@@ -61,7 +59,7 @@ pub(super) trait Field: Sized {
     fn schema(limit: Option<Limit>) -> Value;
 }
 
-/// Takes a field out of an entry. Without a default it must be there.
+/// Removes and parses a field. The field is required unless it has a default.
 pub(super) fn read<T: Field>(
     fields: &mut Fields,
     name: &str,

@@ -1,6 +1,6 @@
 //! The trait that each kind of script entry implements.
 //!
-//! Where the light cone of an entry begins, and how much of a run an edit leaves as it was, follow from its [`Target`].
+//! An entry's [`Target`] determines where its light cone begins, and how much of a run can be reused after an edit.
 
 use serde_json::{Value, json};
 
@@ -10,18 +10,17 @@ use crate::scenario::{Action, Entry};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// An entry of one kind.
+/// The behaviour of one kind of script entry.
 #[diagnostic::on_unimplemented(message = "the module that declares `{Self}` must implement `Kind` for it")]
 pub(crate) trait Kind {
-    /// What it is done to.
     fn target(&self) -> Target;
 
-    /// Checks what concerns several of its fields. `name` is what errors call the entry.
+    /// Validates constraints across fields. `name` names the entry in errors.
     fn check(&self, _name: &str) -> Result<(), BadScenario> {
         Ok(())
     }
 
-    /// The same conditions as keywords of JSON Schema, as far as that can say them.
+    /// The constraints of `check` as JSON Schema keywords, as far as they can be expressed.
     fn conditions() -> Value
     where
         Self: Sized,
@@ -37,41 +36,38 @@ pub(crate) trait Kind {
         None
     }
 
-    /// Writes what it does into the plan of a run.
+    /// Adds the entry's effects to the run's plan.
     fn plan(&self, plan: &mut Plan, entry: &Entry);
 
-    /// Says what it does.
+    /// Describes the entry in a sentence.
     fn sentence(&self, words: &dyn Words) -> String;
 }
 
-/// What an entry is done to.
+/// The part of a run that a script entry acts on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// A node.
     Node(NodeId),
     /// A node until some time.
     NodeUntil(NodeId, Option<Ns>),
-    /// A node whose machine may have been suspended: then its clock goes on.
+    /// A node and, if its machine is suspended, its clock, which the entry restarts.
     Machine(NodeId),
     /// A node's clock, and with it the node's timers.
     Clock(NodeId),
-    /// A client, which may ask a server.
+    /// A client, and optionally the server that it asks first.
     Client(NodeId, Option<NodeId>),
     /// An activation that is cut short.
     Activation(EventId),
-    /// The links from one node to another; absent: from or to all.
+    /// The links (from, to); `None` matches any node.
     Links(Option<NodeId>, Option<NodeId>),
-    /// The links between groups of nodes, and whether only those from the first.
+    /// The links between groups of nodes. If the flag is set, only those leaving the first group.
     Groups(Vec<Vec<NodeId>>, bool),
-    /// A message.
     Message(MsgId),
-    /// A message, of which there is a copy more.
+    /// A message that is duplicated.
     Copy(MsgId),
-    /// A timer.
     Timer(TimerId),
     /// All messages and timers.
     Everything,
-    /// An event to which nothing is done.
+    /// An event that is only annotated.
     Remark(EventId),
 }
 
@@ -96,40 +92,36 @@ impl Target {
 /// A choice between values, as a row of the node's menu.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Offer {
-    /// What is chosen: `a step takes`.
+    /// The row's label: `a step takes`.
     pub name: &'static str,
-    /// The values, each with what it does.
+    /// Each choice's label and action.
     pub choices: Vec<(&'static str, Action)>,
 }
 
-/// What a reader calls things, in sentences about entries.
+/// Formats nodes, messages and times for sentences that describe entries.
 pub trait Words {
-    /// A node.
     fn node(&self, node: NodeId) -> String;
-    /// A message.
     fn message(&self, message: MsgId) -> String;
-    /// A timer.
     fn timer(&self, timer: TimerId) -> String;
-    /// A moment.
+    /// Formats a point in time.
     fn clock(&self, at: Ns) -> String;
-    /// How long something takes.
+    /// Formats a duration.
     fn span(&self, span: Ns) -> String;
     /// Parts in a million, as a percentage.
     fn percent(&self, ppm: i64) -> String;
 }
 
-/// The end of a sentence about what ends by itself.
+/// Returns the suffix " until …", or an empty string if there is no end time.
 pub(super) fn ending(until: Option<Ns>, words: &dyn Words) -> String {
     until.map_or_else(String::new, |until| format!(" until {}", words.clock(until)))
 }
 
 impl Action {
-    /// What it is done to.
     pub fn target(&self) -> Target {
         self.look(|kind| kind.target())
     }
 
-    /// What it does, in a sentence without its full stop.
+    /// Describes the action in a sentence, without a full stop.
     pub fn sentence(&self, words: &dyn Words) -> String {
         self.look(|kind| kind.sentence(words))
     }

@@ -1,4 +1,4 @@
-//! Links that are cut, one or many at once, and heal.
+//! Link cuts, partitions and healing.
 
 use super::{Cut, Heal, Kind, Partition, Target, Words, ending};
 use crate::ids::NodeId;

@@ -1,4 +1,4 @@
-//! What people do to one message on its way.
+//! Interventions on a single message in flight.
 
 use super::{Deliver, Drop, Duplicate, Hold, Kind, Release, Rewrite, Target, Words};
 use crate::plan::{Plan, TouchKind};

@@ -1,4 +1,4 @@
-//! Operations that a person asks a client for.
+//! Scripted client operations.
 
 use super::{Kind, Op, Target, Words};
 use crate::plan::{Plan, ScriptedOp};

@@ -1,4 +1,4 @@
-//! Slow nodes: each step takes time, and what comes meanwhile waits.
+//! Slow nodes: each step takes time, and incoming events wait.
 
 use super::{Kind, Offer, Slow, Target, Words};
 use crate::ids::NodeId;

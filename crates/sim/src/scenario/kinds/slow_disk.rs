@@ -1,5 +1,5 @@
-//! Slow disks: each write takes time. What follows the write in its step waits for it, and so does all that comes to the node.
-//! A crash loses the write with all that follows it.
+//! Slow disks: each write takes time. The rest of the step and all incoming events wait for it. A crash loses the write
+//! and the rest of the step.
 
 use super::{Kind, Offer, SlowDisk, Target, Words};
 use crate::ids::NodeId;

@@ -1,4 +1,4 @@
-//! What people do to one timer.
+//! Interventions on a single timer.
 
 use super::{Fire, Kind, Suppress, Target, Words};
 use crate::plan::{Plan, TouchKind};

@@ -1,4 +1,4 @@
-//! What a person does to watch a run: everything waits for them, and they pin remarks to events.
+//! Entries for inspecting a run: holding all messages and timers, and attaching notes to events.
 
 use super::{HoldAll, Kind, Note, Target, Words};
 use crate::plan::Plan;
