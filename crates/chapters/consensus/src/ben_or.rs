@@ -1,13 +1,18 @@
-//! Ben-Or's consensus in rounds (Ben-Or, *Another Advantage of Free Choice*, PODC 1983, protocol A), with a coin or without.
+//! Ben-Or's consensus (Ben-Or, *Another Advantage of Free Choice*, PODC 1983, protocol A), with or without randomness.
 //!
-//! In each round a process reports its value to all, and waits for the reports of all but f. If more than half of all
-//! reported one value, it proposes that, and nothing otherwise; and waits for the proposals of all but f. If f + 1 proposed a
-//! value, it decides it; if anybody did, it goes on with it. If nobody did, Ben-Or flips a coin. [`Coin::Other`] leaves chance
-//! out: the process goes on with what the last other one reported. Then it is deterministic, and an adversary who chooses when
-//! messages come can keep it undecided for ever (Fischer, Lynch and Paterson, 1985).
+//! With n processes, f is the largest number below n / 2. Each round has two phases:
 //!
-//! With n processes, f is the most that are less than half. A node that has decided takes part for one round more, by which
-//! all have decided. A process that crashes stays out.
+//! 1. A process broadcasts its value and waits for n - f reports. If more than n / 2 report the same value, it proposes
+//!    that value. Otherwise it sends an empty proposal.
+//! 2. The process waits for n - f proposals. It decides a value that has f + 1 proposals, and adopts a value that has
+//!    at least one. If all proposals are empty, it flips a coin.
+//!
+//! [`Coin::Other`] replaces the coin with the value that another process reported last. The protocol is then
+//! deterministic, and an adversary that schedules the messages can keep it undecided forever (Fischer, Lynch and
+//! Paterson, 1985).
+//!
+//! A process that has decided takes part in one more round, by the end of which all have decided. A crashed process
+//! does not rejoin.
 
 use std::cmp::Ordering;
 
@@ -27,7 +32,6 @@ use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct BenOr {
     params: Params,
@@ -35,7 +39,6 @@ pub struct BenOr {
 }
 
 params! {
-    /// What the processes have agreed on beforehand.
     pub struct Params {
         /// Each digit is 0 or 1. A process without a digit begins with 0.
         pub inputs: String = "001".to_owned() => "the initial values, one digit per process: 001",
@@ -45,55 +48,46 @@ params! {
     }
 }
 
-/// With what a process goes on when nobody has proposed anything.
+/// The source of a process's next value when all proposals of a round are empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Coin {
-    /// With 0 or 1 by chance.
+    /// A random 0 or 1.
     #[default]
     Flip,
-    /// With what the last other one reported.
+    /// The last value reported by another process.
     Other,
 }
 
-/// The two halves of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Phase {
-    /// What is your value?
     Report,
-    /// Did more than half report one?
     Propose,
 }
 
-/// What one process tells all others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Msg {
-    /// In which round, from 1.
+    /// Starts at 1.
     pub round: u32,
-    /// In which half of it.
     pub phase: Phase,
-    /// A value; `None`: it proposes nothing.
+    /// `None` in an empty proposal.
     pub value: Option<u8>,
 }
 
-/// What a process knows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// The round that it is in, from 1.
+    /// Starts at 1.
     pub round: u32,
-    /// The half of it.
     pub phase: Phase,
-    /// Its value.
     pub value: u8,
-    /// What the last other process reported in this round.
+    /// The last value reported by another process in this round.
     other: u8,
-    /// What it has heard in this phase, its own word first.
+    /// The values received in this phase, starting with the process's own.
     heard: Vec<(NodeId, Option<u8>)>,
-    /// What came before its time, in an order that says nothing of when.
+    /// Buffered messages for later phases. Sorted, so that the state does not depend on arrival order.
     pub early: Vec<(Msg, NodeId)>,
-    /// What it has decided.
     pub decision: Option<u8>,
-    /// Whether it takes no part any more.
+    /// Whether the process has stopped taking part.
     pub is_out: bool,
 }
 
@@ -103,12 +97,12 @@ impl BenOr {
         u8::from(digit == Some(&b'1'))
     }
 
-    /// How many silent processes it bears.
+    /// The number of crashed processes that the protocol tolerates.
     fn f(&self) -> usize {
         usize::from(self.servers.saturating_sub(1) / 2)
     }
 
-    /// How many a process waits for, itself included.
+    /// The number of messages that completes a phase, including the process's own.
     fn enough(&self) -> usize {
         usize::from(self.servers) - self.f()
     }
@@ -121,7 +115,7 @@ impl BenOr {
         process.heard = vec![(ctx.me(), value)];
     }
 
-    /// Takes what came early and is due, and goes on for as long as it has heard enough.
+    /// Handles buffered messages for the current phase, and advances through every phase that has enough messages.
     fn proceed(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         while !process.is_out {
             if process.heard.len() >= self.enough() {
@@ -148,7 +142,6 @@ impl BenOr {
         process.heard.push((from, msg.value));
     }
 
-    /// The first half of a round is over.
     fn propose(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         let me = ctx.me();
         let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
@@ -161,7 +154,6 @@ impl BenOr {
         self.say(process, most, ctx);
     }
 
-    /// The second half of a round is over.
     fn end_round(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         let me = ctx.me();
         let (round, had_decided) = (process.round, process.decision.is_some());
@@ -193,7 +185,7 @@ impl BenOr {
         process.is_out = had_decided || round == self.params.rounds;
         process.round += 1;
         process.phase = Phase::Report;
-        // What is past shapes nothing.
+        // Reset, so that a value from a finished round does not distinguish states.
         process.other = 0;
         if !process.is_out {
             self.say(process, Some(value), ctx);
@@ -230,7 +222,7 @@ impl Protocol for BenOr {
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.workload.clients = 0;
         if nodes.is_some_and(|nodes| nodes < 3) {
-            // The usual inputs are for three.
+            // The default inputs need three processes.
             let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].to_owned();
             scenario.params.insert("inputs".to_owned(), fewer.into());
         }
@@ -344,13 +336,13 @@ impl Protocol for BenOr {
     }
 }
 
-/// No two decide differently.
+/// No two processes decide different values.
 const AGREEMENT: &str = "agreement";
-/// Some process began with the value that is decided.
+/// The decided value was the input of some process.
 const VALIDITY: &str = "validity";
 
 impl BenOr {
-    /// What is wrong with a decision by itself.
+    /// Describes the violation if the process decided a value that was not an input.
     fn invalid(&self, node: NodeId, process: &Process) -> Option<String> {
         let decision = process.decision?;
         let is_input = (0..self.servers).any(|place| self.input(NodeId::server(place)) == decision);
@@ -395,7 +387,6 @@ impl Searched for BenOr {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let nodes: u16 = context.number("nodes")?;
     let inputs = format!("{}1", "0".repeat(usize::from(nodes.saturating_sub(1))));

@@ -1,4 +1,4 @@
-//! Released paths and names. Our own code does not use them.
+//! Re-exports that keep released paths working for items defined in `lightcone_kit`. Not used within this project.
 
 pub mod raft {
     pub use lightcone_kit::digest::Digest;

@@ -1,26 +1,28 @@
-//! Humming Consensus (Fritchie, *Chain Replication Management in Machi*, 2015): servers agree who belongs to a chain, without a leader
-//! and without a vote.
+//! Humming Consensus (Fritchie, *Chain Replication Management in Machi*, 2015): servers agree on the members of a
+//! chain, without a leader and without a vote.
 //!
 //! # The idea
 //!
-//! Each server keeps one *projection*: a number (its epoch) and the servers of a chain. Once it has taken one, it takes no
-//! other with the same epoch or a lower one. Again and again, each server asks all others which projection they keep. A
-//! server that answers is up. Then the server looks at the answers:
+//! Each server stores one *projection*: an epoch and the servers of a chain. It replaces its projection only with one
+//! of a higher epoch. Each server periodically polls the others for their projections, and treats those that answer as
+//! live. It then examines the latest projection:
 //!
-//! - The last projection names exactly those who are up, and **all of them keep it**: it is in force.
-//! - It names them, and some do not have it yet: the server passes it on.
-//! - It names others, or there are two with the same epoch: the server writes a new one with the next epoch to all who are up.
+//! - If it lists exactly the live servers and **all of them store it**, it is in force.
+//! - If it lists the live servers but some lack it, the server sends it to them.
+//! - If it lists other servers, or another projection has the same epoch, the server writes a new projection with the
+//!   next epoch to all live servers.
 //!
-//! Those who see the same servers hum the same tune: they write the same projection. If they differ, they try again with the next
-//! epoch, and each in its own time. So it may take long, but nothing is decided wrongly in the meantime.
+//! Servers that see the same live servers write the same projection. Otherwise they retry with the next epoch, at
+//! random intervals. Convergence may take long, but safety holds in the meantime.
 //!
 //! # Two modes
 //!
-//! A chain works only while all of its members keep its projection. In the *consistent* mode a projection must name more than half
-//! of all servers. Then two of them have a server in common, and that keeps only one. In the *available* mode it may name
-//! any, so that each side of a cut goes on with a chain of its own, and the data must be merged later.
+//! A chain works only while all its members store its projection. In *consistent* mode a projection must list a
+//! majority of the servers. Any two projections then share a server, so only one chain works at a time. In *available*
+//! mode any size is allowed: each side of a partition continues with its own chain, and the data must be merged later.
 //!
-//! What the chain is for (`chain`, `corfu`) is no part of this protocol. Machi also copies data to servers that join.
+//! This protocol only manages membership; see `chain` and `corfu` for replication. Machi also copies data to joining
+//! servers.
 
 use std::fmt;
 
@@ -41,10 +43,9 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// How long a client waits for an answer.
+/// The time after which a client gives up on a request.
 const PATIENCE: Ns = Ns::ms(500);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Humming {
     params: Params,
@@ -61,21 +62,21 @@ params! {
     }
 }
 
-/// How many servers a chain must have.
+/// The minimum size of a chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
-    /// More than half of all.
+    /// A majority of all servers.
     #[default]
     Consistent,
-    /// One is enough.
+    /// A single server.
     Available,
 }
 
-/// Who belongs to the chain.
+/// A version of the chain's membership.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Projection {
-    /// A server takes projections in the order of their epochs.
+    /// A server accepts a projection only if its epoch is higher than the stored one.
     pub epoch: u64,
     /// The head first, the tail last.
     pub chain: Vec<NodeId>,
@@ -87,32 +88,29 @@ impl fmt::Display for Projection {
     }
 }
 
-/// What a server has on its disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// The last projection that was written here.
     pub kept: Projection,
-    /// Whether all of its members keep it, as far as this server knows.
+    /// Whether all members of `kept` store that projection, as far as this server knows.
     pub is_in_force: bool,
 }
 
-/// What a node has in its memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server: who has answered since it last looked, and what each keeps.
+    /// The projections that peers have reported in the current polling interval.
     Server(Map<NodeId, Projection>),
-    /// A client: its calls without an answer.
+    /// A client's unanswered calls.
     Client(Set<OpId>),
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Which projection do you keep?
+    /// Asks a server for its stored projection.
     Which,
-    /// This one.
+    /// The reply to `Which`.
     Kept(Projection),
-    /// Keep this one.
+    /// Asks a server to store a projection.
     Write(Projection),
     /// A client asks for the chain.
     Ask(OpId),
@@ -120,17 +118,16 @@ pub enum Msg {
     Chain(OpId, Option<Projection>),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A server looks at the answers.
+    /// Ends a server's polling interval.
     Look,
     /// A client gives up.
     Patience(OpId),
 }
 
 impl Humming {
-    /// A server looks at what the others keep.
+    /// Evaluates the answers to the last poll, writes a projection if needed, and polls again.
     fn look(&self, answers: &mut Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
         let me = ctx.me();
         answers.insert(ctx.me(), ctx.stable().kept.clone());
@@ -177,7 +174,7 @@ impl Humming {
     }
 }
 
-/// Keeps a projection, if it is of a later epoch. With that, the server leaves the chain in which it was.
+/// Stores `new` if it has a higher epoch. This takes the server out of its previous chain.
 fn keep(new: &Projection, ctx: &mut Ctx<'_, Humming>) {
     if new.epoch > ctx.stable().kept.epoch {
         ctx.persist(|disk| *disk = Disk { kept: new.clone(), is_in_force: false });
@@ -350,7 +347,7 @@ impl Protocol for Humming {
     }
 }
 
-/// There are never two chains of which all members are ready to serve.
+/// At most one projection is in force at all of its members.
 const ONE_CHAIN: &str = "one chain";
 
 /// Some schedule makes a new chain.
@@ -397,7 +394,7 @@ impl Modelled for Humming {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// Each of two servers looks twice before it hears from the other, and makes a chain of its own.
+    /// Each of the two servers finishes two polls without an answer, and forms its own chain.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("timeouts", 4)], ONE_CHAIN)];
 

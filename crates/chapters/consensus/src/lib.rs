@@ -1,4 +1,7 @@
-//! Chapter 4: agreement among nodes, and elections.
+//! Chapter 4: consensus and leader election.
+//!
+//! Each public module implements one protocol for the simulator, with its invariants and example scenarios. Read
+//! `paxos/mod.rs` first for agreement on a single value, then `raft/mod.rs` for a replicated log.
 
 pub mod ben_or;
 pub mod bully;

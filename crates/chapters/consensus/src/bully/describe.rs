@@ -1,4 +1,4 @@
-//! Messages for a reader.
+//! Labels and descriptions of the bully election's messages.
 
 use lightcone_sim::protocol::MsgView;
 

@@ -1,4 +1,4 @@
-//! The procedures of Appendix I: elections, and what leads to one.
+//! The procedures of Appendix I: elections and the checks that trigger them.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
@@ -7,19 +7,19 @@ use lightcone_sim::time::Ns;
 
 use super::{Bully, Msg, Procedure, Server, Standing, StateVector, Timer, Variant, names};
 
-/// How long a node takes to start.
+/// The delay between a node's startup and its first election.
 const START: Ns = Ns::ms(1);
 
-/// Why a node calls another one. Each is one loop of a procedure in Appendix I.
+/// The purpose of a call. Each variant is one loop of a procedure in Appendix I.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Step {
     /// Election: are the nodes above me up?
     LookAbove,
     /// Election: halt the nodes below me.
     HaltOthers,
-    /// Election: tell them who the coordinator is.
+    /// Election: announce the coordinator to the halted nodes.
     Announce,
-    /// Election: give them their task.
+    /// Election: give the halted nodes their task.
     Reorganize,
     /// Check: do all others work on their task?
     Check,
@@ -27,29 +27,28 @@ pub(super) enum Step {
     LookForCoordinator,
 }
 
-/// What a server waits for. Each has its timer.
+/// The event that a server is waiting for. Each has its own timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Waits {
     /// Nothing: a timer has just fired.
     Nothing,
-    /// The first election after it has started.
+    /// The first election after startup.
     Recovery,
-    /// The answer to a call: why it was made, and to whom.
+    /// The answer to a call, with the call's purpose and the callee.
     Answer(Step, NodeId),
-    /// As the coordinator, the time to check the others.
+    /// The coordinator's next periodic check.
     Check,
-    /// A word from the coordinator.
+    /// A call from the coordinator.
     Coordinator,
 }
 
-/// The elections, procedure by procedure as in Appendix I.
 impl Bully {
     /// Election: tries to become the coordinator.
     fn election(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
         self.proceed(server, Step::LookAbove, None, ctx);
     }
 
-    /// Makes the next call of a loop, after that to `last`; or does what follows the loop.
+    /// Calls the node after `last` in the loop `step`, or finishes the step if no node is left.
     fn proceed(&self, server: &mut Server, step: Step, last: Option<NodeId>, ctx: &mut Ctx<'_, Bully>) {
         let Some(to) = next(step, last, ctx) else { return self.finish(server, step, ctx) };
         ctx.send(to, Msg::Call(self.procedure(step, ctx)));
@@ -68,7 +67,7 @@ impl Bully {
         }
     }
 
-    /// A loop is over: nobody is left to call.
+    /// Moves on after the loop `step` has called all its nodes.
     fn finish(&self, server: &mut Server, step: Step, ctx: &mut Ctx<'_, Bully>) {
         let me = ctx.me();
         match step {
@@ -107,7 +106,6 @@ impl Bully {
         }
     }
 
-    /// A call was answered.
     fn on_return(
         &self,
         server: &mut Server,
@@ -136,7 +134,7 @@ impl Bully {
         }
     }
 
-    /// ONTIMEOUT(T): the node that was called is down.
+    /// ONTIMEOUT(T) in the paper: presumes that the callee is down.
     fn on_no_answer(&self, server: &mut Server, step: Step, to: NodeId, ctx: &mut Ctx<'_, Bully>) {
         let me = ctx.me();
         match step {
@@ -157,7 +155,7 @@ impl Bully {
         }
     }
 
-    /// Timeout: the coordinator has been silent for long.
+    /// Procedure Timeout: handles a long silence from the coordinator.
     fn on_timeout(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
         let me = ctx.me();
         match ctx.stable().follows().filter(|&coordinator| coordinator != server.me) {
@@ -172,7 +170,7 @@ impl Bully {
         }
     }
 
-    /// Another node calls: the paper's immediate procedures.
+    /// Handles a call from another node (the paper's immediate procedures).
     fn on_call(&self, server: &mut Server, from: NodeId, called: &Procedure, ctx: &mut Ctx<'_, Bully>) {
         let me = ctx.me();
         let vector = ctx.stable();
@@ -212,8 +210,8 @@ impl Bully {
         ctx.send(from, Msg::Return(called.clone(), is_normal));
     }
 
-    /// Whether a node follows the one that says it is the coordinator: only if that one was the last to halt it. What an
-    /// election that was overtaken still sends is refused so.
+    /// A node accepts a coordinator only if that coordinator was the last to halt it. This rejects late messages from a
+    /// superseded election.
     fn may_follow(&self, coordinator: NodeId, vector: &StateVector) -> bool {
         match self.params.variant {
             Variant::Correct => {
@@ -224,14 +222,14 @@ impl Bully {
         }
     }
 
-    /// All nodes now wait: the coordinator for the next check, the others for the coordinator.
+    /// Goes idle: a coordinator waits for its next check, and any other node waits for the coordinator.
     fn rest(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
         let vector = ctx.stable();
         let leads = vector.standing == Standing::Normal && vector.coordinator == Some(server.me);
         self.wait(server, if leads { Waits::Check } else { Waits::Coordinator }, ctx);
     }
 
-    /// Waits for this and nothing else.
+    /// Replaces the current wait and its timer.
     pub(super) fn wait(&self, server: &mut Server, waits: Waits, ctx: &mut Ctx<'_, Bully>) {
         let (before, after) = (server.waits.timer(), waits.timer());
         if let Some(timer) = before.filter(|_| before != after) {
@@ -273,12 +271,12 @@ impl Bully {
     }
 }
 
-/// The node to call next in a loop, after that to `last`.
+/// Returns the node to call after `last` in the loop `step`.
 fn next(step: Step, last: Option<NodeId>, ctx: &Ctx<'_, Bully>) -> Option<NodeId> {
     let from = last.unwrap_or(ctx.me());
     match step {
         Step::LookAbove => ctx.servers().find(|&node| node > from),
-        // The highest first: it may be about to take over, and must not halt anybody after this.
+        // Halt the highest node first: it may be about to take over, and must not halt other nodes afterwards.
         Step::HaltOthers => ctx.servers().filter(|&node| node < from).last(),
         Step::Announce | Step::Reorganize => ctx.stable().up.iter().rfind(|&&node| node < from).copied(),
         Step::Check => ctx.peers().find(|&node| last.is_none_or(|last| node > last)),

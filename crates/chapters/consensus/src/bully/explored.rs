@@ -1,7 +1,7 @@
-//! The election invariant (§III, Assertion 1), and a small system in which all schedules are searched.
+//! The election invariant (§III, Assertion 1), and a small model for the explorer.
 //!
-//! It assumes that every message arrives in time (Assumption 8), so its system is synchronous. Where messages may take for ever
-//! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).
+//! The protocol assumes that every message arrives in time (Assumption 8), so the model is synchronous. If messages may
+//! take longer than T (`synchronous=0`), the explorer finds two coordinators (Theorem 2).
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -12,12 +12,12 @@ use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};
 
-/// (a) Two nodes that are up and follow a coordinator follow the same one.
+/// Assertion 1(a): all live nodes that have a coordinator have the same one.
 const ONE_COORDINATOR: &str = "one coordinator";
-/// (b) Two nodes that are up and at work have the same task.
+/// Assertion 1(b): all live nodes with status `Normal` have the same task.
 const ONE_TASK: &str = "one task";
 
-/// A node leads, and has given work to others, if there are any.
+/// A coordinator has assigned a task to another node, or is the only node.
 const ELECTED: &str = "a coordinator is elected";
 
 impl Explored for Bully {
@@ -59,7 +59,7 @@ impl Modelled for Bully {
         ("synchronous", "0: messages may also arrive too late, which the protocol does not allow for", 1),
     ];
 
-    /// Two elections must overlap: one node is down when the other begins.
+    /// The broken variants need a crash, so that two elections overlap.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] = &[
         (&[("variant", 1), ("crashes", 1)], ONE_COORDINATOR),
         (&[("variant", 2), ("crashes", 1)], ONE_COORDINATOR),
@@ -73,7 +73,7 @@ impl Modelled for Bully {
     }
 }
 
-/// What a node must have in common with all others; `None`: nothing yet.
+/// Returns the coordinator or task that nodes must agree on for `property`, or `None` if the node has none yet.
 fn common(property: &str, vector: &StateVector) -> Option<Set<NodeId>> {
     match property {
         ONE_COORDINATOR => vector.follows().map(|coordinator| Set::from([coordinator])),
@@ -81,7 +81,7 @@ fn common(property: &str, vector: &StateVector) -> Option<Set<NodeId>> {
     }
 }
 
-/// The sentence for two nodes that are up and differ, if they do.
+/// Describes the violation if two live nodes disagree on `property`.
 fn difference(
     property: &str,
     (one, its): (NodeId, &StateVector),

@@ -1,19 +1,19 @@
 //! The bully election: the highest node that is up becomes the coordinator (Garcia-Molina, *Elections in a Distributed
 //! Computing System*, IEEE Transactions on Computers C-31(1), 1982, §III and Appendix I).
 //!
-//! A node that misses the coordinator calls every node above it. If one of them answers, that node has the better claim, and
-//! the caller waits. If none answers within T, all of them are down, and the caller takes over:
+//! A node that has lost contact with the coordinator calls every node above it. If one of them answers, that node has
+//! the better claim, and the caller waits. If none answers within T, all of them are down, and the caller takes over:
 //!
 //! 1. It **halts** the nodes below it. They drop what they were doing and follow nobody.
 //! 2. It tells them that it is the new **coordinator**.
 //! 3. **Reorganization**: it works out their new task and gives it to them.
 //!
-//! Two nodes that are up then never follow different coordinators (Assertion 1). This needs every message to arrive in time
-//! (Assumption 8) and every node to answer at once (Assumption 9). Without these, silence does not mean that a node is down, a
-//! cut makes two coordinators, and no other protocol could promise more (Theorem 2).
+//! Two nodes that are up then never follow different coordinators (Assertion 1). This needs every message to arrive in
+//! time (Assumption 8) and every node to answer at once (Assumption 9). Without these, silence does not mean that a
+//! node is down, a cut makes two coordinators, and no other protocol could promise more (Theorem 2).
 //!
-//! A node's state vector is on disk, and each change to it is written at once (Assumption 4). Which call a node was waiting for
-//! is in memory: after a crash it begins again with an election.
+//! A node's state vector is on disk, and each change to it is written at once (Assumption 4). The pending call is only
+//! in memory, so a node starts a new election after a crash.
 
 mod describe;
 mod election;
@@ -36,7 +36,6 @@ use lightcone_sim::time::Ns;
 
 use self::election::Waits;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Bully {
     params: Params,
@@ -55,9 +54,8 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// A node follows any node that calls itself coordinator, even if another node has halted it since.
         FollowAnybody,
@@ -66,28 +64,28 @@ variants! {
     }
 }
 
-/// What a node is about (`s` in the paper).
+/// A node's status (`s` in the paper).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Standing {
-    /// It was down, and nobody has halted it since.
+    /// The node has started or recovered, and has not been halted since.
     #[default]
     Down,
-    /// It follows nobody and waits for a coordinator, or is about to become one.
+    /// The node is waiting for a coordinator, or is about to become one.
     Election,
-    /// It has a coordinator, but no task yet.
+    /// The node has a coordinator, but no task yet.
     Reorganization,
-    /// It works on its task.
+    /// The node is working on its task.
     Normal,
 }
 
 /// A node's state vector, S(i).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct StateVector {
-    /// `s`
+    /// `s` in the paper.
     pub standing: Standing,
-    /// The coordinator that it follows (`c`).
+    /// `c` in the paper.
     pub coordinator: Option<NodeId>,
-    /// The node that halted it last (`h`).
+    /// The last node to halt this one (`h` in the paper).
     pub halted_by: Option<NodeId>,
     /// At a coordinator: the nodes below it that are up (`Up`).
     pub up: Set<NodeId>,
@@ -95,64 +93,56 @@ pub struct StateVector {
     pub task: Set<NodeId>,
 }
 
-/// What one node calls at another (Appendix I), and who calls.
+/// A remote procedure call (Appendix I). A `NodeId` argument is the caller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Procedure {
-    /// Is the node up?
     AreYouThere,
-    /// Does it work on its task?
+    /// Asks whether the callee is working on its task.
     AreYouNormal,
-    /// Stop: I mean to become the coordinator.
+    /// Stops the callee's work, because the caller intends to become the coordinator.
     Halt(NodeId),
-    /// I am the coordinator.
+    /// Announces the caller as the coordinator.
     NewCoordinator(NodeId),
-    /// This is your task.
+    /// Assigns the callee its task.
     Ready(NodeId, Set<NodeId>),
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call.
     Call(Procedure),
-    /// The answer to that call, and whether the node that answers was normal.
+    /// The reply to a call, and whether the callee's status was `Normal`.
     Return(Procedure, bool),
     /// A client asks who the coordinator is.
     Who(OpId),
-    /// The answer.
+    /// The reply to `Who`: the server's coordinator, if it has one.
     Follows(OpId, Option<NodeId>),
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server takes part in elections.
     Server(Server),
-    /// A client asks who the coordinator is.
     Client(Calls<Who>),
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     me: NodeId,
     waits: Waits,
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The node has started.
+    /// Triggers the first election after startup.
     Recovery,
-    /// T is over, and a call has no answer.
+    /// A call got no answer within T.
     NoAnswer,
     /// The coordinator checks the others.
     Check,
-    /// Nothing was heard from the coordinator for long.
+    /// The coordinator has been silent for `Params::silence`.
     Timeout,
 }
 
-/// What clients ask.
+/// The only client operation: asks a server for its coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Who;
 
@@ -181,7 +171,7 @@ impl fmt::Display for Standing {
 }
 
 impl StateVector {
-    /// The coordinator that this node follows, once it does.
+    /// Returns this node's coordinator, or `None` during recovery or an election.
     pub fn follows(&self) -> Option<NodeId> {
         self.coordinator.filter(|_| matches!(self.standing, Standing::Reorganization | Standing::Normal))
     }
@@ -191,7 +181,6 @@ fn names(nodes: &Set<NodeId>) -> String {
     nodes.iter().join_or(", ", "nobody")
 }
 
-/// Clients.
 impl Bully {
     fn on_client(&self, calls: &mut Calls<Who>, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
         let pending_id = calls.current().map(|call| call.id);
@@ -239,7 +228,7 @@ impl Protocol for Bully {
     fn scenario(nodes: Option<u16>) -> Scenario {
         let servers = nodes.unwrap_or(4);
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, servers) };
-        // In time: a call and its answer take 30 ms at most.
+        // A round trip takes at most 30 ms, which is within T.
         scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
         scenario.workload.clients = 0;
         let highest = NodeId::server(servers.saturating_sub(1));
@@ -248,7 +237,7 @@ impl Protocol for Bully {
         scenario
     }
 
-    /// A node that starts forgets who halted it, and calls an election at once (procedure Recovery).
+    /// Clears `halted_by` and schedules an election (procedure Recovery).
     fn boot(&self, ctx: &mut Ctx<'_, Bully>) -> State {
         let me = ctx.me();
         if me.is_client() {
@@ -292,7 +281,7 @@ impl Protocol for Bully {
         Status { role, weight, epoch: coordinator.map(colour) }
     }
 
-    /// The role and the colour say it: nodes of one coordinator have its colour.
+    /// Empty, because the epoch only serves to give nodes their coordinator's colour.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }
@@ -335,12 +324,12 @@ impl Protocol for Bully {
     }
 
     fn promises(&self) -> Promises {
-        // A node takes another for down if its answer is late, so a message may take half that time.
+        // A late answer counts as a crash, so each direction may take at most half of T.
         Promises::invariants(hunted::FAIL_STOP).latency(Ns(self.params.answer_within.0 / 2)).sizes(&[3, 4, 5])
     }
 }
 
-/// A coordinator's colour, which all that follow it have.
+/// Returns the colour shared by a coordinator and its followers.
 fn colour(coordinator: NodeId) -> u64 {
     u64::from(coordinator.number()) + 1
 }

@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 use super::{Chain, Config, Msg, Stable, State, Update};
 use crate::drawn::ITEMS_SHOWN;
 
-/// How many entries of a long history are shown.
+/// The maximum number of history entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -24,7 +24,7 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
     Status { role, weight, epoch: Some(stable.config.epoch) }
 }
 
-/// What a server is to the chain, as far as its disk says.
+/// Returns a server's role according to its stored configuration.
 fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
     let config = &stable.config;
     match config.place(me) {
@@ -37,7 +37,7 @@ fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
     }
 }
 
-/// The chain as people write it: `A → B → C`.
+/// Formats the chain as `A → B → C`.
 pub(super) fn chain(config: &Config) -> String {
     config.chain.iter().map(|member| member.node).join(" → ")
 }
@@ -64,7 +64,6 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     View { log: log(stable, before, SHOWN).items, log_before: before, ..view }
 }
 
-/// A stretch of a server's history.
 pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let item = |update: &Update| LogItem {
         index: update.number,

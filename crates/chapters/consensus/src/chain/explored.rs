@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 
 use super::{Chain, Params, Stable, State, Variant};
 
-/// A server has whatever its successor has, in the same order (§3.1).
+/// A server's history is a prefix of its predecessor's (§3.1).
 const PROPAGATION: &str = "update propagation";
 /// An acknowledged write is permanent: all histories agree on it.
 const ACKNOWLEDGED: &str = "one history";
@@ -28,7 +28,7 @@ impl Explored for Chain {
     fn milestones(&self, me: NodeId, local: &Local<Chain>) -> Vec<Milestone> {
         let Stable { history, acked, .. } = &local.stable;
         let Some(update) = history.get(*acked).filter(|_| *acked > 0) else { return Vec::new() };
-        // The digest covers all updates before, too.
+        // The digest also covers all earlier updates.
         let place = history.len() - history.after(*acked).len();
         let text = format!("{me} knows that update {acked} is {}", update.short());
         vec![Milestone { property: ACKNOWLEDGED, about: *acked, is: history.digest_at(place).0, text }]
@@ -54,7 +54,7 @@ impl Explored for Chain {
     }
 }
 
-/// The sentence for a server that lacks what a later one of the same chain has.
+/// Describes the violation if `other` comes after `one` in the same chain, but its history is not a prefix of `one`'s.
 fn lacks((one, its): (NodeId, &Stable), (other, theirs): (NodeId, &Stable)) -> Option<String> {
     let config = &its.config;
     let is_before = config.place(one)? < config.place(other)?;
@@ -81,13 +81,13 @@ impl Modelled for Chain {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// The master takes the middle server to be down, and the tail lacks what that one had.
+    /// The master removes the middle server, and the tail never gets the updates that were sent to that server.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1), ("nodes", 4), ("writes", 2)], PROPAGATION)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Chain>, String> {
         let variant = numbered("variants", set("variant"), &[Variant::Correct, Variant::NoResend])?;
-        // Where clocks stand still, a lease would never end.
+        // Disable leases: clocks stand still in the explorer, so a lease would never expire.
         let params = Params { variant, lease: Ns::ZERO, ..Params::default() };
         let calls = vec![(1..=set("writes")).map(|number| format!("put x {number}")).collect_vec()];
         Ok(System { params, servers: set("nodes"), calls })

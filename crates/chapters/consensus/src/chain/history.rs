@@ -1,4 +1,4 @@
-//! `Hist`: the updates that a server has, in the order in which the head took them (§3.1).
+//! A server's updates, in the order assigned by the head (`Hist`, §3.1).
 
 use std::hash::{Hash, Hasher};
 
@@ -8,27 +8,25 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::stack::Stack;
 use lightcone_sim::ids::OpId;
 
-/// A write, with its place in the order of all writes.
+/// A write with its sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Update {
     /// The head numbers updates from 1.
     pub number: u64,
     /// The client's call.
     pub id: OpId,
-    /// What is written.
     pub key: EcoString,
-    /// Its value from then on.
     pub value: EcoString,
 }
 
 impl Update {
-    /// The update as an entry shows it: `x=1`.
+    /// Formats the update as `x=1`.
     pub fn short(&self) -> String {
         format!("{}={}", self.key, self.value)
     }
 }
 
-/// All updates of a server, oldest first. Copies share what they have in common.
+/// All updates of a server, oldest first. Clones share their common prefix.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
     /// Each update with a digest of the history up to it. Only invariants look at digests.
@@ -48,17 +46,14 @@ impl History {
         self.updates.last().map_or(0, |(update, _)| update.number)
     }
 
-    /// How many updates there are.
     pub fn len(&self) -> usize {
         self.updates.height()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Adds an update at the end.
     pub fn append(&mut self, update: Update) {
         let before = self.digest_at(self.len());
         let client = u64::from(update.id.client.number());
@@ -66,9 +61,9 @@ impl History {
         self.updates.push((update, digest));
     }
 
-    /// The updates with a higher number than this.
+    /// Returns the updates numbered above `number`.
     pub fn after(&self, number: u64) -> Vec<Update> {
-        // Numbers have no gaps, unless a rule is left out.
+        // Numbers have gaps only in a broken variant.
         let mut place = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
         while place > 0 && self.updates.get(place - 1).is_some_and(|(update, _)| update.number > number) {
             place -= 1;
@@ -76,7 +71,6 @@ impl History {
         self.updates.span(place, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect_vec()
     }
 
-    /// The update of this number.
     pub fn get(&self, number: u64) -> Option<&Update> {
         let places = (0..self.len().min(usize::try_from(number).unwrap_or(usize::MAX))).rev();
         let mut updates = places.filter_map(|place| self.updates.get(place));
@@ -95,12 +89,11 @@ impl History {
         (0..self.len()).rev().filter_map(|place| self.updates.get(place)).any(|(update, _)| update.id == id)
     }
 
-    /// A stretch of the history.
     pub fn span(&self, from: usize, to: usize) -> impl Iterator<Item = &Update> {
         self.updates.span(from, to).into_iter().map(|(update, _)| update)
     }
 
-    /// The digest of the first so many updates.
+    /// Returns the digest of the first `len` updates.
     pub fn digest_at(&self, len: usize) -> Digest {
         len.checked_sub(1).and_then(|place| self.updates.get(place)).map_or(Digest(0), |(_, digest)| *digest)
     }

@@ -1,4 +1,4 @@
-//! The master: it decides who belongs to the chain (§3.3).
+//! The master, which manages the chain's membership (§3.3).
 
 use itertools::Itertools;
 use lightcone_kit::register::Op;
@@ -8,7 +8,7 @@ use lightcone_sim::protocol::{Ctx, Event};
 use super::{Chain, Config, Member, Msg, Timer};
 
 impl Chain {
-    /// The master starts. It gives everybody time to be heard.
+    /// Starts a full failure timeout for every member.
     pub(super) fn boot_master(&self, ctx: &mut Ctx<'_, Chain>) {
         for member in ctx.stable().config.chain.clone() {
             self.watch(member.node, ctx);
@@ -24,13 +24,13 @@ impl Chain {
             Event::Message { from, msg: &Msg::Alive { epoch, since, is_complete, at } } => {
                 self.on_alive(from, epoch, (since, is_complete), ctx);
                 let config = ctx.stable().config.clone();
-                // Without leases nothing needs to be confirmed.
+                // Reply only to renew a lease or to update a stale configuration.
                 if self.params.lease.0 > 0 || epoch != config.epoch {
                     ctx.send(from, Msg::Chain { config, at: Some(at) });
                 }
             }
             Event::Message { msg: Msg::Ask(id, op), .. } => {
-                // It keeps no data, but knows who does.
+                // The master stores no data, so forward the request.
                 let config = &ctx.stable().config;
                 let to = if matches!(op, Op::Put(..)) { config.head() } else { config.tail() };
                 if let Some(to) = to {
@@ -68,7 +68,7 @@ impl Chain {
         self.watch(from, ctx);
     }
 
-    /// Removes a server, unless only that one has all data.
+    /// Removes `node` from the chain, unless no other server has the complete history. Returns whether it was removed.
     fn remove(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) -> bool {
         let disk = ctx.stable();
         if !disk.complete.iter().any(|&other| other != node) {
@@ -81,7 +81,7 @@ impl Chain {
         true
     }
 
-    /// A server that is up and does not belong to the chain becomes its tail (§3.3), one at a time.
+    /// Appends `node` as the new tail (§3.3), unless another server is still joining.
     fn add(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) {
         let disk = ctx.stable();
         let mut chain = disk.config.chain.clone();
@@ -92,7 +92,7 @@ impl Chain {
         }
     }
 
-    /// The decision is on disk before anybody hears of it.
+    /// Persists `chain` under the next epoch, then broadcasts it.
     fn decide(&self, chain: Vec<Member>, ctx: &mut Ctx<'_, Chain>) {
         let epoch = ctx.stable().config.epoch + 1;
         let config = Config { epoch, chain };

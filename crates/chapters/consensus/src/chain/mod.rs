@@ -1,51 +1,52 @@
-//! Chain replication (van Renesse and Schneider, *Chain Replication for Supporting High Throughput and Availability*, OSDI 2004),
-//! and CRAQ (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009).
+//! Chain replication (van Renesse and Schneider, *Chain Replication for Supporting High Throughput and Availability*,
+//! OSDI 2004), and CRAQ (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009).
 //!
 //! # The idea
 //!
-//! Servers stand in a line. A write enters at the **head**, which gives it a number, and goes from each server to the next. It is
-//! done when it reaches the **tail**: then everybody has it, and the tail answers. Reads are answered by the tail alone, so that
-//! nobody reads what could still be lost.
+//! Servers form a chain. A write enters at the **head**, which numbers it, and passes from each server to the next. It
+//! commits when it reaches the **tail**, which replies to the client. Only the tail answers reads, so a client never
+//! reads a write that could still be lost.
 //!
 //! | from | to | message | says |
 //! |---|---|---|---|
-//! | client | any | `put`, `get` | passed on to the head, or to the tail |
-//! | server | successor | `Forward` | take these updates; they come after those that you have |
+//! | client | any | `put`, `get` | forwarded to the head or the tail |
+//! | server | successor | `Forward` | append these updates |
 //! | tail | back up the chain | `Ack` | the tail has all updates up to this one |
 //! | server | master | `Alive` | I am up |
 //! | master | server | `Chain` | this is the chain |
 //!
-//! *Update Propagation Invariant* (§3.1): a server has whatever its successor has, in the same order.
+//! *Update Propagation Invariant* (§3.1): a server's history is a prefix of its predecessor's.
 //!
 //! # Failures (§3.3)
 //!
-//! A **master** notices who is silent, and removes that server from the chain.
+//! A **master** removes silent servers from the chain.
 //!
-//! - The head is gone: its successor is the head. Updates that only the old head had are lost. No client was told of them.
-//! - The tail is gone: its predecessor is the tail, and all that it has is done.
-//! - A middle server is gone: its predecessor sends to the next one whatever the tail has not acknowledged (`Sent` in the paper).
+//! - If the head fails, its successor becomes the head. Updates that only the old head had are lost, but none was
+//!   acknowledged.
+//! - If the tail fails, its predecessor becomes the tail and commits all its updates.
+//! - If a middle server fails, its predecessor resends the unacknowledged updates (`Sent` in the paper) to the next
+//!   server.
 //!
-//! Who comes back joins as the new tail. It answers nothing before it has copied its predecessor's history. (The paper lets the old
-//! tail answer until then. Histories are short here.)
+//! A removed server rejoins as the new tail, and serves no reads until it has copied its predecessor's history. (The
+//! paper lets the old tail answer until then. Histories are short here.)
 //!
-//! # Who manages the chain
+//! # The master
 //!
-//! The master is one server here, the last one, and it is not replicated. It keeps the chain on its disk. While it is down, the
-//! chain cannot be mended, and reads end with the servers' leases. The paper replicates the master with Paxos (§3.3).
+//! The master is the last server, and stores the chain on disk. While it is down, the chain cannot be repaired, and
+//! reads stop when the leases expire. The paper replicates the master with Paxos (§3.3); this implementation does not.
 //!
-//! # Silence is no proof
+//! # Leases
 //!
-//! The paper assumes fail-stop servers: who is silent has stopped. A server that is only cut off would go on as tail and tell old
-//! values. So each server has a **lease**: it answers reads only if the master has confirmed the chain in the last
-//! [`Params::lease`], and the master waits for [`Params::fail_after`] before it removes anybody. With `lease=0` servers do without,
-//! as in the paper.
+//! The paper assumes fail-stop servers. A tail that is only partitioned would keep serving stale values. So each server
+//! has a **lease**: it answers reads only if the master has confirmed the chain in the last [`Params::lease`], and the
+//! master waits for [`Params::fail_after`] before it removes a server. `lease=0` disables leases, as in the paper.
 //!
 //! # CRAQ
 //!
-//! With `reads=any`, every server answers reads. A key's last version is **clean** if the tail has acknowledged it, and else
-//! **dirty**. For a dirty one the server asks the tail which version is the last that counts (CRAQ, §2.3).
+//! With `reads=any`, every server answers reads. A key's latest version is **clean** if the tail has acknowledged it,
+//! and **dirty** otherwise. For a dirty key, the server asks the tail for the latest committed version (CRAQ, §2.3).
 //!
-//! Where to find what: `server.rs` has the chain, `reads.rs` who answers what, `master.rs` who belongs to the chain.
+//! Files: `server.rs` replicates writes, `reads.rs` serves reads, and `master.rs` manages membership.
 
 mod describe;
 mod explored;
@@ -73,9 +74,9 @@ use serde::{Deserialize, Serialize};
 pub use history::{History, Update};
 pub use server::Server;
 
-/// How often a server tells the master that it is up.
+/// The interval between a server's heartbeats to the master.
 const BEAT: Ns = Ns::ms(100);
-/// After how long without an acknowledgement a server sends again.
+/// The time after which a server resends unacknowledged updates.
 const RESEND: Ns = Ns::ms(200);
 
 params! {
@@ -92,7 +93,7 @@ params! {
     }
 }
 
-/// Who answers reads.
+/// The servers that answer reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
@@ -104,39 +105,35 @@ pub enum Reads {
 }
 
 variants! {
-    /// Chain replication, or chain replication without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// When a middle server is gone, its predecessor sends only new updates to the next one.
         NoResend,
         /// A new tail answers reads before it has copied its predecessor's history.
         TailBeforeCopy,
-        /// CRAQ without its question to the tail: a server answers with the last version that it has, clean or dirty.
+        /// With CRAQ, a server returns its latest version even if that version is dirty, without asking the tail.
         DirtyReads,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Chain {
     params: Params,
     servers: u16,
 }
 
-/// One server of the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
-    /// Which.
     pub node: NodeId,
-    /// The epoch in which it joined.
+    /// The epoch in which the server joined the chain.
     pub since: u64,
 }
 
-/// The chain, as the master last said it.
+/// The chain's membership, as decided by the master.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Config {
-    /// The master counts its decisions.
+    /// Incremented on every membership change.
     pub epoch: u64,
     /// The head first, the tail last.
     pub chain: Vec<Member>,
@@ -147,17 +144,15 @@ impl Config {
         self.chain.iter().position(|member| member.node == node)
     }
 
-    /// The epoch in which a server joined; `None`: it does not belong to the chain.
+    /// Returns the epoch in which `node` joined, or `None` if it is not in the chain.
     pub fn since(&self, node: NodeId) -> Option<u64> {
         self.place(node).map(|place| self.chain[place].since)
     }
 
-    /// Who takes writes.
     pub fn head(&self) -> Option<NodeId> {
         self.chain.first().map(|member| member.node)
     }
 
-    /// Who answers.
     pub fn tail(&self) -> Option<NodeId> {
         self.chain.last().map(|member| member.node)
     }
@@ -173,100 +168,88 @@ impl Config {
     }
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The chain, as far as this server has heard.
+    /// The latest configuration that this server knows.
     pub config: Config,
-    /// `Hist`.
+    /// `Hist` in the paper.
     pub history: History,
-    /// The tail has all updates up to this one. Those after it are `Sent`.
+    /// The number of the last update acknowledged by the tail. Later updates form the paper's `Sent` list.
     pub acked: u64,
-    /// The epoch in which this server has joined, as far as it knows.
+    /// The epoch in which this server last joined the chain.
     pub since: u64,
-    /// Whether it has had all of its predecessor's history since then.
+    /// Whether this server has copied its predecessor's history since joining.
     pub is_complete: bool,
-    /// Of the master: which members are complete.
+    /// Master only: the members that have finished copying the history.
     pub complete: Set<NodeId>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks.
     Ask(OpId, Op),
-    /// A server passes on what it was asked.
+    /// A client request forwarded by another server.
     PassedOn(OpId, Op),
-    /// The answer, which goes to the client, whichever way the question came.
+    /// The reply. Goes directly to the client, even if the request was forwarded.
     Answer(Answer<u64>),
     /// Updates for the next server of the chain.
     Forward {
-        /// The sender's epoch.
         epoch: u64,
-        /// The number of the update before the first of these.
+        /// The number of the update that precedes `updates`.
         before: u64,
-        /// All later updates that the sender has.
+        /// All of the sender's updates after `before`.
         updates: Vec<Update>,
     },
-    /// The tail has all updates up to this one.
+    /// The tail has all updates up to `number`.
     Ack {
-        /// The sender's epoch.
         epoch: u64,
-        /// The update's number.
         number: u64,
     },
     /// The sender lacks updates.
     Missing {
-        /// The sender's epoch.
         epoch: u64,
-        /// The last update that it has.
+        /// The number of the sender's last update.
         last: u64,
     },
-    /// CRAQ: which version of this key counts?
+    /// CRAQ: asks the tail for the latest committed version of a key.
     Which(OpId, ecow::EcoString),
-    /// CRAQ: the update of this number; 0: the key was never written.
+    /// CRAQ: the number of the key's latest committed update, or 0 if the key was never written.
     Version(OpId, u64),
-    /// A server is up.
+    /// A server's heartbeat to the master.
     Alive {
-        /// The last epoch that it has heard of.
         epoch: u64,
-        /// The epoch in which it has joined.
+        /// The epoch in which the sender joined the chain.
         since: u64,
-        /// Whether it has copied its predecessor's history.
+        /// Whether the sender has copied its predecessor's history.
         is_complete: bool,
-        /// When it says so, by its own clock.
+        /// The send time, on the sender's clock.
         at: Ns,
     },
-    /// The master says who belongs to the chain.
+    /// The master announces the chain's membership.
     Chain {
-        /// The chain.
         config: Config,
-        /// The time in the server's question, if this is an answer.
+        /// The `at` of the heartbeat that this answers, or `None` in a broadcast.
         at: Option<Ns>,
     },
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client's patience.
+    /// A client's request timeout.
     Patience,
-    /// A server tells the master that it is up.
+    /// Triggers a heartbeat to the master.
     Beat,
-    /// No acknowledgement came.
+    /// Resends unacknowledged updates.
     Resend,
-    /// The master has not heard this server for too long.
+    /// The master has had no heartbeat from this server for `Params::fail_after`.
     Silent(NodeId),
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server of the chain, or one that wants to join.
     Server(Server),
-    /// The master. All that it needs is on its disk.
+    /// The master keeps all its state on disk.
     Master,
-    /// A client.
     Client(Client<u64>),
 }
 
@@ -275,7 +258,7 @@ impl Chain {
         self.params.variant == variant
     }
 
-    /// The last server manages the chain.
+    /// The master is always the last server.
     pub fn master(&self) -> NodeId {
         NodeId::server(self.servers.saturating_sub(1))
     }
@@ -389,7 +372,7 @@ impl Protocol for Chain {
     }
 
     fn promises(&self) -> Promises {
-        // Without leases, a silent server must be down. With them, clocks must run at about one speed.
+        // Without leases, servers must be fail-stop. With leases, clock drift must be bounded.
         let under = match self.params.lease {
             Ns::ZERO => hunted::FAIL_STOP,
             lease => hunted::with_lease(lease),

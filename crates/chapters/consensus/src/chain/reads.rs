@@ -8,14 +8,13 @@ use super::server::Step;
 use super::{Msg, Reads, Update, Variant};
 
 impl Step<'_, '_> {
-    /// Whether this server may answer reads: it is complete, and the master has confirmed the chain lately.
+    /// Whether this server may answer reads: it needs the complete history and, if leases are on, a valid lease.
     fn may_answer(&self) -> bool {
         let (lease, now) = (self.chain.params.lease, self.ctx.monotonic());
         let is_fresh = self.server.confirmed.is_some_and(|at| now.since(at) <= lease);
         self.disk().is_complete && (lease.0 == 0 || is_fresh)
     }
 
-    /// A client reads.
     pub(super) fn read(&mut self, id: OpId, key: &EcoString, is_passed_on: bool) {
         let me = self.ctx.me();
         let tail = self.config().tail();
@@ -34,7 +33,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// All that the tail has is done (§3.2).
+    /// Answers with the latest version, since every update at the tail is committed (§3.2).
     fn read_at_tail(&mut self, id: OpId, key: &EcoString) {
         if self.may_answer() {
             let newest = self.disk().history.newest(key).cloned();
@@ -44,12 +43,13 @@ impl Step<'_, '_> {
         }
     }
 
-    /// CRAQ, §2.3: a clean version is told at once. For a dirty one the tail is asked which counts.
+    /// Answers at once if the latest version is clean, and otherwise asks the tail for the committed version (CRAQ,
+    /// §2.3).
     fn read_here(&mut self, id: OpId, key: &EcoString) {
         let me = self.ctx.me();
         let newest = self.disk().history.newest(key).cloned();
         let is_dirty = newest.as_ref().is_some_and(|update| update.number > self.disk().acked);
-        // The deviation: nobody asks the tail.
+        // The broken variant never asks the tail.
         if !is_dirty || self.chain.is(Variant::DirtyReads) {
             return self.answer(id, newest.as_ref());
         }
@@ -61,7 +61,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// CRAQ: another server asks the tail which version counts.
+    /// CRAQ: answers another server's query for the latest committed version of `key`.
     pub(super) fn which(&mut self, from: NodeId, id: OpId, key: &EcoString) {
         let me = self.ctx.me();
         if self.config().since(from).is_none() {
@@ -75,7 +75,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// CRAQ: the tail has said which version counts. This server has it, or has joined anew since it asked.
+    /// CRAQ: answers the client with the version that the tail named. This server lacks that version only if it has
+    /// rejoined the chain since asking.
     pub(super) fn version(&mut self, id: OpId, number: u64) {
         let update = self.disk().history.get(number).cloned();
         if number == 0 || update.is_some() {

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_kit::register;
 use lightcone_sim::ids::NodeId;
@@ -15,7 +15,6 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let crash = |place: u16| {
         let mut scenario = usual(None);

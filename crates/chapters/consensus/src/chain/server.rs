@@ -1,4 +1,4 @@
-//! One server of the chain: it takes updates from its predecessor and hands them on.
+//! A chain server: receives updates from its predecessor and forwards them to its successor.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -9,20 +9,18 @@ use lightcone_sim::time::Ns;
 
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
 
-/// What a crash takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Its own name, to find itself in the chain.
     pub me: NodeId,
-    /// When it asked the question that the master answered last, by its own clock. Its lease begins there.
+    /// The start of the lease: the local send time of the latest heartbeat that the master answered.
     pub confirmed: Option<Ns>,
-    /// Whether its successor has answered in this epoch.
+    /// Whether the successor has sent an `Ack` in this epoch.
     pub is_heard: bool,
-    /// The deviation `no-resend`: updates up to this one are not sent again.
+    /// Variant `no-resend` only: updates up to this number are not resent.
     pub skipped: u64,
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub chain: &'a Chain,
     pub server: &'a mut Server,
@@ -30,12 +28,11 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Chain {
-    /// A server starts, empty or from its disk.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Chain>) -> Server {
         let mut server = Server { me: ctx.me(), confirmed: None, is_heard: false, skipped: 0 };
         let mut step = Step { chain: self, server: &mut server, ctx };
         step.beat();
-        // A tail that has joined may still wait for this server's history.
+        // A newly joined tail may still be waiting for this server's history.
         let config = step.config();
         let joined = config.chain.last().filter(|tail| tail.since > 1).map(|tail| tail.node);
         let may_copy = joined.is_some() && joined == config.successor(step.ctx.me());
@@ -64,7 +61,7 @@ impl Step<'_, '_> {
             Event::Message { from, msg } => self.on_message(from, msg),
             Event::Timer(Timer::Beat) => self.beat(),
             Event::Timer(Timer::Resend) => self.hand_on(),
-            // Only clients and the master have others.
+            // Only clients and the master get these events.
             Event::Timer(Timer::Patience | Timer::Silent(_)) | Event::Op { .. } => {}
         }
     }
@@ -103,7 +100,7 @@ impl Step<'_, '_> {
         self.ctx.set_timer_after(Timer::Beat, BEAT);
     }
 
-    /// The master says who belongs to the chain. An answer to this server's question prolongs its lease, too.
+    /// Handles a configuration from the master. A reply to a heartbeat (`at` is set) also renews the lease.
     fn on_config(&mut self, config: &Config, at: Option<Ns>) {
         self.server.confirmed = self.server.confirmed.max(at);
         if config.epoch <= self.config().epoch {
@@ -113,18 +110,19 @@ impl Step<'_, '_> {
         let since = config.since(me);
         let joins = since.is_some_and(|since| since != self.disk().since);
         if joins && (since == Some(1) || config.tail() != Some(me)) {
-            // Servers join as the tail of a later chain. Staying in epoch 0 tells the master what has happened.
+            // A real join is always at the tail and after epoch 1, so this server has lost its disk. Staying in epoch 0
+            // reports the loss to the master.
             return self
                 .ctx
                 .note(|| format!("{me} has lost its disk since it joined this chain, and stays out of it."));
         }
         let had = self.config().successor(me);
-        // The deviation: a new tail takes itself to be complete.
+        // The broken variant marks a new tail as complete before it has copied the history.
         let is_complete = self.chain.is(Variant::TailBeforeCopy);
         self.ctx.persist(|disk| {
             disk.config = config.clone();
             if joins {
-                // What it had may never have counted.
+                // Discard the old history: it may hold updates that never committed.
                 (disk.history, disk.acked) = (History::default(), 0);
                 (disk.since, disk.is_complete) = (since.unwrap_or_default(), is_complete);
             }
@@ -148,7 +146,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A client writes (§3.2): the head gives the update its number.
+    /// Handles a client's write (§3.2). The head numbers the update, and other servers forward it to the head.
     fn write(&mut self, id: OpId, key: &EcoString, value: &EcoString, is_passed_on: bool) {
         let (me, head) = (self.ctx.me(), self.config().head());
         match head {
@@ -169,13 +167,13 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The predecessor hands on updates.
+    /// Handles updates from the predecessor.
     fn take(&mut self, from: NodeId, before: u64, updates: &[Update]) {
         let (me, last, epoch) = (self.ctx.me(), self.disk().history.last(), self.config().epoch);
         if self.config().predecessor(me) != Some(from) {
             return;
         }
-        // The deviation leaves a gap, and so this server must not mind it.
+        // `no-resend` leaves gaps, so skip the gap check in that variant.
         if before > last && !self.chain.is(Variant::NoResend) {
             self.ctx.note(|| format!("{me} has {last} updates, and lacks those before {}.", before + 1));
             return self.ctx.send(from, Msg::Missing { epoch, last });
@@ -190,7 +188,7 @@ impl Step<'_, '_> {
         if !self.disk().is_complete {
             self.ctx.persist(|disk| disk.is_complete = true);
         }
-        // It heard this before: what it can acknowledge may have been lost.
+        // No new updates. Acknowledge again, since the earlier `Ack` may have been lost.
         self.settle();
         let acked = self.disk().acked;
         if acked == self.disk().history.last() {
@@ -198,10 +196,10 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Adds updates, and hands them on or, at the tail, answers them.
+    /// Appends updates and forwards them to the successor. The tail commits them instead.
     fn add(&mut self, updates: Vec<Update>) {
         let before = self.disk().history.last();
-        // One write: a crash must not leave a new tail complete without its history.
+        // Use a single disk write, so that a crash cannot leave a new tail marked complete without its history.
         self.ctx.persist(|disk| {
             updates.iter().for_each(|update| disk.history.append(update.clone()));
             disk.is_complete = true;
@@ -216,7 +214,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// At the tail, whatever has come is done: everybody has it. It tells the clients, and the others of the chain.
+    /// At the tail, commits all received updates, replies to their clients and acknowledges to the predecessor.
     fn settle(&mut self) {
         if !self.is_tail() || !self.disk().is_complete {
             return;
@@ -240,7 +238,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The tail has all updates up to this one: they are no longer `Sent` (§3.3.3).
+    /// Handles an acknowledgement: updates up to `number` leave the paper's `Sent` list (§3.3.3).
     fn acked(&mut self, from: NodeId, number: u64) {
         if self.config().successor(self.ctx.me()) != Some(from) {
             return;
@@ -257,7 +255,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Sends `Sent` to the successor, until that has answered and the tail has everything.
+    /// Sends the unacknowledged updates (`Sent`) to the successor. Retries until the successor has replied and all
+    /// updates are acknowledged.
     fn hand_on(&mut self) {
         if let Some(successor) = self.config().successor(self.ctx.me())
             && (!self.server.is_heard || self.disk().acked < self.disk().history.last())

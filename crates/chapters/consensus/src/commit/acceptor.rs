@@ -1,4 +1,4 @@
-//! The acceptor: remembers, for each transaction, the managers' votes. One promise holds for all its instances.
+//! The acceptor: stores the managers' votes. One promise covers all instances of a transaction.
 
 use lightcone_kit::commit::Vote;
 use lightcone_sim::ids::NodeId;
@@ -7,8 +7,8 @@ use super::messages::{Ballot, Msg, Txn, Votes, name};
 use super::{Commit, Step, Variant};
 
 impl Step<'_, '_> {
-    /// Phase 2b of ballot 0. One write and one message do for all instances (§4): as soon as all managers have spoken, or one
-    /// has said no.
+    /// Phase 2b of ballot 0. Buffers votes until all managers have voted or one has voted no, so that one write and one
+    /// message cover all instances (§4).
     pub(super) fn collect(&mut self, from: NodeId, txn: Txn, vote: Vote, leader: NodeId) {
         let me = self.ctx.me();
         let instances = self.ctx.stable().instances.get(&txn);
@@ -36,7 +36,7 @@ impl Step<'_, '_> {
         self.send_accepted(txn, None, votes, leader);
     }
 
-    /// Accepts, on disk. The deviation forgets what was promised.
+    /// Persists `votes` as accepted, even below the promised ballot, which only `accept-old-ballot` allows.
     fn write(&mut self, txn: Txn, ballot: Ballot, votes: &Votes) {
         self.ctx.persist(|disk| {
             let mut acceptor = disk.instances.get(&txn).cloned().unwrap_or_default();
@@ -47,7 +47,8 @@ impl Step<'_, '_> {
         });
     }
 
-    /// To the leader of the ballot; or to all managers, and to any leader that has taken over.
+    /// Sends `Accepted` to the leader. With `faster`, sends it to all managers instead, and also to a leader that has
+    /// taken over.
     fn send_accepted(&mut self, txn: Txn, ballot: Ballot, votes: Votes, leader: NodeId) {
         let msg = Msg::Accepted { txn, ballot, votes };
         let mut is_told = false;
@@ -60,7 +61,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 1b. The managers' votes so far are accepted with it.
+    /// Phase 1b. First accepts any buffered votes in ballot 0.
     pub(super) fn promise(&mut self, from: NodeId, txn: Txn, ballot: Ballot) {
         if self.is_too_late(from, txn, ballot) {
             return;
@@ -78,7 +79,7 @@ impl Step<'_, '_> {
         self.send(from, Msg::Promise { txn, ballot, accepted });
     }
 
-    /// Phase 2b of a later ballot.
+    /// Phase 2b of a ballot above 0.
     pub(super) fn accept(&mut self, from: NodeId, txn: Txn, ballot: Ballot, votes: &Votes) {
         if !self.is_too_late(from, txn, ballot) {
             self.write(txn, ballot, votes);
@@ -86,7 +87,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Whether this acceptor has promised a higher ballot. Then it says so.
+    /// Returns true and sends a `Nack` if this acceptor has promised a higher ballot.
     fn is_too_late(&mut self, from: NodeId, txn: Txn, ballot: Ballot) -> bool {
         let promised = self.ctx.stable().instances.get(&txn).and_then(|acceptor| acceptor.promised);
         self.server.round = self.server.round.max(super::messages::round(ballot));

@@ -8,12 +8,10 @@ use lightcone_sim::protocol::Ctx;
 use super::Commit;
 use super::messages::{Msg, Ret, Timer, Txn};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The transactions that it was asked to run.
     pub calls: Calls<Op>,
-    /// The one under way.
+    /// The transaction in progress.
     pub txn: Option<Txn>,
 }
 
@@ -58,7 +56,8 @@ impl Caller<Commit> for Client {
         &mut self.calls
     }
 
-    /// Any manager can tell the outcome, and the number keeps a transaction from running twice.
+    /// Retries with the next manager. Any manager can report the outcome, and the transaction number prevents a second
+    /// run.
     fn timeout(commit: &Commit, _: &Ctx<'_, Commit>) -> Timeout<Timer> {
         Timeout::new(Timer::Retry, commit.params.client_timeout, Fallback::Next(commit.managers.len()))
     }
@@ -68,7 +67,7 @@ impl Caller<Commit> for Client {
         Some(Msg::Run { txn: self.txn?, no: no.clone() })
     }
 
-    /// The number is on disk before it is sent, so that no two transactions share one.
+    /// Persists the transaction number before it is sent, so that it is never reused.
     fn prepare(&mut self, _: &Commit, ctx: &mut Ctx<'_, Commit>) {
         ctx.persist(|disk| disk.last = disk.last.saturating_add(1));
         self.txn = Some(Txn { number: ctx.stable().last, client: ctx.me() });

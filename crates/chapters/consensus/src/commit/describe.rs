@@ -36,7 +36,7 @@ fn list(votes: &Votes) -> String {
     votes.iter().map(|(manager, vote)| format!("{manager} {vote}")).join_or(", ", "nothing")
 }
 
-/// So many transactions of the past are shown.
+/// The number of recent transactions to show.
 const SHOWN: usize = 5;
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
@@ -82,7 +82,7 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     view
 }
 
-/// What the disk says of the last transaction.
+/// Draws the stored vote and the accepted votes of the latest transaction.
 pub(super) fn pictures(stable: &Stable) -> Vec<Picture> {
     let vote = stable.votes.get_max().map(|(_, vote)| Picture::value("vote", Item::new(vote)));
     let accepted = stable.instances.get_max().and_then(|(_, acceptor)| acceptor.accepted.as_ref());

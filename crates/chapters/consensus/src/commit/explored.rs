@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::commit::{Decision, Vote};
@@ -9,17 +9,17 @@ use lightcone_sim::single_step::Local;
 
 use super::{Commit, Params, Variant};
 
-/// No two managers end a transaction differently (*consistency*, §2).
+/// All managers reach the same outcome for a transaction (*consistency*, §2).
 const ATOMICITY: &str = "atomicity";
 /// A transaction commits only if all managers were prepared (*stability* and the rules of §2).
 const UNANIMITY: &str = "unanimity";
 
 /// Some schedule commits.
 const COMMITTED: &str = "a transaction commits";
-/// Some schedule aborts, although nobody said no.
+/// Some schedule aborts, although no manager voted no.
 const ABORTED: &str = "a transaction aborts";
 
-/// A manager's vote on a transaction, as [`Milestone::about`] has it.
+/// Packs a transaction and a manager into the `Milestone::about` key of that manager's vote.
 fn vote_subject(txn: u64, manager: NodeId) -> u64 {
     txn << 16 | u64::from(manager.number())
 }
@@ -60,7 +60,7 @@ impl Explored for Commit {
         Ok(())
     }
 
-    // It looks at milestones alone.
+    // `always` reads only milestones, never local state.
     fn looks_alike(&self, _: &Local<Commit>, _: &Local<Commit>) -> bool {
         true
     }

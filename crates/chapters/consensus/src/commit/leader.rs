@@ -1,4 +1,4 @@
-//! The leader: gets a transaction to its end. Anybody may take over at any time (§4).
+//! The leader: drives a transaction to its outcome. Another leader may take over at any time (§4).
 
 use itertools::Itertools;
 use lightcone_kit::commit::Vote;
@@ -8,16 +8,15 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Ballot, Msg, Timer, Txn, Votes, name};
 use super::{Commit, Step, Variant};
 
-/// How far a leader has come with a transaction.
+/// A leader's progress on a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ballots {
     /// Ballot 0 is under way.
     Zero,
     /// Collects promises (phase 1).
     Preparing {
-        /// For this ballot.
         ballot: Ballot,
-        /// Who has promised, with what each had accepted.
+        /// The acceptors that have promised, each with its last accepted ballot and votes.
         promises: Map<NodeId, Option<(Ballot, Votes)>>,
     },
     /// Has proposed in this ballot.
@@ -25,7 +24,7 @@ pub enum Ballots {
 }
 
 impl Step<'_, '_> {
-    /// The first manager is prepared: ask the others.
+    /// Handles `Begin` from the first manager: asks the other managers to prepare.
     pub(super) fn begin(&mut self, from: NodeId, txn: Txn, no: &[NodeId]) {
         if let Some(&decision) = self.server.known.get(&txn) {
             return self.send(from, Msg::Outcome { txn, decision });
@@ -47,11 +46,11 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A manager does not know how a transaction ends.
+    /// Handles a manager's query for the outcome of `txn`.
     pub(super) fn on_ask(&mut self, from: NodeId, txn: Txn) {
         match self.server.known.get(&txn) {
             Some(&decision) => self.send(from, Msg::Outcome { txn, decision }),
-            // Its leader continues unprompted.
+            // This leader already has a ballot in progress, and retries on its own timer.
             None if matches!(
                 self.server.ballots.get(&txn),
                 Some(Ballots::Preparing { .. } | Ballots::Proposed(_))
@@ -60,7 +59,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 1a of a ballot of its own, for all instances.
+    /// Phase 1a: starts a new ballot for all instances of `txn`.
     pub(super) fn take_over(&mut self, txn: Txn) {
         if self.server.known.contains_key(&txn) {
             return;
@@ -102,8 +101,8 @@ impl Step<'_, '_> {
         self.send_all(&self.commit.acceptors.clone(), &Msg::Accept { txn, ballot, votes });
     }
 
-    /// For each instance the value of the highest ballot, or *no* where there is none: then that manager has not been heard, and
-    /// never will be (§4).
+    /// Picks for each instance the vote accepted in the highest ballot. If there is none, picks *no*: that manager's
+    /// own vote can no longer be chosen (§4).
     fn votes_to_propose(&mut self, txn: Txn, promises: &Map<NodeId, Option<(Ballot, Votes)>>) -> Votes {
         let me = self.ctx.me();
         let ignores = self.commit.is(Variant::IgnoreAccepted);

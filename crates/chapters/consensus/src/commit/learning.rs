@@ -8,7 +8,8 @@ use super::messages::{Ballot, Msg, Txn, Votes};
 use super::{Commit, Step};
 
 impl Commit {
-    /// It commits if a quorum has accepted *prepared* in each instance, and aborts if one has accepted *no* in any (§4).
+    /// Returns `Commit` if a quorum has accepted *yes* in every instance, `Abort` if a quorum has accepted *no* in any
+    /// instance, and `None` otherwise (§4).
     pub(super) fn outcome(&self, accepted: &Map<NodeId, Votes>) -> Option<Decision> {
         let is_chosen = |manager: NodeId, vote: Vote| {
             let same = accepted.values().filter(|votes| votes.get(&manager) == Some(&vote)).count();
@@ -24,7 +25,7 @@ impl Commit {
 }
 
 impl Step<'_, '_> {
-    /// An acceptor has accepted: the leader learns, or with [`super::Params::faster`] each manager.
+    /// Handles `Accepted` at the leader or, with `Params::faster`, at each manager.
     pub(super) fn learn(&mut self, from: NodeId, txn: Txn, ballot: Ballot, votes: &Votes) {
         if self.server.known.contains_key(&txn) {
             return;
@@ -41,7 +42,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The leader tells all managers.
     fn announce(&mut self, txn: Txn, decision: Decision) {
         self.end(txn, decision);
         self.send_all(&self.commit.managers.clone(), &Msg::Outcome { txn, decision });

@@ -1,4 +1,4 @@
-//! The resource manager: prepares, says so in its own instance of Paxos, and waits for the end.
+//! The resource manager: votes in its own instance of Paxos, then waits for the outcome.
 
 use itertools::Itertools;
 use lightcone_kit::commit::{Decision, Vote};
@@ -8,7 +8,7 @@ use super::messages::{Msg, Timer, Txn};
 use super::{Commit, Step};
 
 impl Step<'_, '_> {
-    /// A manager starts: whatever it is prepared for may have ended.
+    /// On startup, sets a timer for each transaction that has a vote but no outcome on disk.
     pub(super) fn wait_for_decisions(&mut self) {
         let disk = self.ctx.stable();
         let open = disk.votes.iter().filter(|(txn, _)| !disk.decisions.contains_key(*txn));
@@ -19,7 +19,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A client wants a transaction to commit. The first manager prepares, then has the leader ask the others (§4).
+    /// Handles a client's request: this manager votes, then has the leader ask the other managers (§4).
     pub(super) fn run(&mut self, txn: Txn, no: &[NodeId]) {
         if let Some(&decision) = self.server.known.get(&txn) {
             return self.ctx.send(txn.client, Msg::Outcome { txn, decision });
@@ -32,7 +32,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 2a of ballot 0. What a manager says is on its disk before anybody hears it, and stays.
+    /// Phase 2a of ballot 0. The vote is persisted before it is sent, and never changes.
     pub(super) fn prepare(&mut self, leader: NodeId, txn: Txn, no: &[NodeId]) {
         if self.server.known.contains_key(&txn) {
             return;
@@ -47,13 +47,14 @@ impl Step<'_, '_> {
                 vote
             }
         };
-        // F + 1 acceptors are enough where none fails (§4).
+        // F + 1 acceptors are enough if none fails (§4).
         let acceptors = self.commit.acceptors.clone();
         let enough = acceptors.start..acceptors.start + self.commit.params.faults + 1;
         self.send_all(&enough, &Msg::Vote { txn, vote, leader });
     }
 
-    /// Prepared, and no word: it asks the leader. If that does not help, the leader may be gone, and the next one takes its place.
+    /// Asks the leader for the outcome after a timeout. Each retry goes to the next leader, since the last one may be
+    /// down.
     pub(super) fn ask(&mut self, txn: Txn) {
         let me = self.ctx.me();
         let Some(has_asked) = self.server.uncertain.get_mut(&txn) else { return };
@@ -67,7 +68,7 @@ impl Step<'_, '_> {
         self.send(leader, Msg::Ask { txn });
     }
 
-    /// It is known how a transaction ends.
+    /// Records the outcome of `txn`, cancels its timers and replies to a waiting client.
     pub(super) fn end(&mut self, txn: Txn, decision: Decision) {
         self.server.known.insert(txn, decision);
         let me = self.ctx.me();

@@ -2,34 +2,35 @@
 //!
 //! # The idea
 //!
-//! In two-phase commit one coordinator knows how a transaction ends, and if it crashes, all others wait. Paxos Commit runs one
-//! instance of Paxos **for each resource manager**, to agree on whether that one is prepared (§4). The transaction commits if all
-//! instances choose *prepared*. 2F + 1 acceptors remember, so that any F of them may fail, and the leader, too: anybody who takes
-//! over learns from the acceptors what was chosen.
+//! In two-phase commit, only the coordinator knows a transaction's outcome, so its crash blocks all other nodes. Paxos
+//! Commit runs one instance of Paxos **for each resource manager**, to agree on whether that manager is prepared (§4).
+//! The transaction commits if all instances choose *prepared*. 2F + 1 acceptors store the votes, and any F of them may
+//! fail. The leader may fail too: a new leader learns the chosen values from the acceptors.
 //!
 //! | ballot | from | to | message | says |
 //! |---|---|---|---|---|
 //! | | first manager | leader | `begin` | I am prepared: let us commit |
-//! | | leader | managers | `prepare` | are you, too? |
+//! | | leader | managers | `prepare` | can you commit? |
 //! | 0 | manager | acceptors | `yes`, `no` | phase 2a of its own instance: I am prepared, or abort |
 //! | 0 | acceptor | leader | `accepted` | phase 2b, for all instances in one message |
-//! | | leader | managers | `commit`, `abort` | this is how it ends |
+//! | | leader | managers | `commit`, `abort` | this is the outcome |
 //!
-//! Ballot 0 needs no phase 1, for nothing lies below it, and only the manager itself proposes in it.
+//! Ballot 0 needs no phase 1, because there is no lower ballot and only the manager itself proposes in it.
 //!
-//! # When somebody fails
+//! # Failures
 //!
-//! A leader that waits too long begins a higher ballot for all instances (phase 1). Where an acceptor tells of a value, the
-//! leader proposes it again. Where a quorum knows of none, that manager has not decided yet, and the leader proposes
-//! *abort*. A manager that is prepared and hears nothing asks the leader, then the next one, and so on (§4).
+//! A leader that times out starts a higher ballot for all instances (phase 1). If an acceptor reports a value for an
+//! instance, the leader proposes it again. If no acceptor of a quorum does, the leader proposes *abort*. A prepared
+//! manager that times out asks the leader for the outcome, then the next leader, and so on (§4).
 //!
 //! # Special cases
 //!
 //! - With F = 0 there is one acceptor. If it is on the leader's machine, this **is** two-phase commit (§5).
-//! - [`Params::faster`]: acceptors tell all managers themselves, which saves a message delay and costs messages (§4).
+//! - [`Params::faster`]: acceptors notify all managers directly, which saves a message delay but takes more messages
+//!   (§4).
 //!
-//! Where to find what: `manager.rs`, `acceptor.rs` and `leader.rs` are the three roles of a server, `learning.rs` tells how a
-//! transaction ends from what acceptors say, `client.rs` runs transactions.
+//! Files: `manager.rs`, `acceptor.rs` and `leader.rs` are the three roles of a server, `learning.rs` derives the
+//! outcome from the accepted votes, and `client.rs` runs transactions.
 
 mod acceptor;
 mod client;
@@ -85,20 +86,18 @@ params! {
 }
 
 variants! {
-    /// Paxos Commit, or Paxos Commit without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// A leader that takes over proposes *abort*, whatever acceptors tell it.
         IgnoreAccepted,
-        /// An acceptor accepts what a manager says in ballot 0, although it has promised a higher one.
+        /// An acceptor accepts a manager's vote in ballot 0 even after promising a higher ballot.
         AcceptOldBallot,
-        /// F acceptors are taken for a quorum.
+        /// A quorum is F acceptors instead of F + 1.
         QuorumTooSmall,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Commit {
     params: Params,
@@ -107,12 +106,11 @@ pub struct Commit {
     leaders: Range<u16>,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// Manager: what it has said, by transaction.
+    /// Manager: its own vote on each transaction.
     pub votes: TreeMap<Txn, Vote>,
-    /// Manager: how transactions ended.
+    /// Manager: the outcome of each finished transaction.
     pub decisions: TreeMap<Txn, Decision>,
     /// Acceptor: the instances of each transaction.
     pub instances: TreeMap<Txn, Acceptor<Ballot, Votes>>,
@@ -120,37 +118,35 @@ pub struct Stable {
     pub last: u32,
 }
 
-/// What a server keeps in memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
     /// Manager: transactions whose clients wait for its answer.
     pub asked: Set<Txn>,
-    /// Manager: transactions that it has spoken on and that have not ended, and whether it has asked a leader.
+    /// Manager: transactions that it has voted on and whose outcome is unknown. The flag is set once it has asked a
+    /// leader.
     pub uncertain: Map<Txn, bool>,
-    /// Manager: whom it takes for the leader, by its place among all that can lead.
+    /// Manager: the presumed leader, as an index into `Commit::leaders`.
     pub leader: u16,
-    /// Acceptor: what managers have said in ballot 0 and what is not on disk yet.
+    /// Acceptor: votes received in ballot 0 that are not on disk yet.
     pub collected: Map<Txn, Votes>,
     /// Leader: transactions that it has begun or taken over.
     pub ballots: Map<Txn, Ballots>,
-    /// What acceptors have accepted, as far as it has heard.
+    /// The votes reported in `Accepted` messages, by ballot and acceptor.
     pub heard: Map<(Txn, Ballot), Map<NodeId, Votes>>,
-    /// How transactions ended, as far as it knows.
+    /// The transaction outcomes that this server knows.
     pub known: TreeMap<Txn, Decision>,
-    /// The highest round that it has heard of.
+    /// The highest round that this server has seen.
     pub round: u32,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server, in one, two or three roles.
     Server(Server),
-    /// A client.
     Client(Client),
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 struct Step<'a, 'c> {
     commit: &'a Commit,
     server: &'a mut Server,
@@ -170,18 +166,18 @@ impl Commit {
         !node.is_client() && role.contains(&node.number())
     }
 
-    /// How many acceptors are a quorum: F + 1.
+    /// Returns the quorum size: F + 1 in the correct protocol.
     pub fn quorum(&self) -> usize {
         let faults = usize::from(self.params.faults);
         if self.is(Variant::QuorumTooSmall) { faults.max(1) } else { faults + 1 }
     }
 
-    /// The leader at a place among all that can lead, round and round.
+    /// Returns the leader at index `place`, wrapping around.
     fn leader(&self, place: u16) -> NodeId {
         NodeId::server(self.leaders.start + place % self.leaders.len().max(1) as u16)
     }
 
-    /// Which servers play which roles: managers, acceptors and leaders.
+    /// Returns the server ranges of the managers, acceptors and leaders, in that order.
     fn roles(params: &Params, servers: u16) -> Result<[Range<u16>; 3], String> {
         let acceptors = params.faults.saturating_mul(2).saturating_add(1);
         let others = if params.apart { acceptors.saturating_add(params.faults).saturating_add(1) } else { 0 };
@@ -203,12 +199,12 @@ impl Commit {
 }
 
 impl Step<'_, '_> {
-    /// Sends; what a server tells itself needs no message.
+    /// Sends `msg`, or handles it directly if `to` is this server.
     fn send(&mut self, to: NodeId, msg: Msg) {
         if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
     }
 
-    /// Sends to all of a role: to itself last.
+    /// Sends `msg` to all servers with a role. If this server has the role, it handles the message last.
     fn send_all(&mut self, role: &Range<u16>, msg: &Msg) {
         let me = self.ctx.me();
         for to in Commit::all(role).filter(|&to| to != me) {
@@ -224,7 +220,6 @@ impl Step<'_, '_> {
         self.ctx.set_timer(timer, least, least + least);
     }
 
-    /// Each message goes to the role that it is for.
     fn on_message(&mut self, from: NodeId, msg: &Msg) {
         match msg {
             Msg::Run { txn, no } => self.run(*txn, no),
@@ -247,7 +242,7 @@ impl Step<'_, '_> {
         match timer {
             Timer::Decide(txn) => self.take_over(txn),
             Timer::Uncertain(txn) => self.ask(txn),
-            // Only clients set it.
+            // Only clients set this timer.
             Timer::Retry => {}
         }
     }
@@ -310,7 +305,7 @@ impl Protocol for Commit {
             }
             (State::Client(client), Event::Timer(_)) => client.retry(self, ctx),
             (State::Client(client), Event::Op { id, op, at }) => client.on_op(self, id, op, at, ctx),
-            // Whatever else arrives is for a role that this node does not play.
+            // Other events are for roles that this node does not have.
             _ => {}
         }
     }

@@ -9,7 +9,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::Commit;
 use super::messages::Txn;
 
-/// No two managers end a transaction differently.
+/// Checks that all managers reach the same outcome for a transaction.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Atomicity {
     last: Map<NodeId, TreeMap<Txn, Decision>>,
@@ -39,7 +39,7 @@ impl Monitor<Commit> for Atomicity {
     }
 }
 
-/// Every manager was prepared for what is committed.
+/// Checks that a transaction commits only if every manager voted yes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Unanimity {
     votes: Map<NodeId, TreeMap<Txn, Vote>>,

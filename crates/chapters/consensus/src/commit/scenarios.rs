@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 
 use super::Commit;
 
-/// A transaction every second, and now and then one to which B says no. With fewer than three servers, no acceptor may fail.
+/// One transaction per second; B votes no on about a quarter of them. With fewer than three servers, F is 0.
 pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     let mut scenario = Scenario::new(Commit::NAME, nodes.unwrap_or(3));
     scenario.workload = Workload {
@@ -27,7 +27,6 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let mut blocked = leader_crashes();
     blocked.params.insert("faults".to_owned(), 0.into());

@@ -1,4 +1,4 @@
-//! A client appends a command to the log, and plays the log up to there (§3.2).
+//! The client: appends a command to the log, then replays the log up to that entry (§3.2).
 
 use std::sync::Arc;
 
@@ -11,69 +11,62 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Msg, Projection, Timer};
 use super::{Corfu, Reads};
 
-/// What a client waits for.
+/// The reply that a client is waiting for.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// Nothing.
     #[default]
     Idle,
-    /// The sequencer names a position.
+    /// Waiting for a position from the sequencer.
     Position,
-    /// A storage node takes an entry.
+    /// Waiting for a storage node to confirm a write.
     Write {
-        /// Where.
         position: Index,
-        /// What.
         command: Command,
-        /// The storage node's place in the projection.
+        /// An index into `Projection::storage`.
         place: usize,
-        /// Whether this fills a hole: then any entry will do.
+        /// Whether this write fills a hole. If so, an entry already at the position is copied to the remaining nodes.
         fills: bool,
     },
-    /// The last storage node names the next entries.
+    /// Waiting for the next entries from the last storage node.
     Play,
-    /// The auxiliary says which projection is in force.
+    /// Waiting for the current projection from the auxiliary.
     Ask {
-        /// Whether it has said that there is no newer one. Then the client gives others some time to make one.
+        /// Whether the auxiliary has replied with no newer projection. The client then gives other clients time to
+        /// create one.
         is_known: bool,
     },
-    /// The auxiliary says once more that there is no newer one.
+    /// Asking the auxiliary once more for a newer projection before sealing.
     Confirm,
-    /// Storage is being sealed.
+    /// Waiting for the servers to confirm the seal.
     Seal {
-        /// With this epoch.
         epoch: u64,
-        /// The projection in force.
+        /// The projection being replaced.
         before: Projection,
-        /// Who is sealed, and the last position with an entry there.
+        /// The sealed servers, each with its last written position.
         sealed: Map<NodeId, Index>,
     },
-    /// The auxiliary takes this new projection in the place of that of an earlier epoch, or has another one.
+    /// Waiting for the auxiliary to answer a proposal. Holds the new projection and the epoch that it replaces.
     Propose(Projection, u64),
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The request under way.
+    /// The request in progress.
     pub request: Option<Arc<Request>>,
-    /// How far it must play to answer: its entry stands there.
+    /// The position up to which the client must replay before it can reply.
     pub goal: Option<Index>,
-    /// What it waits for.
     pub phase: Phase,
-    /// How often it has asked for that again.
+    /// The number of retries in the current phase.
     pub repeats: u8,
-    /// How often it has looked for another projection since it has begun with the request.
+    /// The number of projection lookups during the current request. Determines the backoff.
     pub attempts: u32,
-    /// The projection that it goes by.
     pub projection: Projection,
-    /// The highest epoch that it has heard of.
+    /// The highest epoch that this client has seen.
     pub heard: u64,
-    /// The entries that it has played.
+    /// The entries replayed so far.
     pub played: Log,
-    /// The store that they make.
+    /// The state machine built from the replayed entries.
     pub machine: Machine,
 }
 
@@ -95,7 +88,7 @@ impl Client {
     }
 }
 
-/// One activation of a client.
+/// The context in which a client handles one event.
 pub(super) struct Step<'a, 'c> {
     pub corfu: &'a Corfu,
     pub client: &'a mut Client,
@@ -137,12 +130,12 @@ impl Step<'_, '_> {
         self.proceed();
     }
 
-    /// Whether the sequencer's word is enough, and the request needs no entry.
+    /// Whether `request` is a read that only queries the sequencer and needs no log entry.
     fn is_quick(&self, request: &Request) -> bool {
         self.corfu.params.reads == Reads::Sequencer && request.op.is_read()
     }
 
-    /// Asks once more: a message may have been lost.
+    /// Retries the current step, since a message may have been lost.
     pub(super) fn repeat(&mut self) {
         self.client.repeats += 1;
         match self.client.phase.clone() {
@@ -151,7 +144,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The next step of the request under way, after the projection has changed, too.
+    /// Starts or resumes the current request, for example after a projection change.
     pub(super) fn proceed(&mut self) {
         let Some(request) = self.client.request.clone() else {
             self.client.phase = Phase::Idle;
@@ -195,12 +188,13 @@ impl Step<'_, '_> {
             }
             Msg::Kept(Some(projection)) => self.on_kept(projection),
             Msg::Sealed { epoch, last } => self.on_sealed(from, *epoch, *last),
-            // The rest is for servers, or of an epoch that is over.
+            // Other messages are for servers, or from another epoch.
             _ => {}
         }
     }
 
-    /// The sequencer answers: a read, if it names the request. Any free position will do for a write, however late it comes.
+    /// Handles the sequencer's reply. For a read, `read` must match the current request's serial. A write can use any
+    /// reserved position, even from a late reply.
     fn on_position(&mut self, position: Index, read: Option<Serial>) {
         let Some(request) = self.client.request.clone().filter(|_| self.client.phase == Phase::Position)
         else {
@@ -217,7 +211,7 @@ impl Step<'_, '_> {
         self.write(position, Command::Client(request), 0, false);
     }
 
-    /// Writes an entry to one storage node after another, from a place on.
+    /// Sends the entry to the storage node at index `place`, or starts replay if no node is left.
     fn write(&mut self, position: Index, command: Command, place: usize, fills: bool) {
         let epoch = self.epoch();
         match self.client.projection.storage.get(place) {
@@ -226,7 +220,7 @@ impl Step<'_, '_> {
                 self.client.phase = Phase::Write { position, command, place, fills };
                 self.wait();
             }
-            // All have it.
+            // All storage nodes have the entry.
             None => {
                 self.client.goal = if fills { self.client.goal } else { Some(position) };
                 self.play();
@@ -242,7 +236,7 @@ impl Step<'_, '_> {
         }
         self.client.repeats = 0;
         if *found == command || fills {
-            // Who fills a hole finishes what somebody else has begun.
+            // Pass on `found`: when filling a hole, this completes another client's partial write.
             return self.write(position, found.clone(), place + 1, fills);
         }
         self.ctx
@@ -250,7 +244,7 @@ impl Step<'_, '_> {
         self.proceed();
     }
 
-    /// Reads the next entry.
+    /// Requests the next entries to replay, or finishes the request if the goal is reached.
     fn play(&mut self) {
         let next = self.client.played.last_index().next();
         if self.client.goal.is_none_or(|goal| goal < next) {
@@ -284,7 +278,7 @@ impl Step<'_, '_> {
         self.play();
     }
 
-    /// A hole (§3.2).
+    /// Fills the hole that blocks replay (§3.2).
     fn fill(&mut self) {
         let me = self.ctx.me();
         if self.client.phase == Phase::Play {
@@ -294,7 +288,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The log is played up to the goal.
+    /// Completes the request once the log is replayed up to the goal.
     fn finish(&mut self) {
         let Some(request) = self.client.request.take() else { return };
         let ret = if self.is_quick(&request) {
@@ -302,7 +296,7 @@ impl Step<'_, '_> {
         } else {
             match self.client.machine.executed(&request) {
                 Some(ApplyResult::Done(ret)) => ret,
-                // It has lost its disk, and its number was used before.
+                // This client lost its disk and reused a serial. Retry with a higher one.
                 Some(ApplyResult::Stale { latest }) => {
                     self.ctx.persist(|disk| disk.serial = disk.serial.max(latest));
                     return self.request(request.id, request.op.clone());

@@ -10,10 +10,10 @@ use super::messages::{Msg, Projection};
 use super::{Client, Phase, Stable, State};
 use crate::drawn;
 
-/// How many entries of a long log are shown.
+/// The maximum number of log entries to show.
 const SHOWN: u64 = 20;
 
-/// How many positions are drawn, the last ones.
+/// The number of positions to draw, counted from the end of the log.
 const POSITIONS_SHOWN: u64 = 4;
 
 fn text(command: &Command) -> String {
@@ -76,7 +76,7 @@ fn projection(projection: &Projection) -> String {
     format!("{}: {projection}", projection.epoch)
 }
 
-/// A stretch of what a server stores. Holes are left out.
+/// Returns a range of a server's entries, skipping holes.
 pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let length = stable.entries.get_max().map_or(0, |(position, _)| position.0);
     let entries = stable.entries.iter_from(&Index(before.saturating_add(1)));
@@ -114,7 +114,7 @@ pub(super) fn pictures(state: Option<&State>, stable: &Stable) -> Vec<Picture> {
             (last.0.saturating_sub(POSITIONS_SHOWN) + 1..=last.0).map(position),
         ));
     }
-    // A client that is down has a disk, too, and no epoch on it.
+    // Omit the epoch for a crashed node: it may be a client, whose disk stores no epoch.
     pictures.extend(state.map(|_| epoch(stable.epoch)));
     pictures
 }

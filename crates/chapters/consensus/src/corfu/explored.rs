@@ -48,7 +48,7 @@ impl Modelled for Corfu {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// A client finds a hole and fills it, and then the entry comes that was meant for it.
+    /// A client fills a hole, and the delayed original write then overwrites that position.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1)], ONE_COMMAND)];
 

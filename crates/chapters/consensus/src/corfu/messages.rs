@@ -6,16 +6,16 @@ use itertools::Itertools;
 use lightcone_kit::replicated::{Command, Index, Serial};
 use lightcone_sim::ids::NodeId;
 
-/// Who does what (§3.1).
+/// The assignment of roles to servers (§3.1).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Projection {
-    /// Projections are counted from 1.
+    /// Starts at 1.
     pub epoch: u64,
-    /// Who hands out positions.
+    /// The server that hands out log positions.
     pub sequencer: NodeId,
-    /// Who stores entries. Each entry is written to all of them, in this order.
+    /// The storage nodes. Each entry is written to all of them, in this order.
     pub storage: Vec<NodeId>,
-    /// The last position that may have been written before.
+    /// The last position that may have been written in an earlier epoch.
     pub start: Index,
 }
 
@@ -25,111 +25,90 @@ impl fmt::Display for Projection {
     }
 }
 
-/// Protocol messages. Each question has the epoch of its sender's projection.
+/// Requests for positions and entries carry the epoch of the client's projection, and replies echo it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Which position is free?
+    /// Asks the sequencer for the next free position.
     Next {
-        /// The client's epoch.
         epoch: u64,
-        /// Where this epoch's count begins.
+        /// The initial value of the sequencer's counter in this epoch.
         start: Index,
-        /// Whether the sequencer counts the position as handed out.
+        /// Whether to reserve a position. If false, the sequencer returns the last reserved one.
         takes: bool,
     },
-    /// This one.
+    /// The reply to `Next`.
     Position {
-        /// The client's epoch.
         epoch: u64,
-        /// The position.
         position: Index,
     },
-    /// Write this entry.
     Write {
-        /// The client's epoch.
         epoch: u64,
-        /// Where.
         position: Index,
-        /// What.
         command: Command,
     },
-    /// This is the entry there: the one that was to be written, or the one that was there before.
+    /// The reply to `Write`, with the stored entry. If the position was taken, this is the earlier entry.
     Written {
-        /// The client's epoch.
         epoch: u64,
-        /// Where.
         position: Index,
-        /// What.
         command: Command,
     },
-    /// Which entries are there?
+    /// Requests the entries from `position` on.
     Read {
-        /// The client's epoch.
         epoch: u64,
-        /// The first one.
         position: Index,
     },
-    /// These, up to the first hole.
+    /// The reply to `Read`: consecutive entries from `position`, stopping at a hole or the batch limit.
     Entries {
-        /// The client's epoch.
         epoch: u64,
-        /// The position of the first one.
         position: Index,
-        /// The entries.
         commands: Vec<Command>,
     },
-    /// That is of an epoch that is over.
+    /// Rejects a request because its epoch is stale, or because the sequencer has lost its counter.
     Refused {
-        /// The epoch of the question.
+        /// The epoch of the rejected request.
         epoch: u64,
-        /// What the sender was sealed with.
+        /// The epoch with which the sender was last sealed.
         sealed: u64,
     },
-    /// Which projection do you keep?
+    /// Asks the auxiliary for the current projection.
     Which,
-    /// This one.
+    /// The auxiliary's current projection, in reply to `Which` or `Propose`.
     Kept(Option<Projection>),
-    /// From now on, take nothing of earlier epochs than this.
+    /// Tells a server to reject all requests with a lower epoch than this.
     Seal(u64),
-    /// Done.
+    /// The reply to `Seal`.
     Sealed {
-        /// The epoch.
         epoch: u64,
         /// The last position with an entry.
         last: Index,
     },
-    /// Keep this projection, if you still keep that of the epoch `before`.
+    /// Asks the auxiliary to store `projection` if the stored projection still has epoch `before`.
     Propose {
-        /// The new one.
         projection: Projection,
-        /// The epoch of the one that it replaces here.
         before: u64,
     },
-    /// Which position was handed out last? A client asks this before it reads without an entry of its own.
+    /// Asks the sequencer for the last reserved position, for a read that bypasses the log.
     Tail {
-        /// The client's epoch.
         epoch: u64,
-        /// Where this epoch's count begins.
+        /// The initial value of the sequencer's counter in this epoch.
         start: Index,
-        /// The client's request. The answer to an earlier one would make this read stale.
+        /// Identifies the client's request. Using the reply to an earlier request would make the read stale.
         serial: Serial,
     },
-    /// This one.
+    /// The reply to `Tail`.
     TailIs {
-        /// The client's epoch.
         epoch: u64,
-        /// The position.
         position: Index,
-        /// The client's request.
+        /// The serial of the request that this answers.
         serial: Serial,
     },
 }
 
-/// What timers are for. Only clients have any.
+/// Only clients have timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// No answer, or too few.
+    /// The expected replies did not arrive in time.
     Answer,
-    /// The next entry is missing for too long.
+    /// The next entry to replay has been missing for `Params::hole_timeout`.
     Hole,
 }

@@ -1,38 +1,39 @@
-//! CORFU (Balakrishnan et al., *CORFU: A Shared Log Design for Flash Clusters*, NSDI 2012): a log that all clients share, on
-//! storage that knows next to nothing. The clients do the work.
+//! CORFU (Balakrishnan et al., *CORFU: A Shared Log Design for Flash Clusters*, NSDI 2012): a shared log on passive
+//! storage servers. The clients run most of the protocol.
 //!
 //! # The idea
 //!
 //! | from | to | message | says |
 //! |---|---|---|---|
 //! | client | sequencer | `Next` | which position is free? |
-//! | client | storage, one after another | `Write` | this is at position p |
+//! | client | storage, one after another | `Write` | store this at position p |
 //! | client | last storage | `Read` | what is at position p, and after it? |
 //!
-//! The **sequencer** only counts. Storage is **write-once**: the first entry at a position stays. So a sequencer that errs costs
-//! time, and never an entry. An entry counts when all storage nodes have it, written in the order of the chain (§3.2).
+//! The **sequencer** is just a counter. Storage is **write-once**: the first entry at a position stays. So a faulty
+//! sequencer can cause delays, but cannot lose entries. An entry is committed once it is written to all storage nodes,
+//! in chain order (§3.2).
 //!
-//! What clients write are commands of a small store (as in Tango, SOSP 2013). Each client plays the log up to its own entry, and so
-//! learns what came of its command.
+//! The entries are commands for a key-value store (as in Tango, SOSP 2013). Each client replays the log up to its own
+//! entry to learn the result of its command.
 //!
 //! # Holes
 //!
-//! A client that is given a position and crashes leaves a hole. Nobody can read past it, so a client that finds it
-//! **fills** it: with what the first storage node has there, or else with an entry that does nothing (§3.2).
+//! A client that reserves a position and then crashes leaves a hole, which blocks replay. A client that finds the hole
+//! **fills** it with the first storage node's entry for that position, or with a no-op if there is none (§3.2).
 //!
-//! # Another projection
+//! # Reconfiguration
 //!
-//! The **projection** says who the sequencer is and where entries are stored. If somebody does not answer, a client makes a new
-//! one (§3.3). First it **seals** the storage: from then on, nobody there takes anything of an earlier epoch. Then it proposes the new
-//! projection. Storage that did not answer is left out, and stays out: CORFU copies its entries to other machines, which is not
-//! modelled here.
+//! The **projection** names the sequencer and the storage nodes. If a server does not answer, a client creates a new
+//! projection (§3.3). It first **seals** the servers, so that they reject requests from earlier epochs, and then
+//! proposes the projection. Storage nodes that did not answer are dropped permanently. CORFU copies their entries to
+//! other machines, which is not modelled here.
 //!
-//! # Who decides
+//! # The auxiliary
 //!
-//! The **auxiliary** is the last server. It keeps the projection, and takes a new one only if that follows the one it has. It is a single
-//! machine here. The paper has Paxos for it.
+//! The **auxiliary** is the last server. It stores the projection, and accepts a new one only if it is based on the
+//! stored one. The auxiliary is a single machine here; the paper uses Paxos.
 //!
-//! Where to find what: `server.rs` has storage and sequencer, `client.rs` appends and plays, `projection.rs` §3.3.
+//! Files: `server.rs` has the servers, `client.rs` appends and replays, and `projection.rs` reconfigures (§3.3).
 
 mod client;
 mod describe;
@@ -74,21 +75,20 @@ params! {
     }
 }
 
-/// How clients read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
-    /// A read is an entry of the log, too.
+    /// Reads are appended to the log, like writes.
     #[default]
     Log,
-    /// A client asks the sequencer how long the log is, and reads up to there. A sequencer that was replaced may answer.
+    /// A client asks the sequencer for the end of the log and replays up to there. The read can be stale if a replaced
+    /// sequencer answers.
     Sequencer,
 }
 
 variants! {
-    /// CORFU, or CORFU without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// A position can be written again.
         Overwrite,
@@ -97,19 +97,16 @@ variants! {
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Corfu {
     params: Params,
     servers: u16,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// Storage, sequencer or auxiliary.
     Server(Server),
-    /// A client.
     Client(Box<Client>),
 }
 
@@ -118,13 +115,13 @@ impl Corfu {
         self.params.variant == variant
     }
 
-    /// The first projection: A counts, and the others store.
+    /// Returns the initial projection: A is the sequencer, and all other servers except the auxiliary are storage
+    /// nodes.
     fn first(&self) -> Projection {
         let storage = (1..self.servers - 1).map(NodeId::server).collect_vec();
         Projection { epoch: 1, sequencer: NodeId::server(0), storage, start: Index(0) }
     }
 
-    /// Who keeps the projection.
     pub fn auxiliary(&self) -> NodeId {
         NodeId::server(self.servers - 1)
     }

@@ -1,4 +1,4 @@
-//! Another projection (§3.3): ask for it, or make it. Seal first, then propose.
+//! Reconfiguration (§3.3): a client fetches a newer projection, or creates one by sealing the servers and proposing it.
 
 use itertools::Itertools;
 use lightcone_kit::replicated::Index;
@@ -9,24 +9,24 @@ use lightcone_sim::time::Ns;
 use super::client::{Phase, Step};
 use super::messages::{Msg, Projection, Timer};
 
-/// How often a client asks again before it takes a server to be down.
+/// The number of retries before a client presumes a server down.
 const REPEATS: u8 = 2;
-/// The longest that waiting is doubled.
+/// The maximum number of times that the backoff doubles.
 const MOST_DOUBLINGS: u32 = 4;
 
 impl Step<'_, '_> {
-    /// Asks which projection is in force.
+    /// Asks the auxiliary for the current projection.
     pub(super) fn ask(&mut self) {
         self.client.phase = Phase::Ask { is_known: false };
         self.ctx.send(self.corfu.auxiliary(), Msg::Which);
-        // The longer they try, the longer they may wait: so two clients do not seal each other's projections for ever.
+        // Back off exponentially, so that two clients do not seal each other's projections forever.
         let timeout = self.corfu.params.timeout;
         let most = Ns(timeout.0 << self.client.attempts.min(MOST_DOUBLINGS));
         self.ctx.set_timer(Timer::Answer, timeout, timeout + most);
         self.client.attempts += 1;
     }
 
-    /// No answer, or too few.
+    /// Handles a reply timeout.
     pub(super) fn on_silence(&mut self) {
         let me = self.ctx.me();
         match self.client.phase.clone() {
@@ -44,13 +44,13 @@ impl Step<'_, '_> {
                 self.wait();
             }
             Phase::Seal { epoch, before, sealed } => self.propose(epoch, &before, &sealed),
-            // The auxiliary answers the same again.
+            // Proposals are idempotent, so resend.
             Phase::Propose(projection, before) => self.send_proposal(projection, before),
             Phase::Ask { .. } | Phase::Confirm => self.ask(),
         }
     }
 
-    /// Nobody has made another projection, so this client does. First, nobody must take anything of earlier epochs any more.
+    /// Starts a reconfiguration by sealing the servers, so that they reject earlier epochs.
     fn seal(&mut self, before: Projection) {
         let me = self.ctx.me();
         let epoch = self.client.heard.max(before.epoch) + 1;
@@ -87,7 +87,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Storage that is sealed goes on. One node is enough: each has all entries that count.
+    /// Proposes a projection with the storage nodes that confirmed the seal. One node is enough, since each has all
+    /// committed entries.
     fn propose(&mut self, epoch: u64, before: &Projection, sealed: &Map<NodeId, Index>) {
         let me = self.ctx.me();
         let is_sealed = |node: &NodeId| sealed.contains_key(node);
@@ -109,7 +110,7 @@ impl Step<'_, '_> {
         self.wait();
     }
 
-    /// The auxiliary says which projection is in force.
+    /// Handles the auxiliary's current projection.
     pub(super) fn on_kept(&mut self, projection: &Projection) {
         let is_newer = projection.epoch > self.client.projection.epoch;
         match &mut self.client.phase {
@@ -121,7 +122,8 @@ impl Step<'_, '_> {
                 self.proceed();
             }
             Phase::Ask { is_known } => *is_known = true,
-            // An older projection answers an earlier question. The auxiliary would refuse whatever is built on it.
+            // Seal only on the current projection. An older one is a late reply, and the auxiliary would reject a
+            // proposal based on it.
             Phase::Confirm if projection.epoch == self.client.projection.epoch => {
                 self.seal(projection.clone())
             }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -24,7 +24,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let crash = |place: u16| {
         let mut scenario = usual(5);

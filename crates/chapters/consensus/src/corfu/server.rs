@@ -1,4 +1,4 @@
-//! Servers: write-once storage, a sequencer that counts, and the auxiliary, which keeps the projection.
+//! The servers: write-once storage, the sequencer, and the auxiliary, which stores the projection.
 
 use itertools::Itertools;
 use lightcone_kit::replicated::{Command, Index, Serial};
@@ -9,30 +9,26 @@ use lightcone_sim::protocol::Ctx;
 use super::messages::{Msg, Projection};
 use super::{Corfu, Variant};
 
-/// So many entries at most are read at once.
+/// The maximum number of entries in a reply to `Read`.
 const MOST_AT_ONCE: u64 = 32;
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// It takes nothing of an earlier epoch.
+    /// The server rejects requests with a lower epoch.
     pub epoch: u64,
-    /// The entries, by position.
     pub entries: TreeMap<Index, Command>,
-    /// The last epoch in which it was the sequencer.
+    /// The last epoch in which this server was the sequencer.
     pub counted: u64,
-    /// Of the auxiliary: the projection that is in force.
+    /// Auxiliary only: the current projection.
     pub projection: Option<Projection>,
-    /// A client's number for its latest request.
+    /// Client only: the serial of its latest request.
     pub serial: Serial,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Of a sequencer: the last position that it has handed out.
+    /// Sequencer only: the last position handed out.
     pub next: Option<Index>,
-    /// Whether it is the auxiliary.
     pub is_auxiliary: bool,
 }
 
@@ -88,7 +84,8 @@ impl Corfu {
         }
     }
 
-    /// The sequencer hands out a position, or refuses. It keeps its count in memory: after a crash, there must be another epoch.
+    /// Returns the sequencer's counter, incremented first if `takes`. Sends `Refused` and returns `None` if there is no
+    /// counter for `epoch`. The counter is only in memory, so a crash requires a new epoch.
     fn count(
         &self,
         server: &mut Server,
@@ -115,7 +112,7 @@ impl Corfu {
         }
     }
 
-    /// The first entry at a position stays (§3.2).
+    /// Stores an entry unless the position is taken (§3.2), and replies with the stored entry.
     fn write(
         &self,
         from: NodeId,
@@ -124,7 +121,7 @@ impl Corfu {
         ctx: &mut Ctx<'_, Corfu>,
     ) {
         let known = ctx.stable().entries.get(&position).cloned();
-        // The deviation: the last one does.
+        // The broken variant overwrites an existing entry.
         let known = known.filter(|known| known == command || !self.is(Variant::Overwrite));
         if known.is_none() {
             ctx.persist(|disk| _ = disk.entries.insert(position, command.clone()));

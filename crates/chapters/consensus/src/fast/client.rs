@@ -8,14 +8,11 @@ use super::Fast;
 use super::messages::{Msg, Timer, Votes};
 use crate::paxos::messages::{Op, Ret, Value};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked to propose.
     pub calls: Calls<Op>,
-    /// The votes that it has heard.
     pub votes: Votes,
-    /// What was chosen, once it knows.
+    /// The chosen value, once known.
     pub learned: Option<Value>,
 }
 
@@ -35,7 +32,8 @@ impl Client {
         }
     }
 
-    /// In a classic round only the coordinator needs the value. The others learn whom to tell of their votes.
+    /// Sends the proposal to all servers. In a classic round only the coordinator needs the value, but every acceptor
+    /// must know which clients to send its vote to.
     pub(super) fn propose(&self, fast: &Fast, ctx: &mut Ctx<'_, Fast>) {
         let Some(Call { op: Op::Propose(value), .. }) = self.calls.current() else { return };
         for server in ctx.servers() {
@@ -61,7 +59,7 @@ impl Client {
         }
     }
 
-    /// There is only one choice, so it answers all calls.
+    /// Answers all pending calls with the one chosen value.
     fn answer(&mut self, ctx: &mut Ctx<'_, Fast>) {
         let Some(value) = self.learned.clone() else { return };
         self.calls.start_next();

@@ -10,27 +10,24 @@ use super::server::Step;
 use super::{Recovery, Variant};
 use crate::paxos::messages::Value;
 
-/// What a server does as a coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Coordinator {
-    /// Nothing.
     #[default]
     Idle,
     /// Collects promises (phase 1).
     Preparing {
-        /// For this round.
         round: Round,
-        /// Who has promised, with their last votes.
+        /// The acceptors that have promised, each with its last vote.
         promises: Map<NodeId, Option<Vote>>,
     },
-    /// May propose any value in this classic round, as soon as a client wants one.
+    /// Free to propose any value in this classic round, and waiting for a client's proposal.
     Free(Round),
     /// Has sent phase 2a of this round.
     Proposed(Round),
 }
 
 impl Step<'_, '_> {
-    /// The first server begins the lowest round of all. Nobody can have voted in a lower one, so phase 1 has nothing to find out.
+    /// Starts round 1 on the first server. Phase 1 is skipped, since there is no lower round.
     pub(super) fn begin_first_round(&mut self) {
         if self.ctx.me() != NodeId::server(0) || self.ctx.stable().began > 0 {
             return;
@@ -46,7 +43,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Nothing was chosen in time: phase 1a of a classic round, in which proposals cannot collide (§3.3).
+    /// Phase 1a: after a timeout, starts a classic round, in which proposals cannot collide (§3.3).
     pub(super) fn begin_round(&mut self) {
         let me = self.ctx.me();
         if self.server.learned.is_some() || self.server.proposal.is_none() {
@@ -61,7 +58,7 @@ impl Step<'_, '_> {
         self.broadcast(&Msg::Prepare { round });
     }
 
-    /// Once a quorum has promised: phase 2a.
+    /// Records a promise, and starts phase 2a once a quorum has promised.
     pub(super) fn promise(&mut self, from: NodeId, round: Round, vote: &Option<Vote>) {
         let Coordinator::Preparing { round: mine, promises } = &mut self.server.coordinator else { return };
         if *mine != round || from.is_client() {
@@ -82,7 +79,7 @@ impl Step<'_, '_> {
         self.broadcast(&Msg::Accept { vote });
     }
 
-    /// A classic round has waited for a client.
+    /// Proposes the client's value if a classic round was waiting for one.
     pub(super) fn propose_if_free(&mut self) {
         if let (&Coordinator::Free(round), Some(value)) = (&self.server.coordinator, &self.server.proposal) {
             let value = value.clone();
@@ -90,11 +87,11 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The value that the last votes of a quorum leave; `None`: any.
+    /// Picks a value from a quorum's last votes. Returns `None` if there are no votes, so that any value is safe.
     fn value_to_propose(&mut self, answers: &Map<NodeId, Option<Vote>>) -> Option<Value> {
         let me = self.ctx.me();
         if self.fast.is(Variant::ClassicRule) {
-            // The deviation: in a fast round, the highest vote is not the only one.
+            // The broken variant ignores that a fast round can have votes for several values.
             let highest = answers.values().flatten().max_by_key(|vote| vote.round);
             return highest.map(|vote| vote.value.clone());
         }
@@ -117,7 +114,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// If no value can get a quorum in a fast round, its votes serve as promises for the round right behind it (§3.2).
+    /// Recovers from a collision: if no value can reach a quorum in a fast round, its votes serve as promises for the
+    /// next round (§3.2).
     pub(super) fn recover(&mut self, round: Round) {
         let quorums = self.fast.quorums;
         let is_uncoordinated = self.fast.params.recovery == Recovery::Uncoordinated;

@@ -18,7 +18,7 @@ pub(super) fn status(fast: &Fast, state: &State, stable: &Stable) -> Status {
         Coordinator::Preparing { .. } => ("preparing", Weight::Dashed),
         Coordinator::Free(_) | Coordinator::Proposed(_) => ("coordinator", Weight::Thick),
     };
-    // The last round that a learner took part in need not be the one that chose its value.
+    // Show no round once a value is learned: this server's last round may not be the one that chose the value.
     let round = stable.round.filter(|_| server.learned.is_none());
     Status { role, weight, epoch: round.map(|round| fast.quorums.number(round)) }
 }

@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -15,14 +15,14 @@ use crate::paxos::messages::Value;
 const AGREEMENT: &str = "agreement";
 /// An acceptor votes for one value in each round.
 const ONE_VOTE: &str = "one vote a round";
-/// What [`Milestone::about`] says of what was learned. All others of its property are votes.
+/// The `Milestone::about` key for learned values. All other `AGREEMENT` milestones are votes.
 const LEARNED: u64 = 0;
 
-/// Some schedule lets somebody learn a value.
+/// Some schedule lets a node learn a value.
 const CHOSEN: &str = "a value is learned";
 
 impl State {
-    /// What this node knows to be chosen.
+    /// Returns the chosen value, if this node knows it.
     pub fn learned(&self) -> Option<&Value> {
         match self {
             State::Server(server) => server.learned.as_ref(),
@@ -34,7 +34,7 @@ impl State {
 impl Explored for Fast {
     const PROPERTIES: &'static [&'static str] = &[AGREEMENT, ONE_VOTE];
     const LOOKS_AT_ALL: bool = true;
-    // Votes are milestones.
+    // Votes are recorded as milestones, so a violation cannot disappear later.
     const STAYS_BROKEN: bool = true;
     const SOMETIMES: &'static [&'static str] = &[CHOSEN];
 
@@ -53,7 +53,7 @@ impl Explored for Fast {
                 is: digest(value),
                 text: format!("{me} voted for {value} in round {round}"),
             };
-            // The last bit tells how large the round's quorums are.
+            // The lowest bit marks a fast round, so that `always` can tell the quorum size.
             let is = digest(vote) & !1 | u64::from(round.is_fast);
             let text = value.to_string();
             [once, Milestone { property: AGREEMENT, about: digest((me, vote)), is, text }]
@@ -61,7 +61,7 @@ impl Explored for Fast {
         learned.into_iter().chain(votes).collect_vec()
     }
 
-    /// A value is chosen once a quorum has voted for it in one round, whatever becomes of these acceptors.
+    /// Checks that at most one value has ever had a quorum of votes in a round.
     fn always(&self, world: &World<'_, Fast>) -> Result<(), Broken> {
         let votes =
             world.milestones.iter().filter(|vote| vote.property == AGREEMENT && vote.about != LEARNED);

@@ -9,65 +9,53 @@ use crate::paxos::messages::Value;
 /// An acceptor's vote: its *vrnd* and *vval*.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Vote {
-    /// The round.
     pub round: Round,
-    /// The value.
     pub value: Value,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to servers: choose this.
+    /// A client's proposal, sent to all servers.
     Propose {
-        /// The value.
         value: Value,
     },
     /// Phase 1a.
     Prepare {
-        /// The new round.
         round: Round,
     },
     /// Phase 1b.
     Promise {
-        /// The round that this answers.
         round: Round,
         /// The acceptor's last vote.
         vote: Option<Vote>,
     },
-    /// Phase 2a of a fast round in which the coordinator is free to choose.
+    /// Phase 2a of a fast round: acceptors may vote for any client's proposal.
     Any {
-        /// The round.
         round: Round,
     },
     /// Phase 2a.
     Accept {
-        /// What to vote for.
         vote: Vote,
     },
     /// Phase 2b.
     Accepted {
-        /// The vote.
         vote: Vote,
     },
-    /// Instead of 1b or 2b: too late.
+    /// Rejects a phase 1a or 2a message, because the acceptor has joined a higher round.
     Nack {
         /// The round that the acceptor takes part in.
         round: Round,
     },
-    /// This value was chosen.
     Chosen {
-        /// The value.
         value: Value,
     },
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Server: somebody has proposed, and nothing is chosen.
+    /// Server: a value was proposed, but none was chosen in time.
     Progress,
-    /// Client: no answer.
+    /// Client: the proposal timed out.
     Retry,
 }
 
@@ -76,19 +64,18 @@ pub enum Timer {
 pub struct Votes(Map<Round, Map<NodeId, Value>>);
 
 impl Votes {
-    /// Takes a vote. Tells how many have voted the same in the same round.
+    /// Records a vote, and returns the number of votes for that value in that round.
     pub fn add(&mut self, from: NodeId, vote: &Vote) -> usize {
         let votes = self.0.or_default(vote.round);
         votes.insert(from, vote.value.clone());
         votes.values().filter(|value| **value == vote.value).count()
     }
 
-    /// Who has voted how in a round.
+    /// Returns each acceptor's vote in `round`.
     pub fn of(&self, round: Round) -> Map<NodeId, Value> {
         self.0.get(&round).cloned().unwrap_or_default()
     }
 
-    /// Everything that was heard.
     pub fn iter(&self) -> impl Iterator<Item = (&Round, &Map<NodeId, Value>)> {
         self.0.iter()
     }

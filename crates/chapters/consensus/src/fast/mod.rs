@@ -2,9 +2,10 @@
 //!
 //! # The idea
 //!
-//! With Paxos and a stable leader, a client hears what was chosen after three message delays: client, leader, acceptors, client.
-//! Fast Paxos leaves the leader out. The coordinator of a **fast round** tells the acceptors once that they may accept *any* value.
-//! Clients then send their proposals to all acceptors, and hear two delays later which value was chosen (§3.1).
+//! With Paxos and a stable leader, a client learns the chosen value after three message delays: client, leader,
+//! acceptors, client. Fast Paxos bypasses the leader. The coordinator of a **fast round** tells the acceptors once that
+//! they may accept *any* value. Clients then send their proposals to all acceptors, and learn the chosen value two
+//! delays later (§3.1).
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
@@ -14,20 +15,22 @@
 //! | 2a | coordinator | acceptors | `any i` | fast round: vote for the first proposal that you hear |
 //! | 2b | acceptor | learners | `accepted i v` | I voted for v |
 //!
-//! # What it costs
+//! # The cost
 //!
-//! Two clients can split the votes: a **collision**. And a coordinator that looks at the votes of a fast round can find two values
-//! in it. It must tell which of them may have been chosen, so quorums of fast rounds are larger: any two of them and a quorum of
-//! another round must have a member in common. With quorums of all but E and all but F of N acceptors, N > 2E + F.
+//! Two clients can split the votes: a **collision**. A coordinator can then find two values in one round, and must
+//! determine which of them may have been chosen. So fast quorums are larger: any two of them and a quorum of another
+//! round must share a member. With fast quorums of N - E and classic quorums of N - F acceptors, this requires N > 2E +
+//! F.
 //!
 //! # After a collision (§3.2)
 //!
-//! - **Coordinated recovery**: the coordinator takes the votes of round i for promises of round i + 1, and goes on with phase 2a.
-//! - **Uncoordinated recovery**: acceptors hear one another's votes. Each picks the value that a coordinator would pick, and votes
-//!   for it in round i + 1, which is a fast round, too.
+//! - **Coordinated recovery**: the coordinator treats the votes of round i as promises for round i + 1, and starts
+//!   phase 2a.
+//! - **Uncoordinated recovery**: acceptors receive each other's votes. Each picks the value that a coordinator would
+//!   pick, and votes for it in round i + 1, which is also a fast round.
 //!
-//! Where to find what: `round.rs` numbers rounds and knows their quorums, `picking.rs` is the rule for the value of phase 2a,
-//! `server.rs` is acceptor and learner, `coordinator.rs` begins rounds and recovers, `client.rs` proposes and learns.
+//! Files: `round.rs` defines rounds and quorums, `picking.rs` picks the value for phase 2a, `server.rs` is acceptor and
+//! learner, `coordinator.rs` starts rounds and recovers, and `client.rs` proposes and learns.
 
 mod client;
 mod coordinator;
@@ -81,38 +84,36 @@ params! {
 }
 
 variants! {
-    /// Fast Paxos, or Fast Paxos without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// A quorum of a fast round is one acceptor too small.
         QuorumTooSmall,
-        /// A coordinator picks values as in Paxos: that of the highest vote, though others may have voted otherwise in that round.
+        /// A coordinator picks the value of any vote in the highest round, as in classic Paxos, although a fast round
+        /// can have votes for several values.
         ClassicRule,
         /// An acceptor votes for each proposal that it hears in a fast round.
         VoteTwice,
     }
 }
 
-/// Who sees to it that a collision is recovered from (§3.2).
+/// The strategy for recovering from a collision (§3.2).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Recovery {
-    /// The coordinator of the round.
+    /// The round's coordinator picks the value for the next round.
     #[default]
     Coordinated,
-    /// Each acceptor for itself.
+    /// Each acceptor picks the value for the next round itself.
     Uncoordinated,
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Fast {
     params: Params,
     quorums: Quorums,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server: acceptor, learner, and coordinator if need be.
@@ -126,7 +127,7 @@ impl Fast {
         self.params.variant == variant
     }
 
-    /// The quorums for these parameters, or what is wrong with them.
+    /// Computes and validates the quorum sizes.
     fn quorums(params: &Params, acceptors: usize) -> Result<Quorums, String> {
         let or = |set: u16, usual| if set == 0 { usual } else { usize::from(set) };
         let classic = or(params.classic_quorum, majority(acceptors));
@@ -206,7 +207,7 @@ impl Protocol for Fast {
             (State::Client(client), Event::Message { from, msg }) => client.on_message(self, from, msg, ctx),
             (State::Client(client), Event::Timer(_)) => client.propose(self, ctx),
             (State::Client(client), Event::Op { id, op, .. }) => client.on_op(self, id, op, ctx),
-            // Operations are clients' business.
+            // Only clients receive operations.
             (State::Server(_), Event::Op { .. }) => {}
         }
     }
@@ -257,7 +258,6 @@ impl Protocol for Fast {
     }
 }
 
-/// All servers but this one.
 fn peers(ctx: &Ctx<'_, Fast>) -> Vec<NodeId> {
     ctx.peers().collect_vec()
 }

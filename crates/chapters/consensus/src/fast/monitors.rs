@@ -6,7 +6,7 @@ use lightcone_sim::sorted::Set;
 use super::{Fast, State};
 use crate::paxos::messages::{Op, Value};
 
-/// Whatever anybody learns, a client has proposed.
+/// Checks that every learned value was proposed by a client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Validity {
     proposed: Set<Value>,

@@ -1,4 +1,4 @@
-//! Which value a coordinator may propose (§3.1): the rule that differs from Paxos.
+//! The coordinator's rule for picking a value (§3.1), which differs from classic Paxos.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
@@ -7,14 +7,14 @@ use super::messages::Vote;
 use super::round::{Quorums, Round};
 use crate::paxos::messages::Value;
 
-/// What the last votes of a quorum leave a coordinator to propose.
+/// The value that a coordinator may propose, given a quorum's last votes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum SafeValue {
-    /// Nobody has voted: any value.
+    /// No acceptor of the quorum has voted, so any value is safe.
     Free,
-    /// This value may have been chosen in this round, so it must be this one.
+    /// The value may have been chosen in the round, so the coordinator must propose it.
     Chosen(Round, Value),
-    /// None of those that were voted for in the round can have been chosen: any value, such as this one, which most voted for.
+    /// No value can have been chosen in the round. Holds the value with the most votes.
     Collided(Round, Value),
 }
 
@@ -27,13 +27,13 @@ pub(super) fn count<'a>(votes: impl Iterator<Item = &'a Value>) -> Map<Value, us
     counted
 }
 
-/// Whether so many votes for a value may be a quorum, if those who have not answered voted for it as well.
+/// Whether a value with `votes` votes reaches a quorum if all acceptors that have not answered also voted for it.
 pub(super) fn may_be_chosen(quorums: &Quorums, round: Round, votes: usize, answered: usize) -> bool {
     votes + quorums.acceptors.saturating_sub(answered) >= quorums.of(round)
 }
 
-/// The rule of phase 2a, for what acceptors have said of their last votes. Only the highest round with votes counts. If a quorum of
-/// it can have voted for a value, as far as these acceptors know, it must be that one. Quorums are so large that there is one at most.
+/// Applies the rule of phase 2a to the acceptors' last votes. Only the highest round with votes matters. If a value may
+/// have had a quorum in that round, it must be picked. The quorum sizes guarantee that there is at most one such value.
 pub(super) fn pick(quorums: &Quorums, answers: &Map<NodeId, Option<Vote>>) -> SafeValue {
     let votes = || answers.values().flatten();
     let Some(round) = votes().map(|vote| vote.round).max() else { return SafeValue::Free };
@@ -57,7 +57,8 @@ mod tests {
         (0..).map(NodeId::server).zip(votes.iter().map(|value| value.map(vote))).collect()
     }
 
-    /// Whatever a fast quorum has chosen is picked, whichever quorum answers: all cases of up to seven acceptors.
+    /// A value chosen by a fast quorum is picked whichever classic quorum answers. Exhaustive for up to seven
+    /// acceptors.
     #[test]
     fn what_may_have_been_chosen_is_picked() {
         let round = Round::first(1, NodeId::server(0), true);

@@ -5,15 +5,14 @@ use std::fmt;
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
-/// A round. Each ballot has further rounds right behind its first one, which recover from collisions: no other coordinator's round
-/// lies between a round and the [`Round::next`] (§3.2 needs that).
+/// A round of voting. A ballot has a first round, followed by rounds that recover from collisions. No other
+/// coordinator's round lies between a round and its [`Round::next`], as §3.2 requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Round {
-    /// The ballot, with its coordinator.
     pub ballot: Ballot,
-    /// Which round of the ballot, from 0.
+    /// The index of the round within its ballot, from 0.
     pub attempt: u32,
-    /// Whether clients propose to the acceptors themselves.
+    /// Whether clients propose directly to the acceptors.
     pub is_fast: bool,
 }
 
@@ -28,7 +27,6 @@ impl Round {
         Round { attempt: self.attempt.saturating_add(1), is_fast, ..self }
     }
 
-    /// Who began it.
     pub fn coordinator(self) -> NodeId {
         self.ballot.proposer
     }
@@ -43,34 +41,31 @@ impl fmt::Display for Round {
     }
 }
 
-/// How many acceptors there are, and how many are a quorum.
+/// The number of acceptors, and the quorum sizes of classic and fast rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quorums {
-    /// All of them.
     pub acceptors: usize,
-    /// In a classic round.
     pub classic: usize,
-    /// In a fast round.
     pub fast: usize,
 }
 
-/// So many rounds of a ballot have a colour of their own.
+/// The number of rounds per ballot that get their own colour.
 const COLOURS: u64 = 8;
 
 impl Quorums {
-    /// How many acceptors are a quorum of this round.
+    /// Returns the quorum size of `round`.
     pub fn of(&self, round: Round) -> usize {
         if round.is_fast { self.fast } else { self.classic }
     }
 
-    /// A round as one number.
+    /// Encodes a round as an epoch number for the diagram.
     pub fn number(&self, round: Round) -> u64 {
         let ballot = u64::from(round.ballot.round).saturating_sub(1) * self.acceptors as u64
             + u64::from(round.coordinator().number());
         ballot * COLOURS + u64::from(round.attempt).min(COLOURS - 1) + 1
     }
 
-    /// The round of this number.
+    /// Decodes an epoch from `number`. The encoding drops `is_fast`.
     pub fn round(&self, number: u64) -> Round {
         let (ballot, attempt) = (number.saturating_sub(1) / COLOURS, number.saturating_sub(1) % COLOURS);
         let acceptors = self.acceptors.max(1) as u64;

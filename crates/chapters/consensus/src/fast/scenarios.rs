@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 
 use super::Fast;
 
-/// One client proposes first. Later calls only hear what was chosen.
+/// Two clients, each proposing its own value. Calls after the first only learn the chosen value.
 pub(super) fn usual(nodes: u16) -> Scenario {
     Scenario {
         workload: Workload {
@@ -23,7 +23,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let uncoordinated = {
         let mut scenario = collision();
@@ -33,7 +32,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![("Two proposals collide", collision()), ("The acceptors recover by themselves", uncoordinated)]
 }
 
-/// Tea reaches A and B first, coffee C and D.
+/// Tea reaches A and B first, and coffee reaches C and D first.
 fn collision() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..usual(4) };
     scenario.workload.ops.clear();

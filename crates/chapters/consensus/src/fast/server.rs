@@ -11,7 +11,6 @@ use super::round::Round;
 use super::{Fast, Recovery, Variant, peers};
 use crate::paxos::messages::Value;
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Acceptor: the highest round that it has taken part in (*rnd*).
@@ -22,26 +21,23 @@ pub struct Stable {
     pub began: u32,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// The first proposal that it heard.
+    /// The first proposal that this server received.
     pub proposal: Option<Value>,
-    /// Clients that want to hear its votes.
+    /// The clients to which this server sends its votes.
     pub clients: Set<NodeId>,
-    /// The round in which it may vote for what a client proposes.
+    /// The fast round, opened by `Any`, in which this server may vote for a client's proposal.
     pub any: Option<Round>,
-    /// What it does as a coordinator.
     pub coordinator: Coordinator,
-    /// The highest number of a ballot that it has heard of.
+    /// The highest ballot number seen.
     pub highest: u32,
-    /// The votes that it has heard.
     pub votes: Votes,
-    /// What was chosen, once it knows.
+    /// The chosen value, once known.
     pub learned: Option<Value>,
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub fast: &'a Fast,
     pub server: &'a mut Server,
@@ -49,7 +45,7 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Fast {
-    /// A server starts, empty or from its disk. A server that has voted needs to learn the outcome.
+    /// A server that voted before its restart sets the progress timer, so that it eventually learns the outcome.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Fast>) -> Server {
         let mut server = Server::default();
         let mut step = Step { fast: self, server: &mut server, ctx };
@@ -69,7 +65,7 @@ impl Step<'_, '_> {
         self.ctx.set_timer(Timer::Progress, least, least + least);
     }
 
-    /// Sends to all servers: to itself last, and without a message.
+    /// Sends `msg` to all peers, then handles it locally.
     pub(super) fn broadcast(&mut self, msg: &Msg) {
         for peer in peers(self.ctx) {
             self.ctx.send(peer, msg.clone());
@@ -83,7 +79,7 @@ impl Step<'_, '_> {
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
         if let Some(value) = self.server.learned.clone() {
-            // A node that still asks does not know the outcome.
+            // The sender does not know the outcome yet, so tell it.
             if matches!(msg, Msg::Propose { .. } | Msg::Prepare { .. }) {
                 self.send(from, Msg::Chosen { value });
             }
@@ -123,13 +119,13 @@ impl Step<'_, '_> {
         let before = self.ctx.stable().vote.clone();
         self.vote_for_proposal(value);
         self.propose_if_free();
-        // A client that asks again has missed something.
+        // Resend the existing vote, since this client may not have received it.
         if let Some(vote) = before.filter(|before| self.ctx.stable().vote.as_ref() == Some(before)) {
             self.ctx.send(from, Msg::Accepted { vote });
         }
     }
 
-    /// Phase 1b: an acceptor that takes part in no higher round takes part in this one, and tells its last vote (§2).
+    /// Phase 1b: unless this acceptor has joined a higher round, it joins `round` and reports its last vote (§2).
     fn prepare(&mut self, from: NodeId, round: Round) {
         if self.takes_part(from, round) {
             let vote = self.ctx.stable().vote.clone();
@@ -137,7 +133,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Whether this acceptor may still take part in a round. If so, it takes part in none below it.
+    /// Joins `round` and returns true, or sends a `Nack` and returns false if this acceptor has joined a higher round.
     fn takes_part(&mut self, from: NodeId, round: Round) -> bool {
         let me = self.ctx.me();
         let highest = self.ctx.stable().round;
@@ -151,7 +147,7 @@ impl Step<'_, '_> {
         }
         self.server.highest = self.server.highest.max(round.ballot.round);
         if self.server.proposal.is_some() && from != self.ctx.me() {
-            // The round is given its time.
+            // Restart the timer to give the other coordinator's round time to finish.
             self.wait();
         }
         true
@@ -162,7 +158,7 @@ impl Step<'_, '_> {
         let (highest, voted) = (self.ctx.stable().round, self.ctx.stable().vote.as_ref());
         let Some(round) = self.server.any.filter(|&any| highest == Some(any)) else { return };
         let has_voted = voted.is_some_and(|vote| vote.round == round);
-        // The deviation: it votes again.
+        // The broken variant votes again in the same round.
         if !has_voted || self.fast.is(Variant::VoteTwice) {
             let me = self.ctx.me();
             self.ctx.note(|| format!("In round {round}, {me} may vote for any value: {value} came first."));
@@ -170,7 +166,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 2b: one vote a round, on disk before anybody hears of it.
+    /// Phase 2b: votes at most once per round, and persists the vote before sending it.
     pub(super) fn vote(&mut self, vote: Vote) {
         let me = self.ctx.me();
         let last = self.ctx.stable().vote.as_ref();
@@ -193,7 +189,7 @@ impl Step<'_, '_> {
         self.count(me, &vote);
     }
 
-    /// The learner's part: a value is chosen once a quorum has voted for it in one round.
+    /// Counts a vote as a learner. A value is chosen once a quorum has voted for it in one round.
     fn count(&mut self, from: NodeId, vote: &Vote) {
         if self.server.learned.is_some() {
             return;

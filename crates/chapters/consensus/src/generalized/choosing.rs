@@ -1,7 +1,7 @@
 //! Computes the values that quorums have chosen or may have chosen. Pure functions.
 //!
-//! A history is chosen once a quorum has accepted histories that all begin with it. Keys do not touch each other, so all of this is
-//! asked of each key by itself.
+//! A history is chosen once it is a prefix of the accepted histories of a quorum. Keys are independent, so each key is
+//! checked separately.
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -9,19 +9,18 @@ use lightcone_sim::sorted::{Map, sort_by};
 
 use super::history::{History, Key, Sequence, common};
 
-/// Acceptors, and how many of them are a quorum.
+/// The number of acceptors and the quorum sizes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quorums {
-    /// How many acceptors there are.
     pub acceptors: usize,
-    /// How many must promise a ballot.
+    /// The number of promises needed to start a ballot.
     pub classic: usize,
-    /// How many choose: any two of these quorums and one that promises have a member in common.
+    /// The number of acceptors needed to choose a command. Any two fast quorums and a classic quorum share a member.
     pub fast: usize,
 }
 
 impl Quorums {
-    /// The longest sequence that at least so many of these begin with.
+    /// Returns the longest prefix shared by at least `enough` of the sequences.
     fn shared(sequences: &[Sequence], enough: usize) -> Sequence {
         let mut longest = Sequence::new();
         for one in sequences {
@@ -39,17 +38,19 @@ impl Quorums {
         accepted.map(|history| history.of(key)).collect_vec()
     }
 
-    /// What is chosen for a key, given what acceptors have accepted in one ballot.
+    /// Returns the chosen commands for `key`, given the histories accepted in one ballot.
     pub fn chosen(&self, accepted: &Map<NodeId, History>, key: &Key) -> Sequence {
         Self::shared(&Self::sequences(accepted.values(), key), self.fast)
     }
 
-    /// *ProvedSafe*: what a new ballot must begin with, given what a quorum accepted in the last ballot in which any did.
-    /// Acceptors that have not answered may have accepted anything in it.
+    /// *ProvedSafe*: returns the history with which a new ballot must start.
+    ///
+    /// `answered` is the number of promises, and `accepted` holds their histories from the highest reported ballot.
+    /// Acceptors that have not answered may have accepted anything in that ballot.
     pub fn proved_safe(&self, accepted: &[&History], answered: usize) -> History {
         let enough = self.fast.saturating_sub(self.acceptors.saturating_sub(answered));
         if let Some(&history) = accepted.first().filter(|_| accepted.len() < enough) {
-            // Nothing can have been chosen in that ballot. Whatever was accepted there begins with all that was chosen before.
+            // Nothing can have been chosen in that ballot, and each of its histories extends everything chosen earlier.
             return history.clone();
         }
         let mut safe = History::default();
@@ -61,12 +62,13 @@ impl Quorums {
         safe
     }
 
-    /// Whether proposals have collided for a key: somebody has accepted a next command, and none can be chosen any more.
+    /// Whether proposals have collided on `key`: acceptors have accepted commands beyond the chosen prefix, but none of
+    /// these can still reach a quorum.
     pub fn have_collided(&self, accepted: &Map<NodeId, History>, key: &Key) -> bool {
         let sequences = Self::sequences(accepted.values(), key);
         let chosen = Self::shared(&sequences, self.fast).len();
         let goes_on = |sequence: &&Sequence| sequence.len() > chosen;
-        // Those that have not come so far yet may still accept anything.
+        // Acceptors with no command beyond the chosen prefix may still accept any command.
         let waiting = self.acceptors - sequences.iter().filter(goes_on).count();
         let next = sequences
             .iter()
@@ -87,7 +89,7 @@ mod tests {
 
     const QUORUMS: Quorums = Quorums { acceptors: 4, classic: 3, fast: 3 };
 
-    /// A history: each letter is a client's first command, on the key that stands before it.
+    /// Parses a history such as `x:ab y:c`: clients a and b write key x, and client c writes key y.
     fn history(text: &str) -> History {
         let mut history = History::default();
         for word in text.split_whitespace() {

@@ -13,21 +13,19 @@ use super::Generalized;
 use super::history::{History, Sequence, answer, is_same};
 use super::messages::{Accepted, Msg, Timer};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The command under way.
+    /// The command in progress.
     pub request: Option<Arc<Request>>,
-    /// What acceptors have accepted, by ballot, since it sent the command.
+    /// The histories reported by acceptors since the command was sent, by ballot.
     pub heard: Map<Ballot, Map<NodeId, History>>,
-    /// What it learned last: its command, with all that must come before it.
+    /// The chosen commands on the key of this client's last command, up to and including that command.
     pub learned: Sequence,
 }
 
 impl Client {
-    /// Each client would ask another server to lead, so that they do not all ask one that is down.
+    /// Clients start with different servers as their candidate leader, so that they do not all ask one that is down.
     pub(super) fn new(me: NodeId, servers: usize) -> Client {
         let first = NodeId::server((usize::from(me.number()) % servers.max(1)) as u16);
         Client { calls: Calls::new(first), request: None, heard: Map::new(), learned: Sequence::new() }
@@ -38,7 +36,7 @@ impl Client {
         self.start_next(protocol, ctx);
     }
 
-    /// The number is on disk before it is sent, so that it is never used twice.
+    /// Starts the next call. Its serial is persisted before it is sent, so that it is never reused.
     fn start_next(&mut self, protocol: &Generalized, ctx: &mut Ctx<'_, Generalized>) {
         let Some(Call { id, op, .. }) = self.calls.start_next().cloned() else { return };
         ctx.persist(|disk| disk.last = disk.last.saturating_add(1));
@@ -57,7 +55,7 @@ impl Client {
         ctx.set_timer(Timer, patience, patience + patience);
     }
 
-    /// No answer: somebody must begin a ballot.
+    /// Resends the command, and asks one server to start a new ballot.
     pub(super) fn on_timeout(&mut self, protocol: &Generalized, ctx: &mut Ctx<'_, Generalized>) {
         let me = ctx.me();
         let leader = self.calls.server();
@@ -68,7 +66,8 @@ impl Client {
         self.send(protocol, Some(leader), ctx);
     }
 
-    /// A command is chosen once a quorum agrees on all up to it. What comes before it says what it returns.
+    /// Records an acceptor's history. Once a quorum agrees up to this client's command, executes that prefix to get the
+    /// result.
     pub(super) fn on_accepted(
         &mut self,
         protocol: &Generalized,
@@ -79,7 +78,7 @@ impl Client {
         let Some(request) = self.request.clone() else { return };
         let key = protocol.key(&request.op);
         let heard = self.heard.or_default(accepted.ballot);
-        // Messages overtake one another, and histories only grow.
+        // Messages can be reordered. Histories only grow, so keep the longest.
         let length = |history: &History| history.of(&key).len();
         if heard.get(&from).is_none_or(|before| length(before) < length(&accepted.history)) {
             heard.insert(from, accepted.history.clone());

@@ -22,7 +22,7 @@ pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> 
     Status { role, weight, epoch: stable.promised.map(|ballot| protocol.number(ballot)) }
 }
 
-/// So many commands of a key are shown, the last ones.
+/// The number of recent commands to show per key.
 const SHOWN: usize = 8;
 
 fn commands(sequence: &Sequence) -> String {
@@ -31,7 +31,7 @@ fn commands(sequence: &Sequence) -> String {
     if before > 0 { format!("… {shown}") } else { shown }
 }
 
-/// So many keys of a history are shown.
+/// The maximum number of keys to show for a history.
 const KEYS_SHOWN: usize = 4;
 
 fn text(history: &History) -> String {
@@ -61,7 +61,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     }
 }
 
-/// A history as a set with one sequence for each key: only within a sequence does the order count.
+/// Draws the history as a set with one sequence per key, since order only matters within a key.
 pub(super) fn pictures(protocol: &Generalized, stable: &Stable) -> Vec<Picture> {
     let Some(Accepted { ballot, history }) = &stable.accepted else { return Vec::new() };
     let sequences = history.iter().take(KEYS_SHOWN).map(|(_, sequence)| Item::new(commands(sequence)));

@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;

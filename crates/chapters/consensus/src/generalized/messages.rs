@@ -7,48 +7,32 @@ use lightcone_kit::synod::Ballot;
 
 use super::history::History;
 
-/// What an acceptor has accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Accepted {
-    /// In which ballot.
     pub ballot: Ballot,
-    /// Which history.
     pub history: History,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to acceptors: add this to your history.
     Propose {
-        /// The command.
         request: Arc<Request>,
-        /// Whether the receiver is to begin a ballot, for the client has waited in vain.
+        /// Asks the receiver to start a new ballot, because the client timed out.
         lead: bool,
     },
     /// Phase 1a.
-    Prepare {
-        /// The new ballot.
-        ballot: Ballot,
-    },
+    Prepare { ballot: Ballot },
     /// Phase 1b.
-    Promise {
-        /// The ballot that this answers.
-        ballot: Ballot,
-        /// What the acceptor has accepted.
-        accepted: Option<Accepted>,
-    },
-    /// Phase 2a: go on from this history.
+    Promise { ballot: Ballot, accepted: Option<Accepted> },
+    /// Phase 2a: the initial history of a ballot.
     Start(Accepted),
     /// Phase 2b.
     Accepted(Accepted),
-    /// Instead of 1b or 2b: too late.
-    Nack {
-        /// What the acceptor has promised.
-        promised: Ballot,
-    },
+    /// Rejects a phase 1a or 2a message, because the acceptor has promised a higher ballot.
+    Nack { promised: Ballot },
 }
 
-/// What the only timer is for: a client has no answer.
+/// A client's request timeout, which is the only timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Timer;

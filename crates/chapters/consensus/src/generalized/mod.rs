@@ -2,26 +2,26 @@
 //!
 //! # The idea
 //!
-//! In Fast Paxos two proposals collide if acceptors hear them in different orders. But for a replicated store the order of `put x 1`
-//! and `put y 2` does not matter: they **commute**. So acceptors need not agree on a sequence of commands, but only on a *history*,
-//! in which commands that commute have no order. A history grows; what was chosen stays, as its beginning.
+//! In Fast Paxos two proposals collide if acceptors receive them in different orders. But for a replicated store the
+//! order of `put x 1` and `put y 2` does not matter: they **commute**. So acceptors need not agree on a sequence of
+//! commands, but only on a *history*, in which commuting commands are unordered. The chosen history only grows.
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
 //! | | client | acceptors | `put x 1` | add this to your history |
 //! | 2b | acceptor | client, leader | `accepted` | this is my history |
 //! | 1a | leader | acceptors | `prepare b` | add nothing in ballots below b; what is your history? |
-//! | 1b | acceptor | leader | `promise b` | I promise; and this it is |
-//! | 2a | leader | acceptors | `start b` | go on from this history |
+//! | 1b | acceptor | leader | `promise b` | I promise; here is my history |
+//! | 2a | leader | acceptors | `start b` | continue from this history |
 //!
-//! A command is chosen once a quorum has accepted histories that agree on all up to it. That takes two message delays, unless two
-//! commands that do not commute come in different orders. Then the leader begins a new ballot, which begins with everything that may
-//! have been chosen (*ProvedSafe*), and goes on with what has collided, in one order.
+//! A command is chosen once a quorum has accepted histories that agree up to that command. That takes two message
+//! delays, unless conflicting commands arrive in different orders. The leader then starts a new ballot with everything
+//! that may have been chosen (*ProvedSafe*), followed by the collided commands in a single order.
 //!
-//! Quorums are those of Fast Paxos. With [`Params::commute`] off, any two commands collide, as there.
+//! Quorums are those of Fast Paxos. With [`Params::commute`] off, any two commands can collide.
 //!
-//! Where to find what: `history.rs` has histories, `choosing.rs` what quorums have chosen, `server.rs` acceptor and leader,
-//! `client.rs` proposes and learns.
+//! Files: `history.rs` defines histories, `choosing.rs` computes the chosen commands, `server.rs` is acceptor and
+//! leader, and `client.rs` proposes and learns.
 
 mod choosing;
 mod client;
@@ -65,25 +65,22 @@ params! {
 }
 
 variants! {
-    /// Generalized Paxos, or Generalized Paxos without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// The quorum that chooses is one acceptor too small.
+        /// The fast quorum is one acceptor too small.
         QuorumTooSmall,
         /// A new ballot begins with the history of one acceptor, whatever others have accepted.
         AnyHistory,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Generalized {
     params: Params,
     quorums: Quorums,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server: acceptor, and leader if need be.
@@ -97,12 +94,12 @@ impl Generalized {
         self.params.variant == variant
     }
 
-    /// What an operation has to be in order with.
+    /// Returns the key under which `op` is ordered. Without `commute`, all operations share the empty key.
     fn key(&self, op: &Op) -> Key {
         if self.params.commute { history::key(op) } else { Key::new() }
     }
 
-    /// A ballot as one number.
+    /// Encodes a ballot as an epoch number for the diagram.
     fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
         round * self.quorums.acceptors as u64 + u64::from(ballot.proposer.number()) + 1
@@ -170,7 +167,7 @@ impl Protocol for Generalized {
             }
             (State::Client(client), Event::Timer(_)) => client.on_timeout(self, ctx),
             (State::Client(client), Event::Op { id, op, .. }) => client.on_op(self, id, op, ctx),
-            // Whatever else comes is for somebody else.
+            // Other events are for roles that this node does not have.
             _ => {}
         }
     }

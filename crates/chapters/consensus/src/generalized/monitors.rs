@@ -10,9 +10,9 @@ use super::{Generalized, State};
 /// Any two clients that have learned commands on a key agree on their order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Consistency {
-    /// The longest that was learned for each key, by whom, and when.
+    /// The longest sequence learned for each key, with the client and the event that learned it.
     longest: Map<Key, (Sequence, NodeId, EventId)>,
-    /// What each client learned last.
+    /// The last sequence that each client learned.
     last: Map<NodeId, Sequence>,
     is_broken: bool,
 }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -23,7 +23,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![
         ("Two keys: nothing collides", at_once(["put x 1", "put y 2"])),

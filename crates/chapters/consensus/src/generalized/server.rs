@@ -13,10 +13,9 @@ use super::history::{History, Key};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Variant};
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// Acceptor: it accepts nothing below this ballot.
+    /// Acceptor: the highest ballot promised.
     pub promised: Option<Ballot>,
     /// Acceptor: its history, and the ballot in which it has accepted it.
     pub accepted: Option<Accepted>,
@@ -24,42 +23,36 @@ pub struct Stable {
     pub last: u32,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Commands that came while no ballot was open to them.
+    /// Commands buffered until the next `Start` opens a ballot.
     pub waiting: Vec<Arc<Request>>,
-    /// Clients that have sent it a command.
+    /// The clients that have sent this server a command.
     pub clients: Set<NodeId>,
-    /// What it does as a leader.
     pub leader: Leader,
-    /// The highest round that it has heard of.
+    /// The highest round that this server has seen.
     pub round: u32,
 }
 
-/// What a server does as a leader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Leader {
-    /// Nothing.
     #[default]
     Idle,
     /// Collects promises (phase 1).
     Preparing {
-        /// For this ballot.
         ballot: Ballot,
-        /// Who has promised, and what each had accepted.
+        /// The acceptors that have promised, each with its accepted history.
         promises: Map<NodeId, Option<Accepted>>,
     },
-    /// Watches whether commands collide in its ballot.
+    /// The ballot is open, and the leader watches for collisions.
     Started {
-        /// The ballot.
         ballot: Ballot,
-        /// What acceptors have accepted in it.
+        /// Each acceptor's latest history in this ballot.
         accepted: Map<NodeId, History>,
     },
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub protocol: &'a Generalized,
     pub server: &'a mut Server,
@@ -67,8 +60,7 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Generalized {
-    /// The first server opens the lowest ballot of all, with nothing in it. No lower one can have chosen anything, so phase 1 has
-    /// nothing to find out.
+    /// The first server opens ballot 1 with an empty history. Phase 1 is skipped, since there is no lower ballot.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Generalized>) -> Server {
         let mut server = Server::default();
         if ctx.me() == NodeId::server(0) && ctx.stable().last == 0 {
@@ -86,7 +78,7 @@ impl Step<'_, '_> {
         if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
     }
 
-    /// Sends to all servers: to itself last, and without a message.
+    /// Sends `msg` to all peers, then handles it locally.
     fn broadcast(&mut self, msg: &Msg) {
         let peers = self.ctx.peers().collect_vec();
         for peer in peers {
@@ -111,8 +103,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 2b of a fast ballot (*Phase2bFast*): an acceptor adds the command to its history, if it has accepted one in the ballot
-    /// that it has promised.
+    /// *Phase2bFast*: appends the command to the history if the promised ballot has started, and buffers it otherwise.
     fn hear_proposal(&mut self, from: NodeId, request: &Arc<Request>, lead: bool) {
         self.server.clients.insert(from);
         let disk = self.ctx.stable();
@@ -135,7 +126,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Tells the leader of the ballot, and some clients, what it has accepted.
+    /// Sends the accepted history to `clients` and to the ballot's leader.
     fn send_accepted(&mut self, accepted: &Accepted, clients: &[NodeId]) {
         for &client in clients {
             self.ctx.send(client, Msg::Accepted(accepted.clone()));
@@ -143,7 +134,7 @@ impl Step<'_, '_> {
         self.send(accepted.ballot.proposer, Msg::Accepted(accepted.clone()));
     }
 
-    /// Whether this acceptor may take part in a ballot. If so, it takes part in none below it.
+    /// Promises `ballot` and returns true, or sends a `Nack` and returns false if a higher ballot was promised.
     fn may_take_part(&mut self, from: NodeId, ballot: Ballot) -> bool {
         let me = self.ctx.me();
         self.server.round = self.server.round.max(ballot.round);
@@ -159,7 +150,7 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Phase 1a. Only a leader whose ballot has failed, or whom a client has asked, begins one.
+    /// Phase 1a. Runs after a collision, or at a client's request.
     fn begin_ballot(&mut self) {
         let me = self.ctx.me();
         let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
@@ -185,14 +176,14 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Everything that may have been chosen, as it was (*ProvedSafe*). Behind it, in one order, whatever else was proposed.
+    /// Returns the commands that may have been chosen (*ProvedSafe*), followed by all other commands in the promises.
     fn history_to_start_with(&mut self, promises: &Map<NodeId, Option<Accepted>>) -> History {
         let accepted = || promises.values().flatten();
         let last = accepted().map(|accepted| accepted.ballot).max();
         let in_last = accepted().filter(|accepted| Some(accepted.ballot) == last);
         let in_last = in_last.map(|accepted| &accepted.history).collect_vec();
         let mut history = match in_last.first() {
-            // The deviation: others may have chosen something else.
+            // The broken variant takes one acceptor's history, although a different one may have been chosen.
             Some(&history) if self.protocol.is(Variant::AnyHistory) => history.clone(),
             _ => self.protocol.quorums.proved_safe(&in_last, promises.len()),
         };
@@ -210,7 +201,7 @@ impl Step<'_, '_> {
         self.broadcast(&Msg::Start(start));
     }
 
-    /// Phase 2b, for what the leader has sent; then for what has waited meanwhile.
+    /// Phase 2b: accepts the leader's history, then appends this acceptor's earlier and buffered commands.
     fn accept_start(&mut self, from: NodeId, start: &Accepted) {
         let has_started =
             self.ctx.stable().accepted.as_ref().is_some_and(|accepted| accepted.ballot == start.ballot);
@@ -241,7 +232,7 @@ impl Step<'_, '_> {
         let before = accepted.get(&from).cloned().unwrap_or_default();
         let is_longer = |key: &&Key| before.of(key).len() < news.history.of(key).len();
         let longer = news.history.iter().map(|(key, _)| key).filter(is_longer).cloned().collect_vec();
-        // Messages overtake one another, and histories only grow.
+        // Histories only grow, so a message with no longer sequence is stale.
         if longer.is_empty() {
             return;
         }

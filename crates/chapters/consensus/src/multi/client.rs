@@ -1,5 +1,5 @@
-//! A client: numbers its requests, looks for the leader, and asks again until it is answered. The state machine executes nothing
-//! twice.
+//! The client: numbers its requests, finds the leader, and retries until it gets a reply. The state machine uses the
+//! numbers to skip duplicates.
 
 use std::sync::Arc;
 
@@ -11,12 +11,10 @@ use lightcone_sim::protocol::Ctx;
 use super::Multi;
 use super::messages::{Answer, Msg, Reply, Timer};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The request under way.
+    /// The request in progress.
     pub request: Option<Arc<Request>>,
 }
 
@@ -68,7 +66,7 @@ impl Caller<Multi> for Client {
         self.request.clone().map(Msg::Request)
     }
 
-    /// The number is on disk before it is sent, so that it is never used twice.
+    /// Persists the serial before it is sent, so that it is never reused.
     fn prepare(&mut self, _: &Multi, ctx: &mut Ctx<'_, Multi>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);

@@ -11,7 +11,7 @@ use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
 use crate::drawn;
 
-/// How many entries of a long log, and how many keys, are shown.
+/// The maximum number of log entries or keys to show.
 const SHOWN: usize = 20;
 
 pub(super) fn status(multi: &Multi, state: &State, stable: &Stable) -> Status {
@@ -55,7 +55,7 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     View { log: items(stable, before, SHOWN as u64), log_before: before, ..view }
 }
 
-/// A stretch of what a server knows to be chosen.
+/// Returns up to `count` chosen entries after slot `before`.
 pub fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let length = stable.chosen.last_index().0;
     let shared = Some(SharedUpTo { committed: length, applied: length });
@@ -71,7 +71,6 @@ fn items(stable: &Stable, before: u64, count: u64) -> Vec<LogItem> {
     (before + 1..=last).filter_map(item).collect_vec()
 }
 
-/// What an acceptor tells a new leader.
 fn promise_text(promise: &Promise) -> String {
     let accepted = promise.accepted.iter().map(|(slot, proposal)| {
         format!("in slot {slot} I have accepted {} of ballot {}", text(&proposal.command), proposal.ballot)
@@ -101,13 +100,13 @@ pub(super) fn pictures(multi: &Multi, state: Option<&State>, stable: &Stable) ->
         Picture::count(name, have, need, multi.servers).of_epoch(multi.number(ballot))
     };
     match &server.role {
-        // In a grid it matters who has answered, and not how many.
+        // Draw no count for a grid: its quorums depend on which servers answered.
         _ if multi.params.grid > 0 => {}
         Role::Preparing { ballot, promises, .. } => {
             pictures.push(count("promises", promises.len(), multi.prepare_quorum(), *ballot));
         }
         Role::Leader { ballot, pending, inherited, .. } => {
-            // The first open slot, or else the last one that this leader's count has chosen.
+            // Count the first pending slot. If there is none, show a full quorum for this leader's last chosen slot.
             let chosen = (stable.chosen.last_index() > *inherited).then(|| multi.accept_quorum());
             let have = pending.values().next().map(|slot| slot.accepted.len()).or(chosen);
             pictures.extend(have.map(|have| count("accepts", have, multi.accept_quorum(), *ballot)));

@@ -12,32 +12,28 @@ use super::Variant;
 use super::messages::{Answer, Msg, Promise, Proposal, Timer};
 use super::server::Step;
 
-/// What a server is to the others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
-    /// Accepts what a leader proposes.
     Follower {
-        /// The last leader that it has heard.
+        /// The last known leader.
         leader: Option<NodeId>,
     },
     /// Wants to lead, and collects promises (phase 1).
     Preparing {
-        /// Its ballot.
         ballot: Ballot,
-        /// The slot from which on it has asked what others know.
+        /// The first slot covered by the `Prepare`.
         first: Index,
-        /// Who has promised, and what each has told.
+        /// The promises received, including this server's own.
         promises: Map<NodeId, Promise>,
     },
     /// Leads (phase 2).
     Leader {
-        /// Its ballot.
         ballot: Ballot,
-        /// What it has proposed, by slot, and what is not known to be chosen in all slots before.
+        /// Proposals that are not in the chosen log yet, by slot.
         pending: Map<Index, Pending>,
-        /// Requests that clients have sent to it, and that are not executed.
+        /// The client requests that this leader must answer once they are executed.
         asked: Set<(NodeId, Serial)>,
-        /// The last slot in which an earlier leader can have answered somebody.
+        /// The last slot that an earlier leader may have acknowledged to a client.
         inherited: Index,
     },
 }
@@ -48,19 +44,18 @@ impl Default for Role {
     }
 }
 
-/// A proposal under way.
+/// A proposal in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending {
-    /// What is proposed.
     pub command: Command,
-    /// Who has accepted it, the leader included.
+    /// The servers that have accepted the command, including the leader.
     pub accepted: Set<NodeId>,
-    /// Whether it was under way at the last heartbeat: then the next one repeats it.
+    /// Whether the proposal was already pending at the last heartbeat. If so, the next heartbeat resends it.
     pub overdue: bool,
 }
 
 impl Step<'_, '_> {
-    /// No leader has been heard for too long: phase 1a.
+    /// Phase 1a: starts a new ballot after the leader timeout.
     pub(super) fn try_to_lead(&mut self) {
         let (me, from) = (self.ctx.me(), self.first_open());
         if self.keeps_to_another(me) {
@@ -72,7 +67,7 @@ impl Step<'_, '_> {
             format!("{me} has heard no leader: it prepares ballot {ballot}, for slot {from} and all that come after it (§3).")
         });
         self.server.round = ballot.round;
-        // Its own promise; and no ballot of this server is ever used twice.
+        // Persist this server's own promise, which also keeps it from reusing the ballot.
         self.ctx.persist(|disk| disk.promised = Some(ballot));
         let own = self.what_it_knows(from);
         self.server.role = Role::Preparing { ballot, first: from, promises: Map::from([(me, own)]) };
@@ -83,7 +78,6 @@ impl Step<'_, '_> {
         self.count_promises();
     }
 
-    /// A promise comes in.
     pub(super) fn promise(&mut self, from: NodeId, ballot: Ballot, promise: &Promise) {
         if let Role::Preparing { ballot: mine, promises, .. } = &mut self.server.role
             && *mine == ballot
@@ -102,11 +96,11 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Enough have promised. The leader proposes again what they tell of, and fills gaps by 'a special "no-op" command that leaves
+    /// Becomes leader. Proposes the reported commands again, and fills gaps with 'a special "no-op" command that leaves
     /// the state unchanged' (§3).
     fn lead(&mut self, ballot: Ballot, first: Index, promises: &Map<NodeId, Promise>) {
         let me = self.ctx.me();
-        // It may have learned more since it asked: what others know is counted from the slot that it asked about.
+        // `promise.chosen` starts at `first`, even if this server has learned more slots since its `Prepare`.
         for promise in promises.values() {
             self.learn(first, &promise.chosen);
         }
@@ -119,7 +113,7 @@ impl Step<'_, '_> {
             }
         }
         if self.multi.is(Variant::IgnoreAccepted) {
-            // The deviation: what others have accepted may be chosen already.
+            // The broken variant drops accepted proposals, although they may already be chosen.
             found = Map::new();
         }
         let last = found.keys().last().copied().unwrap_or(open.prev());
@@ -158,13 +152,12 @@ impl Step<'_, '_> {
     /// Proposes a command for the next slot. Nothing happens if this server does not lead.
     pub(super) fn propose_next(&mut self, command: Command) {
         let Role::Leader { pending, .. } = &self.server.role else { return };
-        // Others may have told it what was chosen in slots beyond the last that is pending: those are never used again.
+        // The chosen log may have grown past the last pending slot. Never reuse a chosen slot.
         let last = pending.keys().last().copied();
         let open = self.first_open();
         self.propose(last.map_or(open, |last| last.next().max(open)), command);
     }
 
-    /// An acceptor has accepted.
     pub(super) fn accepted(&mut self, from: NodeId, ballot: Ballot, slot: Index) {
         if let Role::Leader { ballot: mine, pending, .. } = &mut self.server.role
             && *mine == ballot
@@ -176,13 +169,13 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Learns what a quorum has accepted, as far as all before it is chosen.
+    /// Moves proposals accepted by a quorum into the chosen log, up to the first gap.
     fn choose(&mut self) {
         let (multi, open) = (self.multi, self.first_open());
         let Role::Leader { pending, .. } = &mut self.server.role else { return };
         let (mut slot, mut chosen) = (open, Vec::new());
         if self.multi.is(Variant::SkipGaps) {
-            // The deviation: what is chosen is executed, whatever the slots before it will hold.
+            // The broken variant jumps to the first slot with a quorum, skipping open slots.
             let mut ready = pending.iter().filter(|(_, pending)| multi.have_chosen(&pending.accepted));
             slot = ready.next().map_or(open, |(slot, _)| *slot);
         }
@@ -201,8 +194,9 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Another server has told this one what is chosen from a slot on. A leader that proposed something else there was overruled
-    /// by a higher ballot, and must give up: its "all up to slot n is chosen" would make followers learn its own proposal.
+    /// Compares pending proposals with the commands just learned from slot `first` on. If they differ, a higher ballot
+    /// has overruled this leader, and it steps down. Otherwise its next `chosen` index would make followers learn the
+    /// losing proposal.
     pub(super) fn check_proposals(&mut self, first: Index) {
         let Role::Leader { ballot, pending, .. } = &self.server.role else { return };
         let chosen = &self.disk().chosen;
@@ -222,7 +216,7 @@ impl Step<'_, '_> {
     pub(super) fn heartbeat(&mut self) {
         let open = self.first_open();
         let Role::Leader { ballot, pending, .. } = &mut self.server.role else { return };
-        // Others may have told it that a slot is chosen.
+        // Drop proposals for slots that were learned from other servers.
         let chosen = pending.keys().copied().take_while(|&slot| slot < open).collect_vec();
         for slot in chosen.iter() {
             pending.remove(slot);
@@ -253,7 +247,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Somebody has promised a higher ballot: this one is over.
+    /// Steps down if an acceptor has promised a higher ballot.
     pub(super) fn nack(&mut self, from: NodeId, promised: Ballot) {
         self.server.round = self.server.round.max(promised.round);
         let mine = match &self.server.role {
@@ -276,7 +270,6 @@ impl Step<'_, '_> {
         self.wait_for_leader();
     }
 
-    /// A client asks.
     pub(super) fn request(&mut self, from: NodeId, request: &Arc<Request>) {
         let serial = request.serial;
         let known = self.server.machine.executed(request);
@@ -288,7 +281,7 @@ impl Step<'_, '_> {
                     return self.reply(from, serial, Answer::Outcome(outcome));
                 }
                 if reads_at_once && request.op.is_read() {
-                    // Without a lease, a deviation: it may have been replaced, and not know it.
+                    // Without a lease (variant `read-at-once`), this read can be stale: another server may lead by now.
                     let ret = self.server.machine.read(&request.op);
                     return self.reply(
                         from,

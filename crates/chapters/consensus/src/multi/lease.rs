@@ -1,7 +1,8 @@
-//! Leases (Chandra, Griesemer and Redstone, *Paxos Made Live*, 2007, §5.2): for a while, acceptors help nobody else to lead. So a
-//! leader that a quorum has just answered knows that it still leads, and answers reads by itself.
+//! Leases (Chandra, Griesemer and Redstone, *Paxos Made Live*, 2007, §5.2): after a heartbeat, acceptors refuse other
+//! candidates for a while. A leader that a quorum has recently answered is therefore still the leader, and can answer
+//! reads locally.
 //!
-//! Here clocks matter, as nowhere else in Paxos: no acceptor's may run much faster than the leader's.
+//! Unlike the rest of Paxos, leases depend on clocks: no acceptor's clock may run much faster than the leader's.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
@@ -9,12 +10,12 @@ use lightcone_sim::time::Ns;
 
 use super::{Multi, Role, Server};
 
-/// What a server knows for leases. Times are those of its own monotonic clock. Where there are no leases, all is empty.
+/// A server's lease state, on its own monotonic clock. Empty if leases are disabled.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lease {
-    /// When it last heard a leader, or started again.
+    /// The time of the last heartbeat received, or of the last restart.
     pub heard: Option<Ns>,
-    /// As a leader: when it sent the latest heartbeat that each acceptor has answered.
+    /// Leader only: the send time of the latest heartbeat that each acceptor has answered.
     pub answered: Map<NodeId, Ns>,
 }
 
@@ -25,7 +26,7 @@ impl Multi {
 }
 
 impl Server {
-    /// Whether this server has promised somebody else not to help this one to lead.
+    /// Whether an unexpired lease forbids this server to support `candidate`.
     pub(super) fn keeps_to_another(&self, multi: &Multi, me: NodeId, now: Ns, candidate: NodeId) -> bool {
         match &self.role {
             _ if !multi.has_leases() => false,
@@ -35,16 +36,17 @@ impl Server {
         }
     }
 
-    /// Whether nobody else can lead at this moment, as far as this leader's clock tells.
+    /// Whether this leader holds unexpired leases from a phase 2 quorum.
     fn holds_lease(&self, multi: &Multi, me: NodeId, now: Ns) -> bool {
-        // Clocks drift: it counts on a tenth less than the others have promised.
+        // Use only 90% of the lease, to allow for clock drift.
         let lease = Ns(multi.params.lease.0 / 10 * 9);
         let answered = self.lease.answered.iter().filter(|(_, sent)| now < **sent + lease);
         let answered: Set<NodeId> = answered.map(|(&node, _)| node).chain([me]).collect();
         multi.have_chosen(&answered)
     }
 
-    /// Whether it leads and nobody else does, and its state machine has executed all that any leader before it can have answered.
+    /// Whether this server may answer reads locally: it leads, holds the lease, and has executed all slots inherited
+    /// from earlier leaders.
     pub fn reads_by_lease(&self, multi: &Multi, me: NodeId, now: Ns) -> bool {
         let Role::Leader { inherited, .. } = &self.role else { return false };
         multi.has_leases() && self.executed >= *inherited && self.holds_lease(multi, me, now)

@@ -9,89 +9,71 @@ use lightcone_sim::ids::NodeId;
 /// A command for a slot, with the ballot in which it was proposed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
-    /// The leader's ballot.
     pub ballot: Ballot,
-    /// What to do.
     pub command: Command,
 }
 
-/// What an acceptor tells a new leader: all that it knows from the slot on that the leader has asked about.
+/// An acceptor's state for the slots covered by a `Prepare`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Promise {
-    /// Commands that are chosen, from that slot on.
+    /// The chosen commands, starting at the `from` slot of the `Prepare`.
     pub chosen: Vec<Command>,
-    /// What it has accepted in later slots.
+    /// The proposals accepted in slots that are not known to be chosen.
     pub accepted: Vec<(Index, Proposal)>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks for an operation.
     Request(Arc<Request>),
-    /// A server answers a client.
     Reply(Reply),
     /// Phase 1a, for all slots at once.
     Prepare {
-        /// The new leader's ballot.
         ballot: Ballot,
-        /// The first slot of which it does not know what is chosen.
+        /// The first slot whose chosen command the sender does not know.
         from: Index,
     },
     /// Phase 1b.
     Promise {
-        /// The ballot that this answers.
         ballot: Ballot,
-        /// What the acceptor knows.
         promise: Promise,
     },
     /// Phase 2a.
     Accept {
-        /// The slot.
         slot: Index,
-        /// What to accept there.
         proposal: Proposal,
-        /// All up to this slot is chosen.
+        /// All slots up to this one are chosen.
         chosen: Index,
     },
     /// Phase 2b.
     Accepted {
-        /// The ballot that this answers.
         ballot: Ballot,
-        /// The slot.
         slot: Index,
     },
-    /// Instead of 1b or 2b: too late.
+    /// Rejects a message, because the acceptor has promised a higher ballot.
     Nack {
-        /// What the acceptor has promised.
         promised: Ballot,
     },
-    /// The leader is there.
     Heartbeat {
-        /// Its ballot.
         ballot: Ballot,
-        /// All up to this slot is chosen.
+        /// All slots up to this one are chosen.
         chosen: Index,
-        /// When it was sent, where the leader wants a lease.
+        /// The send time, if leases are enabled.
         sent: Sent,
     },
-    /// A replica lacks what is chosen from this slot on.
+    /// Requests the chosen commands from slot `from` on.
     Ask {
-        /// The slot.
         from: Index,
     },
     /// The answer to [`Msg::Ask`].
     Chosen {
-        /// The first slot.
         from: Index,
-        /// What was chosen in it, and in those after it.
+        /// The chosen commands of consecutive slots, starting at `from`.
         commands: Vec<Command>,
     },
-    /// The answer to a heartbeat, where there are leases.
+    /// The reply to a heartbeat, if leases are enabled.
     Following {
-        /// The ballot that this answers.
         ballot: Ballot,
-        /// When the heartbeat was sent, as it said itself.
+        /// The heartbeat's send time, echoed back.
         sent: Sent,
     },
 }
@@ -99,31 +81,26 @@ pub enum Msg {
 /// A server's answer to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reply {
-    /// The request's number.
+    /// The serial of the request that this answers.
     pub serial: Serial,
-    /// What became of it.
     pub answer: Answer,
 }
 
-/// What became of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The state machine has an answer.
+    /// The result from the state machine.
     Outcome(ApplyResult),
-    /// Another server leads.
     NotLeader {
-        /// This one, as far as is known.
+        /// The last leader known to the server.
         hint: Option<NodeId>,
     },
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A server has heard no leader for long enough, or has not become one in time.
+    /// A server has not heard from a leader, or finished phase 1, in time.
     Leader,
-    /// A leader shows that it is there.
     Heartbeat,
-    /// A client has waited long enough for an answer.
+    /// A client's request timed out.
     Retry,
 }

@@ -1,46 +1,47 @@
-//! Multi-Paxos: a log of commands, each slot of which is chosen by Paxos. After Lamport, *Paxos Made Simple* (2001), §3, and van
-//! Renesse and Altinbuken, *Paxos Made Moderately Complex* (2015).
+//! Multi-Paxos: a log of commands, each slot of which is chosen by Paxos. After Lamport, *Paxos Made Simple* (2001),
+//! §3, and van Renesse and Altinbuken, *Paxos Made Moderately Complex* (2015).
 //!
 //! # The idea
 //!
-//! Single-decree Paxos (`paxos`) chooses one value in two phases. A replicated state machine needs one value after another: it runs
-//! one instance for each, "the value chosen by the ith instance being the ith state machine command" (§3). Phase 1 does not depend on any value, so that a leader does it
-//! **once for all slots**, those that nobody has thought of included. From then on, a command costs phase 2 alone: one round trip to
-//! a quorum.
+//! Single-decree Paxos (`paxos`) chooses one value in two phases. A replicated state machine runs one instance per
+//! command, "the value chosen by the ith instance being the ith state machine command" (§3). Phase 1 does not depend on
+//! any value, so a leader runs it **once for all slots**, including future ones. After that, a command only needs phase
+//! 2: one round trip to a quorum.
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
 //! | 1a | new leader | all | `prepare b from i` | promise me to accept nothing below ballot b, in any slot |
-//! | 1b | acceptor | leader | `promise b` | I promise; this was chosen, and this have I accepted from slot i on |
+//! | 1b | acceptor | leader | `promise b` | I promise; here are my chosen and accepted commands from slot i on |
 //! | 2a | leader | all | `accept b i c` | accept command c in slot i |
-//! | 2b | acceptor | leader | `accepted b i` | done, for I have promised nothing above b |
+//! | 2b | acceptor | leader | `accepted b i` | done, since I have promised nothing above b |
 //!
-//! A new leader proposes again whatever the promises tell of. Where they leave **gaps**, it proposes a command that does nothing:
-//! the slots after a gap cannot be executed before the gap is filled (§3).
+//! A new leader proposes the commands reported in the promises again. It fills **gaps** with no-ops, because the slots
+//! after a gap cannot be executed (§3).
 //!
-//! # What is kept on disk
+//! # Durable state
 //!
-//! The promise, what was accepted, and what is known to be chosen; each **before** any message that depends on it.
+//! A server persists its promise, accepted proposals and chosen commands **before** it sends any message that depends
+//! on them.
 //!
-//! # How it compares with Raft
+//! # Comparison with Raft
 //!
-//! Logs, sessions, the state machine and the arithmetic of quorums are Raft's. A ballot is what Raft calls a term. The difference:
-//! here anybody may lead, and learns in phase 1 what it lacks; there only a server that lacks nothing can be elected. And here slots
-//! may be chosen out of order.
+//! The log, client sessions, state machine and quorum arithmetic are shared with Raft. A ballot corresponds to a term.
+//! In Multi-Paxos any server may lead, and learns missing commands in phase 1; Raft only elects a server with an
+//! up-to-date log. Multi-Paxos may also choose slots out of order.
 //!
 //! # Flexible quorums
 //!
-//! A quorum of phase 1 has to meet every quorum of phase 2, and that is all (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016).
-//! [`Params::prepare_quorum`] and [`Params::accept_quorum`] may be unequal: with five servers, two are enough for each command if
-//! four take part in each change of leaders. With [`Params::grid`], servers stand in rows and columns: a row elects, and a column
-//! chooses. Six servers in two rows need three for a change of leaders and two for a command, and all of them meet.
+//! The only requirement is that every phase 1 quorum intersects every phase 2 quorum (Howard, Malkhi and Spiegelman,
+//! *Flexible Paxos*, 2016). [`Params::prepare_quorum`] and [`Params::accept_quorum`] may differ: of five servers, two
+//! can choose a command if four are needed to elect a leader. With [`Params::grid`], a row of servers elects a leader,
+//! and a column chooses a command. Six servers in two rows need three for an election and two for a command.
 //!
 //! # Leases
 //!
-//! With [`Params::lease`], servers keep to a leader for a while after they have heard it (`lease.rs`). Until then it knows that nobody
-//! else leads, and answers reads without asking anybody.
+//! With [`Params::lease`], servers refuse other candidates for a while after each heartbeat (`lease.rs`). During that
+//! time no other server can lead, so the leader answers reads locally.
 //!
-//! Where to find what: `server.rs` is acceptor and replica, `leader.rs` is phases 1 and 2, `client.rs` looks for the leader.
+//! Files: `server.rs` is acceptor and replica, `leader.rs` runs phases 1 and 2, and `client.rs` finds the leader.
 
 mod client;
 mod describe;
@@ -104,70 +105,64 @@ params! {
 }
 
 variants! {
-    /// Multi-Paxos, or Multi-Paxos without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// A new leader does not look at what the promises tell of, and begins with commands of its own.
+        /// A new leader ignores the accepted proposals reported in promises.
         IgnoreAccepted,
         /// A leader executes a command as soon as it is chosen, although slots before it are still open.
         SkipGaps,
-        /// An acceptor accepts what comes from a lower ballot than it has promised.
+        /// An acceptor accepts proposals below its promised ballot.
         AcceptOldBallot,
-        /// Quorums of phase 1 and phase 2 may be so small that they do not meet.
+        /// Allows phase 1 and phase 2 quorums that do not intersect.
         QuorumsTooSmall,
         /// A leader answers reads from its own state, without asking whether it still leads.
         ReadAtOnce,
-        /// A leader goes on leading after it has learned that a higher ballot chose another command than it proposed. Its followers
-        /// then take its own proposal for chosen.
+        /// A leader keeps leading after it learns that a higher ballot chose a different command. Its followers then
+        /// mistake its proposal for the chosen one.
         OverruledLeaderStays,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Multi {
     params: Params,
     servers: usize,
-    /// The first of its servers. The others follow it in the alphabet.
+    /// The number of the first member. Members are numbered consecutively.
     first: u16,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server: acceptor, replica, and now and then leader.
     Server(Server),
-    /// A client.
     Client(Client),
 }
 
 impl Multi {
-    /// A log of these servers alone: inside a protocol that has others, too.
+    /// Creates a group on a subset of the servers, for embedding in a larger protocol.
     pub fn among(params: Params, members: Range<u16>) -> Result<Multi, String> {
         let multi = Multi { params, servers: members.len(), first: members.start };
         multi.check()?;
         Ok(multi)
     }
 
-    /// Has a server write an entry of the protocol above into the log. Nothing happens if it does not lead.
+    /// Proposes a record of the embedding protocol. Does nothing unless the server is the leader.
     pub fn write(&self, state: &mut State, record: Record, ctx: &mut Ctx<'_, Multi>) {
         if let State::Server(server) = state {
             server::Step { multi: self, server, ctx }.propose_next(Command::Record(record));
         }
     }
 
-    /// Its servers.
     pub fn members(&self) -> impl Iterator<Item = NodeId> + use<> {
         (self.first..).take(self.servers).map(NodeId::server)
     }
 
-    /// The other servers.
     fn peers(&self, me: NodeId) -> Vec<NodeId> {
         self.members().filter(|&node| node != me).collect_vec()
     }
 
-    /// The same server in a group that begins with A.
+    /// Returns the index of `node` within the group.
     fn place(&self, node: NodeId) -> u16 {
         node.number().saturating_sub(self.first)
     }
@@ -176,7 +171,7 @@ impl Multi {
         self.params.variant == variant
     }
 
-    /// How many promises make a leader.
+    /// Returns the quorum size of phase 1.
     pub fn prepare_quorum(&self) -> usize {
         if self.params.grid > 0 {
             usize::from(self.params.grid)
@@ -185,7 +180,7 @@ impl Multi {
         }
     }
 
-    /// How many acceptors choose a command.
+    /// Returns the quorum size of phase 2.
     pub fn accept_quorum(&self) -> usize {
         match usize::from(self.params.grid) {
             0 => self.quorum(self.params.accept_quorum),
@@ -193,7 +188,7 @@ impl Multi {
         }
     }
 
-    /// Whether these servers can make a leader.
+    /// Whether the servers that have promised include a phase 1 quorum.
     fn can_elect(&self, promised: impl Fn(NodeId) -> bool) -> bool {
         let quorum = match usize::from(self.params.grid) {
             0 => Quorum::Any(self.prepare_quorum()),
@@ -202,7 +197,7 @@ impl Multi {
         quorum.is_among(self.servers, |node| promised(NodeId::server(self.first + node.number())))
     }
 
-    /// Whether a command that these servers have accepted is chosen.
+    /// Whether `accepted` includes a phase 2 quorum.
     fn have_chosen(&self, accepted: &Set<NodeId>) -> bool {
         let quorum = match usize::from(self.params.grid) {
             0 => Quorum::Any(self.accept_quorum()),
@@ -211,13 +206,13 @@ impl Multi {
         quorum.is_among(self.servers, |node| accepted.contains(&NodeId::server(self.first + node.number())))
     }
 
-    /// A ballot as one number: different servers draw from disjoint sets of numbers.
+    /// Encodes a ballot as an integer. Different servers get disjoint sets of numbers.
     pub fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
         round * self.servers as u64 + u64::from(self.place(ballot.proposer)) + 1
     }
 
-    /// The ballot of this number.
+    /// The inverse of `number`.
     fn ballot(&self, number: u64) -> Ballot {
         let (servers, number) = (self.servers.max(1) as u64, number.saturating_sub(1));
         Ballot {
@@ -230,7 +225,6 @@ impl Multi {
         if size == 0 { majority(self.servers) } else { usize::from(size) }
     }
 
-    /// What is wrong with the parameters, in one sentence.
     fn check(&self) -> Result<(), String> {
         let (params, servers) = (&self.params, self.servers);
         let times = [
@@ -327,13 +321,13 @@ impl Protocol for Multi {
                 match event {
                     Event::Message { from, msg } => step.on_message(from, msg),
                     Event::Timer(timer) => step.on_timer(timer),
-                    // Operations are clients' business.
+                    // Only clients receive operations.
                     Event::Op { .. } => {}
                 }
             }
             State::Client(client) => match event {
                 Event::Message { from, msg: Msg::Reply(reply) } => client.on_reply(self, from, reply, ctx),
-                // Nobody asks a client.
+                // Clients only handle replies.
                 Event::Message { .. } => {}
                 Event::Timer(_) => client.retry(self, ctx),
                 Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),

@@ -25,7 +25,6 @@ impl Searched for Multi {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let variant = context.variant(&Variant::ALL)?;
     let (prepare_quorum, accept_quorum) = (context.number("prepare")?, context.number("accept")?);

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -23,7 +23,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![
         ("The leader crashes", leader_crashes()),
@@ -32,7 +31,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// With the usual seed, C leads first. It comes back as a follower, and asks for what it has missed.
+/// With the default seed, C leads first. It crashes, returns as a follower, and catches up.
 fn leader_crashes() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(5), ..usual(5) };
     scenario.push(Ns::s(2), Action::Crash { node: NodeId::server(2) });
@@ -40,7 +39,7 @@ fn leader_crashes() -> Scenario {
     scenario
 }
 
-/// Two of five choose a command, so that it survives only if four take part in the next change of leaders.
+/// Two of five servers choose a command, so four are needed to elect a leader.
 fn flexible() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..usual(5) };
     scenario.params.insert("accept_quorum".to_owned(), 2.into());
@@ -48,7 +47,7 @@ fn flexible() -> Scenario {
     scenario
 }
 
-/// Two rows of three: A B C and D E F. One server of each row chooses a command, if they stand in one column.
+/// Two rows of three: A B C and D E F. The two servers of any column can choose a command.
 fn grid() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..usual(6) };
     scenario.params.insert("grid".to_owned(), 3.into());

@@ -1,4 +1,4 @@
-//! The server: accepts as an acceptor, and executes as a replica what was chosen.
+//! The server: an acceptor, and a replica that executes the chosen commands.
 
 use itertools::Itertools;
 use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Sent, Serial};
@@ -11,38 +11,33 @@ use super::leader::Role;
 use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 use super::{Lease, Multi, Variant};
 
-/// So many commands at most go out in answer to one question.
+/// The maximum number of commands in a reply to `Ask`.
 const MOST_AT_ONCE: u32 = 64;
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// It will accept nothing below this ballot, in any slot.
+    /// The server accepts no proposal below this ballot, in any slot.
     pub promised: Option<Ballot>,
-    /// What it has accepted last, by slot, as far as it does not know what is chosen.
+    /// The last accepted proposal of each slot that is not in `chosen` yet.
     pub accepted: TreeMap<Index, Proposal>,
-    /// What is chosen, from slot 1 on without a gap. Which ballot chose a command does not matter.
+    /// The chosen commands, from slot 1 and without gaps. Their ballots are not needed.
     pub chosen: Log,
-    /// A client's number for its latest request.
+    /// Client only: the serial of its latest request.
     pub serial: Serial,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Whom it follows, or whether it leads.
     pub role: Role,
-    /// How far its state machine has come.
+    /// The last slot applied to the state machine.
     pub executed: Index,
-    /// The replicated state machine.
     pub machine: Machine,
-    /// The highest round that it has heard of.
+    /// The highest round that this server has seen.
     pub round: u32,
-    /// What it knows for leases.
     pub lease: Lease,
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub multi: &'a Multi,
     pub server: &'a mut Server,
@@ -50,12 +45,12 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Multi {
-    /// A server starts, empty or from its disk. It executes again what it knows to be chosen.
+    /// Starts a server, and rebuilds its state machine from the chosen commands on disk.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Multi>) -> Server {
         let mut server = Server::default();
         let mut step = Step { multi: self, server: &mut server, ctx };
         step.execute();
-        // It may have heard a leader just before it crashed.
+        // The server may have granted a lease just before it crashed, so assume that it did.
         let kept = self.has_leases() && step.disk().promised.is_some();
         step.server.lease.heard = kept.then(|| step.ctx.monotonic());
         step.wait_for_leader();
@@ -68,12 +63,12 @@ impl Step<'_, '_> {
         self.ctx.stable()
     }
 
-    /// The first slot of which this server does not know what is chosen.
+    /// Returns the first slot whose chosen command this server does not know.
     pub(super) fn first_open(&self) -> Index {
         self.disk().chosen.last_index().next()
     }
 
-    /// Whether it has promised not to help this server to lead.
+    /// Whether an unexpired lease forbids this server to support `candidate`.
     pub(super) fn keeps_to_another(&self, candidate: NodeId) -> bool {
         self.server.keeps_to_another(self.multi, self.ctx.me(), self.ctx.monotonic(), candidate)
     }
@@ -116,7 +111,7 @@ impl Step<'_, '_> {
                     *answered = (*answered).max(*sent);
                 }
             }
-            // Servers ask no one for operations.
+            // `Reply` is for clients, and `Following` without a send time grants no lease.
             Msg::Reply(_) | Msg::Following { .. } => {}
         }
     }
@@ -125,7 +120,7 @@ impl Step<'_, '_> {
         match timer {
             Timer::Leader => self.try_to_lead(),
             Timer::Heartbeat => self.heartbeat(),
-            // Only clients set it.
+            // Only clients set this timer.
             Timer::Retry => {}
         }
     }
@@ -148,7 +143,7 @@ impl Step<'_, '_> {
         self.ctx.send(from, Msg::Promise { ballot, promise });
     }
 
-    /// All that this acceptor knows from a slot on.
+    /// Returns this acceptor's chosen and accepted commands from slot `first` on.
     pub(super) fn what_it_knows(&self, first: Index) -> Promise {
         let disk = self.disk();
         let chosen = disk.chosen.entries_from(first, u32::MAX).into_iter().map(|entry| entry.command);
@@ -172,11 +167,11 @@ impl Step<'_, '_> {
         self.learn_up_to(from, ballot, chosen);
     }
 
-    /// Whether a ballot may go on as far as this acceptor is concerned. If so, it promises not to go back behind it, and takes its
-    /// leader for the one to follow. If not, it says so: an optimisation (§2.2), but without it the leader would wait in vain.
+    /// Promises `ballot`, follows its leader and returns true, unless a higher ballot was promised. In that case sends
+    /// a `Nack`, an optimisation that saves the leader from waiting (§2.2).
     fn follows(&mut self, leader: NodeId, ballot: Ballot) -> bool {
         let promised = self.disk().promised;
-        // The deviation: the promise is forgotten as soon as somebody asks.
+        // The broken variant ignores its promise.
         let keeps_promise = !self.multi.is(Variant::AcceptOldBallot);
         if let Some(promised) = promised.filter(|&promised| promised > ballot && keeps_promise) {
             let me = self.ctx.me();
@@ -192,8 +187,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// All up to a slot is chosen. What this server has accepted in the leader's own ballot is what was chosen there; for anything
-    /// else it asks.
+    /// Learns the slots up to `chosen`. Proposals accepted in the leader's own ballot are the chosen ones. Other slots
+    /// are requested from the leader.
     fn learn_up_to(&mut self, leader: NodeId, ballot: Ballot, chosen: Index) {
         let known = |slot: &Index| {
             let proposal = self.disk().accepted.get(slot)?;
@@ -208,17 +203,19 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The answer to an `Ask` arrives. It may be so late that this server leads by now, or has been replaced again.
+    /// Handles the reply to an `Ask`. The reply may be so late that this server has since become leader, and even been
+    /// replaced.
     fn catch_up(&mut self, first: Index, commands: &[Command]) {
         let open = self.first_open();
         self.learn(first, commands);
-        // The deviation: a leader does not compare what it has learned with what it has proposed.
+        // The broken variant does not compare the learned commands with its own proposals.
         if self.first_open() > open && !self.multi.is(Variant::OverruledLeaderStays) {
             self.check_proposals(open);
         }
     }
 
-    /// These commands are chosen, from a slot on.
+    /// Appends and executes chosen commands that start at slot `first`. Skips known slots, and does nothing if there
+    /// would be a gap.
     pub(super) fn learn(&mut self, first: Index, commands: &[Command]) {
         let open = self.first_open();
         let known = open.0.saturating_sub(first.0);
@@ -235,7 +232,7 @@ impl Step<'_, '_> {
         self.execute();
     }
 
-    /// Executes what is chosen, slot by slot.
+    /// Applies newly chosen commands to the state machine, in slot order.
     pub(super) fn execute(&mut self) {
         let next = self.server.executed.next();
         for entry in self.disk().chosen.entries_from(next, u32::MAX) {
@@ -247,7 +244,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The leader that a client has asked answers it.
+    /// Replies to the client if it sent `request` to this leader.
     fn answer_if_asked(&mut self, request: &Request, outcome: ApplyResult) {
         if let Role::Leader { asked, .. } = &mut self.server.role
             && asked.remove(&(request.client, request.serial))

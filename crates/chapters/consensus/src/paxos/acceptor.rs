@@ -1,9 +1,9 @@
-//! The acceptor: remembers (§2.2).
+//! The acceptor (§2.2).
 //!
-//! It may do two things, and needs to know only two numbers for it. It may answer any `prepare` above what it has
-//! promised; and (P1a) it may accept a proposal numbered n *if and only if it has not responded to a prepare request
-//! having a number greater than n*. Both must be on disk before the answer leaves, for a proposer builds on the answer
-//! whether or not the acceptor lives on (§2.5).
+//! An acceptor stores its highest promise and its highest accepted proposal. It may answer any `prepare` that is not
+//! below its promise. It may accept a proposal numbered n *if and only if it has not responded to a prepare request
+//! having a number greater than n* (P1a). Both must be on disk before it replies, because the proposer relies on the
+//! reply even if the acceptor crashes (§2.5).
 
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
@@ -12,10 +12,9 @@ use lightcone_sim::protocol::Ctx;
 use super::messages::{Msg, Proposal};
 use super::{Paxos, Server, Stable, Variant};
 
-/// An acceptor's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
-    /// It accepts nothing below this. The same as on disk, unless a mistake keeps it from getting there.
+    /// The highest ballot promised. Equals the copy on disk, except in the variant `PromiseNotPersisted`.
     pub promised: Option<Ballot>,
 }
 
@@ -26,7 +25,7 @@ impl Acceptor {
 }
 
 impl Paxos {
-    /// Phase 1b: promise, and tell what was accepted.
+    /// Phase 1b: promises `ballot` unless a higher one was promised, and reports the last accepted proposal.
     pub(super) fn on_prepare(
         &self,
         server: &mut Server,
@@ -57,13 +56,13 @@ impl Paxos {
             return; // Asked twice: the word is given.
         }
         acceptor.promised = Some(ballot);
-        // Broken: the promise is in memory only, and a crash takes it back behind the proposer's back.
+        // The broken variant keeps the promise only in memory, so a crash loses it.
         if self.params.variant != Variant::PromiseNotPersisted {
             ctx.persist(|disk| disk.promised = Some(ballot));
         }
     }
 
-    /// Phase 2b: accept, unless something higher was promised, and tell the learners.
+    /// Phase 2b: accepts the proposal unless a higher ballot was promised, and notifies the learners.
     pub(super) fn on_accept(
         &self,
         server: &mut Server,
@@ -90,7 +89,7 @@ impl Paxos {
         self.notify_learners(server, proposal, ctx);
     }
 
-    /// §2.3: each acceptor tells each learner; and the ballot's proposer, who wants to know how it ended.
+    /// Sends `Accepted` to every learner (§2.3), and to the ballot's proposer, which also needs the outcome.
     fn notify_learners(&self, server: &mut Server, proposal: &Proposal, ctx: &mut Ctx<'_, Paxos>) {
         let accepted = Msg::Accepted { proposal: proposal.clone() };
         let proposer = proposal.ballot.proposer;

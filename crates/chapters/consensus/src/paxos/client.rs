@@ -1,4 +1,4 @@
-//! The client: wants a value chosen, and to hear which one was.
+//! The client: submits a value, and waits to learn the chosen one.
 
 use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_sim::ids::NodeId;
@@ -7,20 +7,18 @@ use lightcone_sim::protocol::Ctx;
 use super::Paxos;
 use super::messages::{Msg, Op, Ret, Timer, Value};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked to propose, and whom it asks.
     pub calls: Calls<Op>,
 }
 
 impl Client {
-    /// Each client begins with a server of its own, so that several clients make several proposers work.
+    /// Clients start with different servers, so that several proposers become active.
     pub(super) fn new(paxos: &Paxos, me: NodeId) -> Client {
         Client { calls: Calls::new(NodeId::server(me.number() % paxos.proposers.end)) }
     }
 
-    /// There is only one choice to make, so any answer answers what this client has asked.
+    /// Only one value is ever chosen, so any `Chosen` message answers the current call.
     pub(super) fn on_chosen(&mut self, paxos: &Paxos, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         self.answer(paxos, Ret::Chosen(value.clone()), ctx);
     }

@@ -28,7 +28,7 @@ pub(super) fn status(paxos: &Paxos, state: &State, stable: &Stable) -> Status {
     };
     let own = server.proposer.as_ref().and_then(|proposer| proposer.phase.ballot());
     let accepted = stable.accepted.as_ref().map(|proposal| proposal.ballot);
-    // A learner learns a value. The ballot that it has promised last need not be the one that chose it.
+    // Show no ballot once a value is learned: the last promised ballot may not be the one that chose the value.
     let ballot = own.or(promised).or(accepted).filter(|_| server.learner.learned.is_none());
     Status { role, weight, epoch: ballot.map(|ballot| paxos.number(ballot)) }
 }
@@ -89,7 +89,7 @@ pub(super) fn pictures(paxos: &Paxos, server: Option<&Server>, stable: &Stable) 
     match server.proposer.as_ref().map(|proposer| &proposer.phase) {
         Some(Phase::Prepare { ballot, promises }) => add(count("promises", promises.len()), *ballot),
         Some(Phase::Accept { proposal }) => {
-            // Phase 2 began with the promise that completed the quorum.
+            // Phase 2 starts at exactly a quorum of promises.
             add(count("promises", paxos.quorum()), proposal.ballot);
             add(
                 count("accepts", server.learner.heard.get(proposal).map_or(0, |who| who.len())),
@@ -99,7 +99,7 @@ pub(super) fn pictures(paxos: &Paxos, server: Option<&Server>, stable: &Stable) 
         _ => {}
     }
     if stable.round > 0 && server.learner.learned.is_some() {
-        // A proposer stops counting when it knows that a quorum has accepted.
+        // The counts are discarded once the value is learned, so show a full quorum.
         pictures.push(count("accepts", paxos.quorum()));
     }
     pictures.extend(server.learner.learned.iter().map(|value| Picture::value("learned", Item::new(value))));

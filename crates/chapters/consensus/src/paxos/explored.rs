@@ -13,13 +13,13 @@ use super::{Paxos, State};
 
 /// *Only a single value is chosen.*
 const AGREEMENT: &str = "agreement";
-/// What [`Milestone::about`] says of one that tells what was learned; all others tell what one acceptor accepted.
+/// The `Milestone::about` key for learned values. Every other milestone records one acceptor's acceptance.
 const LEARNED: u64 = 0;
 
 /// Some schedule lets a learner learn a value.
 const CHOSEN: &str = "a value is learned";
 
-/// What proposers are promised: the first value proposed is chosen, and all hear of that one.
+/// The sequential specification: the first proposed value is chosen, and every call returns it.
 fn consensus(contents: &mut Contents, op: &Op) -> Ret {
     let Op::Propose(value) = op;
     let chosen = contents.entry(String::new()).or_insert_with(|| value.to_string());
@@ -29,7 +29,7 @@ fn consensus(contents: &mut Contents, op: &Op) -> Ret {
 impl Explored for Paxos {
     const PROPERTIES: &'static [&'static str] = &[AGREEMENT];
     const LOOKS_AT_ALL: bool = true;
-    // Each acceptance is a milestone.
+    // Acceptances are recorded as milestones, so a violation cannot disappear later.
     const STAYS_BROKEN: bool = true;
     const SOMETIMES: &'static [&'static str] = &[CHOSEN];
     const OBJECT: Option<Object<Paxos>> = Some(consensus);
@@ -63,7 +63,7 @@ impl Explored for Paxos {
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        // Proposers are told apart by their ballots, the others only by their roles.
+        // Proposers are distinguished by their ballots. Other servers with the same roles are interchangeable.
         let others =
             (0..nodes.servers).map(NodeId::server).filter(|&node| !Self::plays(&self.proposers, node));
         let roles = |node: NodeId| (self.is_acceptor(node), Self::plays(&self.learners, node));
@@ -104,7 +104,7 @@ impl Explored for Paxos {
 
     fn always(&self, world: &World<'_, Paxos>) -> Result<(), Broken> {
         let accepted = || world.milestones.iter().filter(|milestone| milestone.about != LEARNED);
-        // A proposal is chosen once a majority has accepted it, whatever becomes of these acceptors.
+        // A proposal is chosen once a majority has accepted it, even if those acceptors later change state.
         let is_chosen = |proposal: &&&Milestone| {
             accepted().filter(|other| other.is == proposal.is).count() >= self.majority()
         };

@@ -1,10 +1,9 @@
-//! The learner: finds out what was chosen (§2.3).
+//! The learner: finds out which value was chosen (§2.3).
 //!
-//! A value is chosen at the moment at which a majority has accepted it in one ballot; nobody is there to see that
-//! moment. Learners count what acceptors tell them. A message may have been lost, so a learner that hears nothing asks;
-//! and because acceptors remember only the last proposal that they accepted, or are down, the answers may not add up to
-//! a majority even if a value is chosen. Then, as the paper has it, the learner has *a proposer issue a proposal*: the
-//! new ballot chooses what was chosen before, in front of everybody.
+//! A value is chosen once a majority has accepted it in one ballot. Learners detect this by counting `Accepted`
+//! messages. These can be lost, so a learner also polls the acceptors. The replies may show no majority even if a value
+//! is chosen, because acceptors can be down and remember only their last proposal. The learner then has *a proposer
+//! issue a proposal*, as in the paper. The new ballot chooses the same value again and notifies all learners.
 
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
@@ -15,14 +14,14 @@ use lightcone_sim::time::Ns;
 use super::messages::{Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Stable};
 
-/// A learner's memory. Nothing of it need be on disk: acceptors remember.
+/// A learner needs no durable state, since it can ask the acceptors again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Learner {
-    /// Who has accepted which proposal, as far as it heard, until it knows.
+    /// The acceptors known to have accepted each proposal. Cleared once the value is learned.
     pub heard: TreeMap<Proposal, Set<NodeId>>,
-    /// What was chosen, once it knows.
+    /// The chosen value, once known.
     pub learned: Option<Value>,
-    /// Whether it has asked before.
+    /// Whether this learner has already polled the acceptors.
     pub asked: bool,
 }
 
@@ -43,7 +42,8 @@ impl Paxos {
         ctx.set_timer(Timer::Ask, least, least + Ns(least.0 / 2));
     }
 
-    /// Asks all acceptors; if that did not help before, has a proposer issue a proposal.
+    /// Polls the acceptors. If an earlier poll found proposals but no majority, asks a proposer to start a ballot
+    /// instead.
     pub(super) fn ask(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         if server.learner.learned.is_some() {
@@ -62,7 +62,7 @@ impl Paxos {
         self.broadcast(server, &self.acceptors.clone(), &Msg::Ask, ctx);
     }
 
-    /// A learner asks what was chosen, or what was accepted here.
+    /// Answers a learner's poll with the chosen value if known, or else with the accepted proposal.
     pub(super) fn on_ask(&self, server: &mut Server, from: NodeId, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         if let Some(value) = server.learner.learned.clone() {
@@ -75,7 +75,7 @@ impl Paxos {
         }
     }
 
-    /// An acceptor has accepted a proposal. With a majority for the same one, it is chosen.
+    /// Counts an acceptance, and learns the value once a quorum has accepted the same proposal.
     pub(super) fn on_accepted(
         &self,
         server: &mut Server,
@@ -102,7 +102,7 @@ impl Paxos {
         self.learn(server, value, ctx);
     }
 
-    /// This value is chosen.
+    /// Records `value` as chosen, and stops polling and proposing.
     pub(super) fn learn(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let learner = &mut server.learner;
         if learner.learned.is_some() {

@@ -8,12 +8,10 @@ use itertools::Itertools;
 
 pub use crate::compat::paxos_messages::*;
 
-/// Something to choose.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Value(Arc<str>);
 
 impl Value {
-    /// This text as a value.
     pub fn new(text: &str) -> Value {
         Value(text.into())
     }
@@ -25,12 +23,9 @@ impl fmt::Display for Value {
     }
 }
 
-/// A value with a number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Proposal {
-    /// Its number.
     pub ballot: Ballot,
-    /// What it proposes.
     pub value: Value,
 }
 
@@ -40,19 +35,12 @@ impl fmt::Display for Proposal {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to proposer: please get this chosen. Also from a learner that cannot find out otherwise (§2.3).
-    Request {
-        /// The value.
-        value: Value,
-    },
+    /// Asks a proposer to propose `value`. Sent by a client, or by a learner whose poll found no majority (§2.3).
+    Request { value: Value },
     /// Phase 1a.
-    Prepare {
-        /// The new ballot.
-        ballot: Ballot,
-    },
+    Prepare { ballot: Ballot },
     /// Phase 1b.
     Promise {
         /// The ballot that this answers.
@@ -61,36 +49,28 @@ pub enum Msg {
         accepted: Option<Proposal>,
     },
     /// Phase 2a.
-    Accept {
-        /// What to accept.
-        proposal: Proposal,
-    },
+    Accept { proposal: Proposal },
     /// Phase 2b; and an acceptor's answer to [`Msg::Ask`].
-    Accepted {
-        /// What was accepted.
-        proposal: Proposal,
-    },
-    /// Instead of 1b or 2b: too late. An optimisation, but without it a proposer would wait in vain (§2.2, end).
+    Accepted { proposal: Proposal },
+    /// Rejects a `Prepare` or `Accept`. An optimisation that saves the proposer from waiting for its timeout (§2.2,
+    /// end).
     Nack {
         /// The ballot that this answers.
         ballot: Ballot,
-        /// What the acceptor has promised since.
+        /// The higher ballot that the acceptor has promised.
         promised: Ballot,
     },
     /// Learner to acceptors: what have you accepted (§2.3)?
     Ask,
-    /// This value is chosen: to a client, or to a learner that asked.
-    Chosen {
-        /// The value.
-        value: Value,
-    },
+    /// Reports the chosen value to a client, or to a learner that asked.
+    Chosen { value: Value },
 }
 
-/// No forged ballot has a higher round: who hears of it must still be able to begin the next.
+/// The highest round of a forged ballot. Leaves room for receivers to start higher rounds.
 const FORGED_ROUND_MAX: i64 = 1_000_000;
 
 impl Msg {
-    /// What it says about a ballot, and the value that it carries, if that is a number: what could be lied about.
+    /// Returns the fields that a Byzantine node can forge: the ballot's round, and the value if it is a number.
     pub(super) fn facts(&self) -> Vec<(&'static str, i64)> {
         let (ballot, value) = match self {
             Msg::Request { value } | Msg::Chosen { value } => (None, Some(value)),
@@ -105,7 +85,8 @@ impl Msg {
         ballot.map(|ballot| ("ballot", i64::from(ballot.round))).into_iter().chain(value).collect_vec()
     }
 
-    /// The message with another round in its ballot, or another number as its value.
+    /// Returns a copy with the fact `name` set to `number`, or `None` if there is no such fact or the number is out of
+    /// range.
     pub(super) fn with_fact(&self, name: &str, number: i64) -> Option<Msg> {
         if !self.facts().iter().any(|(fact, _)| *fact == name) {
             return None;
@@ -128,25 +109,23 @@ impl Msg {
     }
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// Proposer: the ballot has taken too long, or the back-off is over.
     Retry,
-    /// Learner: still knows nothing.
+    /// Learner: the chosen value is still unknown, so ask for it.
     Ask,
-    /// Client: still no answer.
+    /// Client: the request timed out.
     Resend,
 }
 
-/// What clients call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Get this value chosen, or hear what was chosen instead.
+    /// Proposes a value. Returns the chosen value, which may be a different one.
     Propose(Value),
 }
 
-/// Values are for reading, and stand on arrows.
+/// Values must be short enough to label arrows in the diagram.
 const VALUE_CHARS_MAX: usize = 40;
 
 impl fmt::Display for Op {
@@ -171,10 +150,9 @@ impl FromStr for Op {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// This value was chosen, which need not be the one proposed.
+    /// The chosen value, which may differ from the proposed one.
     Chosen(Value),
 }
 

@@ -1,40 +1,42 @@
 //! Single-decree Paxos, after Lamport, *Paxos Made Simple* (2001); section numbers below are that paper's.
 //!
-//! A group of processes has to choose **one** value out of those that were proposed, and never two, though messages get
-//! lost, overtake one another and arrive twice, and processes stop and start again (§2.1).
+//! A group of processes must choose exactly **one** of the proposed values, although messages can be lost, reordered or
+//! duplicated, and processes can crash and restart (§2.1).
 //!
-//! The first idea is a majority: any two majorities share a member, so if a value counts as *chosen* once a majority of
-//! acceptors has accepted it, that shared member stands between any two choices. The second idea is that one try is not
-//! enough: with three proposers and three acceptors each may accept another value, and there is no majority. So
-//! acceptors must be able to accept again, and something must see to it that what they accept later is what was chosen
-//! before. That something is §2.2's P2c, and all of the protocol is there to maintain it:
+//! A value is *chosen* once a majority of acceptors has accepted it. Any two majorities share a member. One attempt is
+//! not always enough: three acceptors may each accept a different value. So acceptors must be able to accept again, and
+//! any later proposal must carry the value already chosen. The protocol ensures this by maintaining invariant P2c of
+//! §2.2:
 //!
-//! > For any v and n, if a proposal with value v and number n is issued, then there is a set S consisting of a majority
-//! > of acceptors such that either (a) no acceptor in S has accepted any proposal numbered less than n, or (b) v is the
-//! > value of the highest-numbered proposal among all proposals numbered less than n accepted by the acceptors in S.
+//! > For any v and n, if a proposal with value v and number n is issued, then there is a set S consisting of a
+//! > majority of acceptors such that either (a) no acceptor in S has accepted any proposal numbered less than n, or
+//! > (b) v is the value of the highest-numbered proposal among all proposals numbered less than n accepted by the
+//! > acceptors in S.
 //!
-//! To issue a proposal, a proposer must therefore know what acceptors *have* accepted, and, because the future cannot
-//! be known, have them *promise* to accept nothing with a smaller number. Hence two phases:
+//! A proposer must therefore learn which proposals the acceptors *have* accepted, and make them *promise* not to accept
+//! any more with a lower number. Hence two phases:
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
 //! | 1a | proposer | acceptors | `prepare n` | promise me to accept nothing below n; what have you accepted? |
-//! | 1b | acceptor | proposer | `promise n` | I promise; and this, if any, is the highest proposal that I accepted |
-//! | 2a | proposer | acceptors | `accept n v` | accept v: the value of the highest proposal promised with, else my own |
-//! | 2b | acceptor | learners | `accepted n v` | I accepted it, for I have promised nothing above n |
+//! | 1b | acceptor | proposer | `promise n` | I promise; here is the highest proposal that I accepted, if any |
+//! | 2a | proposer | acceptors | `accept n v` | accept v: the value of the highest reported proposal, or else my own |
+//! | 2b | acceptor | learners | `accepted n v` | I accepted it, since I have promised nothing above n |
 //!
-//! Where to find what:
+//! Modules:
 //!
-//! - [`proposer`]: phases 1a and 2a, numbers that are never used twice, giving up on a ballot and trying again (§2.2, §2.4);
-//! - [`acceptor`]: phases 1b and 2b, and what has to be on disk before an answer leaves (§2.2, §2.5);
-//! - [`learner`]: how a chosen value becomes known, late learners included (§2.3);
-//! - [`client`]: who wants something chosen, and asks elsewhere if it hears nothing;
-//! - [`monitors`]: agreement and validity, watched from outside.
+//! - [`proposer`]: phases 1a and 2a, unique ballots, and retries (§2.2, §2.4);
+//! - [`acceptor`]: phases 1b and 2b, and the state that must be on disk before a reply (§2.2, §2.5);
+//! - [`learner`]: learning the chosen value, also after a restart (§2.3);
+//! - [`client`]: submits a value, and retries with another server on timeout;
+//! - [`monitors`]: checks agreement and validity.
 //!
-//! A server may play any of the three roles or all of them, which it does by default (§2.5). What a server says to
-//! itself it says at once, without a message. Proposers may duel for ever (§2.4): each prepares a higher number before
-//! the other's proposal is accepted. Nothing bad ever comes of it, but nothing gets chosen either, and no protocol can
-//! rule that out (Fischer, Lynch and Paterson); a random back-off makes it unlikely to last.
+//! By default every server plays all three roles (§2.5). A server handles messages to itself directly, without the
+//! network.
+//!
+//! Proposers can duel forever (§2.4): each prepares a higher ballot before the other's proposal is accepted. This is
+//! safe, but no value is chosen, and no protocol can rule that out (Fischer, Lynch and Paterson). Random back-off makes
+//! a long duel unlikely.
 
 use std::ops::Range;
 
@@ -86,20 +88,18 @@ params! {
 variants! {
     /// Correct Paxos, or one of its well-known mistakes.
     pub enum Variant {
-        /// As in the paper.
         Correct,
-        /// Acceptors keep promises in memory only, so that a crash makes them break their word.
+        /// Acceptors keep promises only in memory, and forget them in a crash.
         PromiseNotPersisted,
-        /// Proposers propose their own value whatever phase 1 told them.
+        /// Proposers ignore the accepted proposals reported in phase 1.
         IgnoreAccepted,
-        /// One acceptor less than a majority is taken for a quorum.
+        /// A quorum is one acceptor short of a majority.
         QuorumTooSmall,
-        /// A proposer that is free to choose proposes a value that nobody asked for.
+        /// A proposer that is free to choose proposes a value that no client asked for.
         InventValue,
     }
 }
 
-/// Single-decree Paxos for one set of parameters and servers.
 #[derive(Clone, Debug)]
 pub struct Paxos {
     params: Params,
@@ -108,34 +108,31 @@ pub struct Paxos {
     learners: Range<u16>,
 }
 
-/// What a server keeps on disk: of the roles that it does not play, nothing.
+/// A server's durable state. The fields of roles that it does not play keep their defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Proposer: the round of its latest ballot, 0 at first, so that no ballot is used for two proposals (§2.5).
     pub round: u32,
-    /// Acceptor: it will accept nothing below this.
+    /// Acceptor: the highest ballot promised. Lower ballots are rejected.
     pub promised: Option<Ballot>,
     /// Acceptor: the highest proposal that it has accepted.
     pub accepted: Option<Proposal>,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server, in one, two or three roles.
     Server(Server),
-    /// A client.
     Client(Client),
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// If it proposes.
+    /// `None` if this server is not a proposer.
     pub proposer: Option<Proposer>,
-    /// If it accepts.
+    /// `None` if this server is not an acceptor.
     pub acceptor: Option<Acceptor>,
-    /// Every server counts what it hears: a proposer, too, wants to know how its own ballots end.
+    /// Present on every server, because proposers also need the outcome of their ballots.
     pub learner: Learner,
 }
 
@@ -148,44 +145,44 @@ impl Paxos {
         !node.is_client() && role.contains(&node.number())
     }
 
-    /// Whether this node accepts proposals.
     pub fn is_acceptor(&self, node: NodeId) -> bool {
         Self::plays(&self.acceptors, node)
     }
 
-    /// How many acceptors are a majority.
+    /// Returns the size of a majority of the acceptors.
     pub fn majority(&self) -> usize {
         self.acceptors.len() / 2 + 1
     }
 
-    /// How many acceptors proposers and learners take for a majority.
+    /// Returns the quorum size in use: a majority, except in the variant `QuorumTooSmall`.
     pub fn quorum(&self) -> usize {
         match self.params.variant {
-            // Broken: two such quorums need not share a member, so neither hears of the other.
+            // Broken: two such quorums need not share a member.
             Variant::QuorumTooSmall => (self.majority() - 1).max(1),
             _ => self.majority(),
         }
     }
 
-    /// A ballot as one number, as the paper has it: different proposers draw from disjoint sets of numbers (§2.5).
+    /// Encodes a ballot as the paper's proposal number. Different proposers get disjoint sets of numbers (§2.5).
     pub fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
         round * self.proposers.len() as u64 + u64::from(ballot.proposer.number()) + 1
     }
 
-    /// The ballot of this number.
+    /// The inverse of `number`.
     fn ballot(&self, number: u64) -> Ballot {
         let proposers = (self.proposers.len() as u64).max(1);
         let (round, proposer) = (number.saturating_sub(1) / proposers, number.saturating_sub(1) % proposers);
         Ballot { round: round as u32 + 1, proposer: NodeId::server(proposer as u16) }
     }
 
-    /// Sends; what a server tells itself needs no message.
+    /// Sends `msg`, or handles it directly if `to` is this server.
     fn send(&self, server: &mut Server, to: NodeId, msg: Msg, ctx: &mut Ctx<'_, Paxos>) {
         if to == ctx.me() { self.receive(server, to, &msg, ctx) } else { ctx.send(to, msg) }
     }
 
-    /// Sends to all of a role: to the others first, so that no answer of its own comes before the question to them.
+    /// Sends `msg` to all servers with a role. This server handles its own copy last, so that `msg` is sent before any
+    /// reaction to it.
     fn broadcast(&self, server: &mut Server, role: &Range<u16>, msg: &Msg, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         for to in Self::range(role).filter(|&to| to != me) {
@@ -196,7 +193,6 @@ impl Paxos {
         }
     }
 
-    /// Each message goes to the role that it is for.
     fn receive(&self, server: &mut Server, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Paxos>) {
         match msg {
             Msg::Request { value } => self.on_request(server, from, value, ctx),
@@ -211,7 +207,7 @@ impl Paxos {
     }
 }
 
-/// The servers that play a role: so many, from this one on, as far as there are enough.
+/// Returns a range of `count` servers (0 means all) that starts at `first`, or earlier if it would not fit.
 fn role(name: &str, count: u16, first: u16, servers: u16) -> Result<Range<u16>, String> {
     if count > servers {
         return Err(format!(
@@ -297,7 +293,7 @@ impl Protocol for Paxos {
             (State::Client(client), Event::Op { id, op, at }) => {
                 client.submit_call(self, Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx)
             }
-            // Whatever else arrives is for a role that this node does not play.
+            // Other events are for roles that this node does not have.
             _ => {}
         }
     }

@@ -4,7 +4,7 @@ use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 
 use super::{Params, Paxos, Variant};
 
-/// The variants of Paxos, by number.
+/// Indexed by the `variant` setting.
 const VARIANTS: [Variant; 4] =
     [Variant::Correct, Variant::PromiseNotPersisted, Variant::IgnoreAccepted, Variant::QuorumTooSmall];
 
@@ -25,7 +25,6 @@ impl Searched for Paxos {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let variant = context.variant(&VARIANTS)?;
     let params = Params { variant, proposers: context.number("proposers")?, ..Params::default() };

@@ -10,21 +10,20 @@ use super::{Paxos, Stable, State};
 
 /// *Only a single value is chosen*: at most one value is ever accepted by a majority in one ballot, or learned.
 ///
-/// Acceptances are history: an acceptor that goes on to accept something else, or loses its disk, has still accepted.
+/// An acceptance still counts if the acceptor later accepts another proposal or loses its disk.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
     /// The latest proposal on each acceptor's disk.
     last: Map<NodeId, Proposal>,
-    /// Who ever accepted what, and where.
+    /// The acceptors that have ever accepted each proposal, with the event in which they did.
     accepted: Map<Proposal, Map<NodeId, EventId>>,
-    /// What each server knew last.
+    /// The value that each server had learned when last observed.
     learned: Map<NodeId, Value>,
-    /// The first decision.
     first: Option<Decision>,
     broken: bool,
 }
 
-/// A value that was chosen, or that someone takes for chosen.
+/// A value that a majority accepted, or that a server learned.
 #[derive(Clone, Debug)]
 struct Decision {
     value: Value,
@@ -33,7 +32,7 @@ struct Decision {
 }
 
 impl Agreement {
-    /// If an acceptor has newly accepted, and a majority now has: the decision.
+    /// Returns a decision if this event accepts a proposal and that proposal has a majority.
     fn newly_chosen(&mut self, seen: &Seen<'_, Paxos>) -> Option<Decision> {
         let node = seen.event.node;
         let proposal = seen.stable.accepted.as_ref();
@@ -62,7 +61,7 @@ impl Agreement {
         })
     }
 
-    /// If a server has newly learned a value: the decision that it believes in.
+    /// Returns a decision if a server learns a value in this event.
     fn newly_learned(&mut self, seen: &Seen<'_, Paxos>) -> Option<Decision> {
         let node = seen.event.node;
         let learned = learned(seen);
@@ -117,7 +116,7 @@ impl Monitor<Paxos> for Agreement {
     }
 }
 
-/// *Only a value that has been proposed may be chosen*: whatever is accepted or learned, a client asked for.
+/// *Only a value that has been proposed may be chosen*: every accepted or learned value came from a client.
 #[derive(Clone, Debug, Default)]
 pub struct Validity {
     proposed: Set<Value>,

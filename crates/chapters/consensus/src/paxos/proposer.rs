@@ -1,9 +1,8 @@
 //! The proposer: issues numbered proposals (§2.2).
 //!
-//! Phase 1 learns what this proposer is still free to propose, phase 2 proposes it. If a phase takes too long, or an
-//! acceptor says that a higher ballot is on its way, the proposer gives this ballot up, which it may do at any time, and
-//! tries again with a higher number after a while. The while is random: two proposers that try again at once only push
-//! one another aside for ever (§2.4).
+//! Phase 1 finds a value that is safe to propose, and phase 2 proposes it. If a phase times out, or an acceptor reports
+//! a higher ballot, the proposer abandons its ballot, which is always safe, and retries with a higher one. The delay is
+//! random, because two proposers that retry immediately could preempt each other forever (§2.4).
 
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
@@ -14,45 +13,38 @@ use lightcone_sim::time::Ns;
 use super::messages::{Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Variant};
 
-/// A proposer's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Proposer {
-    /// What it would like to see chosen: what its first client asked for.
+    /// The value of the first request. Proposed unless phase 1 reports an accepted value.
     pub wish: Option<Value>,
-    /// Who is to hear what was chosen.
+    /// The nodes to notify once a value is chosen.
     pub waiting: Set<NodeId>,
-    /// What it is doing.
     pub phase: Phase,
-    /// The highest round that it has been turned down for.
+    /// The highest round reported in a `Nack`.
     pub seen: u32,
-    /// How often in a row it has been turned down.
+    /// The number of rejected ballots. Determines the back-off.
     pub turned_down: u32,
 }
 
-/// What a proposer is doing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// Nothing: nobody wants anything, or all is decided.
+    /// No request has arrived, or the value is already chosen.
     #[default]
     Idle,
     /// Phase 1: collects promises.
     Prepare {
-        /// The ballot.
         ballot: Ballot,
-        /// Who has promised, and what each had accepted.
+        /// The acceptors that have promised, each with its highest accepted proposal.
         promises: Map<NodeId, Option<Proposal>>,
     },
     /// Phase 2: has proposed, and waits for a majority to accept.
-    Accept {
-        /// What it proposed.
-        proposal: Proposal,
-    },
-    /// Was turned down, and lets another go first.
+    Accept { proposal: Proposal },
+    /// Waiting to retry after a rejected ballot.
     BackOff,
 }
 
 impl Phase {
-    /// The ballot under way.
+    /// Returns the ballot in progress.
     pub fn ballot(&self) -> Option<Ballot> {
         match self {
             Phase::Idle | Phase::BackOff => None,
@@ -62,11 +54,11 @@ impl Phase {
     }
 }
 
-/// The back-off grows with the number of failures, but not for ever.
+/// The number of rejections after which the back-off stops growing.
 const BACK_OFF_STEPS_MAX: u32 = 8;
 
 impl Paxos {
-    /// Someone wants a value chosen.
+    /// Starts a ballot for `value`, unless a value is already chosen or being proposed.
     pub(super) fn on_request(
         &self,
         server: &mut Server,
@@ -93,7 +85,7 @@ impl Paxos {
         self.prepare(server, ctx);
     }
 
-    /// Phase 1a: a new number, and a question to all acceptors.
+    /// Phase 1a: picks a new ballot and sends `Prepare` to all acceptors.
     fn prepare(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         let promised = server.acceptor.as_ref().and_then(|acceptor| acceptor.promised);
@@ -114,7 +106,7 @@ impl Paxos {
         ctx.set_timer(Timer::Retry, least, least + Ns(least.0 / 2));
     }
 
-    /// Phase 2a: once a majority has promised, propose the value that phase 1 leaves us.
+    /// Records a promise, and starts phase 2a once a quorum has promised.
     pub(super) fn on_promise(
         &self,
         server: &mut Server,
@@ -154,7 +146,7 @@ impl Paxos {
         let me = ctx.me();
         let highest = promises.values().flatten().max_by_key(|proposal| proposal.ballot);
         match (self.params.variant, highest) {
-            // Broken: what others have accepted may be chosen already.
+            // Broken: the accepted value may already be chosen.
             (Variant::IgnoreAccepted, Some(proposal)) => {
                 ctx.note(|| {
                     format!(
@@ -164,7 +156,7 @@ impl Paxos {
                 });
                 wish.clone()
             }
-            // Broken: nobody asked for this.
+            // Broken: no client proposed this value.
             (Variant::InventValue, None) => {
                 ctx.note(|| {
                     format!(
@@ -193,7 +185,7 @@ impl Paxos {
         }
     }
 
-    /// An acceptor has promised someone a higher number: this ballot is lost. Step back for a random while.
+    /// Abandons the rejected ballot, and backs off for a random time.
     pub(super) fn on_nack(
         &self,
         server: &mut Server,
@@ -215,7 +207,7 @@ impl Paxos {
         ctx.set_timer(Timer::Retry, least, most);
     }
 
-    /// The ballot took too long, or the back-off is over.
+    /// Starts a higher ballot after a timeout or a back-off.
     pub(super) fn on_retry(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         let Some(proposer) = &server.proposer else { return };
@@ -230,7 +222,7 @@ impl Paxos {
         self.prepare(server, ctx);
     }
 
-    /// It is known what was chosen: nothing is left to propose, and those who asked hear of it.
+    /// Stops proposing, and sends the chosen value to all waiting nodes.
     pub(super) fn settle(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let Some(proposer) = &mut server.proposer else { return };
         if proposer.wish.take().is_some() {

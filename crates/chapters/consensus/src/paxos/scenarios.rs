@@ -1,7 +1,7 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 //!
-//! Where a story hangs on who hears what first, every message takes 20 ms: then a proposer that is asked at 100 ms
-//! prepares at 120, has its promises at 160, proposes, and everybody has heard of it by 200.
+//! Examples that depend on message order use a constant latency of 20 ms. For a call at 100 ms, the proposer then
+//! prepares at 120 ms and proposes at 160 ms, and all servers have learned the value by 200 ms.
 
 use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -17,8 +17,8 @@ const C: NodeId = NodeId::server(2);
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);
 
-/// Two clients want different things of different servers at nearly the same time; and they keep asking for more,
-/// only to hear that what is chosen is chosen.
+/// Two clients propose different values to different servers at nearly the same time. Their later proposals all return
+/// the chosen value.
 pub(super) fn default(nodes: Option<u16>) -> Scenario {
     let mut scenario = two_wishes(nodes.unwrap_or(3), Ns::ms(100), Ns::ms(105));
     scenario.workload = Workload {
@@ -44,7 +44,7 @@ fn two_wishes(nodes: u16, tea_at: Ns, coffee_at: Ns) -> Scenario {
     scenario
 }
 
-/// Two wishes at three servers, every message taking 20 ms.
+/// Two proposals and three servers, with a constant latency of 20 ms.
 fn steady(tea_ms: u64, coffee_ms: u64, until: Ns) -> Scenario {
     let mut scenario = two_wishes(3, Ns::ms(tea_ms), Ns::ms(coffee_ms));
     scenario.network.latency = Latency::Constant(Ns::ms(20));
@@ -86,14 +86,14 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// Hardly any back-off: each prepare comes just in time to spoil the other's accept, again and again.
+/// With almost no back-off, each proposer's `Prepare` repeatedly preempts the other's `Accept`.
 fn duel() -> Scenario {
     let mut scenario = two_wishes(3, Ns::ms(100), Ns::ms(105));
     set(&mut scenario, "back_off", Ns::ms(1).0);
     Scenario { seed: 12, until: Ns::s(2), ..scenario }
 }
 
-/// Nothing arrives and no timer fires until a person says so. Both wishes are there from the start.
+/// Both clients propose at time 0. Messages and timers are held until the user releases them.
 fn duel_by_hand() -> Scenario {
     let mut scenario = two_wishes(3, Ns::ZERO, Ns::ZERO);
     scenario.push(Ns::ZERO, Action::HoldAll { on: true });
@@ -104,13 +104,13 @@ fn duel_by_hand() -> Scenario {
 /// have been chosen, and gets tea chosen.
 fn survives() -> Scenario {
     let mut scenario = steady(100, 300, Ns::s(5));
-    // A's first promise completes phase 1: it sets a timer, sends `accept` to B, and is gone.
+    // The first promise from a peer completes A's phase 1. A sets a timer, sends `accept` to B, and crashes.
     scenario.push(Ns::ms(160), Action::CrashInside { event: EventId { node: A, index: 3 }, after: 2 });
     scenario.push(Ns::s(2), Action::Recover { node: A });
     scenario
 }
 
-/// C has promised, and is down when tea is chosen. It starts again, asks, and knows.
+/// C promises, but is down when tea is chosen. After its restart, it learns the value by asking.
 fn late_learner() -> Scenario {
     let mut scenario = steady(100, 2_500, Ns::s(4));
     down(&mut scenario, C, 150, 2_000);
@@ -129,7 +129,7 @@ fn roles_apart() -> Scenario {
     Scenario { until: Ns::s(3), ..scenario }
 }
 
-/// A and B choose tea without C. Then A is down, and B forgets what it accepted: nobody is left to tell C.
+/// A and B choose tea without C. Then A crashes and B loses its disk, so no live acceptor can report tea to C.
 fn amnesia() -> Scenario {
     let mut scenario = steady(100, 1_000, Ns::s(4));
     part(&mut scenario, 0, &[&[A, B], &[C]], 900);
@@ -139,7 +139,7 @@ fn amnesia() -> Scenario {
     scenario
 }
 
-/// B promises A, then C; crashes; and accepts from A what its promise to C forbids.
+/// B promises A's ballot and then C's higher one. After a crash, B accepts A's proposal, which breaks its promise to C.
 fn promise_forgotten() -> Scenario {
     let mut scenario = steady(100, 110, Ns::s(2));
     part(&mut scenario, 0, &[&[A], &[C]], 500);
@@ -147,21 +147,21 @@ fn promise_forgotten() -> Scenario {
     with(scenario, Variant::PromiseNotPersisted)
 }
 
-/// A and B choose tea without C. B tells C in its promise, but C has its own mind.
+/// A and B choose tea without C. B reports this in its promise, but C proposes coffee anyway.
 fn ignores() -> Scenario {
     let mut scenario = steady(100, 910, Ns::s(2));
     part(&mut scenario, 0, &[&[A, B], &[C]], 900);
     with(scenario, Variant::IgnoreAccepted)
 }
 
-/// Two of five think that they are enough.
+/// With a quorum of two out of five, both sides of a partition choose a value.
 fn small_quorum() -> Scenario {
     let mut scenario = two_wishes(5, Ns::ms(100), Ns::ms(105));
     part(&mut scenario, 0, &[&[A, B], &[C, D, E]], 1_000);
     with(Scenario { until: Ns::s(3), ..scenario }, Variant::QuorumTooSmall)
 }
 
-/// A proposer that may propose what it likes proposes what nobody likes.
+/// A proposer that is free to choose proposes a value that no client asked for.
 fn invents() -> Scenario {
     with(steady(100, 2_000, Ns::s(3)), Variant::InventValue)
 }

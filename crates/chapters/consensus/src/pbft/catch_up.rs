@@ -1,5 +1,7 @@
-//! Checkpoints (§4.3), and messages that were lost. The paper assumes that messages are repeated until they arrive (§2). Here a
-//! replica that misses something says how far it is, and the others repeat what it lacks.
+//! Checkpoints (§4.3) and retransmission.
+//!
+//! The paper assumes that messages are resent until they arrive (§2). Here a stalled replica broadcasts its progress,
+//! and the others resend the messages that it lacks.
 
 use itertools::Itertools;
 use lightcone_kit::digest::Digest;
@@ -9,18 +11,19 @@ use lightcone_sim::ids::NodeId;
 use super::messages::{Msg, Proposal, digest};
 use super::replica::Step;
 
-/// So many numbers at most are repeated at a time.
+/// The maximum number of requests to retransmit at once.
 const MOST_AT_ONCE: u32 = 16;
 
 impl Step<'_, '_> {
-    /// The replica has executed all requests up to a checkpoint.
+    /// Announces a checkpoint after executing request `n`.
     pub(super) fn take_checkpoint(&mut self, n: Index) {
         let digest = self.disk().executed.last_digest();
         self.broadcast(&Msg::Checkpoint { n, digest });
         self.checkpoint(self.ctx.me(), n, digest);
     }
 
-    /// A checkpoint is *stable* if a quorum has the same state there. Messages about earlier requests are deleted.
+    /// Records a replica's checkpoint. Once a quorum reports the same digest, the checkpoint is *stable*, and messages
+    /// up to it are discarded.
     pub(super) fn checkpoint(&mut self, from: NodeId, n: Index, digest: Digest) {
         if self.replica.checkpoints.get(&from).is_some_and(|(known, _)| *known >= n) {
             return;
@@ -46,7 +49,7 @@ impl Step<'_, '_> {
         self.propose_waiting();
     }
 
-    /// Something is missing for too long.
+    /// Broadcasts this replica's progress to request retransmission, and repeats its `ViewChange` if one is pending.
     pub(super) fn say_status(&mut self) {
         let (view, executed) = (self.disk().view, self.disk().executed.last_index());
         self.broadcast(&Msg::Status { view, executed });
@@ -56,7 +59,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Somebody misses something.
+    /// Handles a `Status` by resending the messages that its sender lacks.
     pub(super) fn status(&mut self, from: NodeId, view: u64, executed: Index) {
         let disk = self.disk();
         let (mine, is_changing) = (disk.view, disk.is_changing);
@@ -67,8 +70,8 @@ impl Step<'_, '_> {
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
         }
         if is_changing || view < mine {
-            // It wants to leave that view, or has left it. Resending its messages promises nothing new, and replicas still
-            // in that view may need them: too few may want to leave it.
+            // This replica has left the sender's view, or is leaving it. Resending old messages promises nothing new,
+            // and replicas still in that view may need them if too few want a view change.
             self.say_again(from, view, executed);
             return self.show_view(from);
         }
@@ -78,7 +81,8 @@ impl Step<'_, '_> {
         self.say_again(from, view, executed);
     }
 
-    /// What it has executed is committed in every view. It says so where it has not taken part: it may be the only honest one that knows.
+    /// Sends a `Commit` in `view` for each executed request that this replica did not prepare in that view. An executed
+    /// request is committed in every view, and this may be the only honest replica that knows of it.
     fn commit_done(&mut self, to: NodeId, view: u64, first: Index, commands: &[Command]) {
         for (command, n) in commands.iter().zip(first.0..).map(|(command, n)| (command, Index(n))) {
             let disk = self.disk();
@@ -91,7 +95,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Repeats what it has said about the numbers of a view.
+    /// Resends this replica's messages of `view` for the requests after `executed`.
     fn say_again(&mut self, to: NodeId, view: u64, executed: Index) {
         let proposals = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
         let proposals = proposals.filter(|(_, proposal)| proposal.view == view);
@@ -110,7 +114,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Somebody says what it has executed.
+    /// Records the requests that another replica claims to have executed, and executes those with f + 1 matching
+    /// reports.
     pub(super) fn reported(&mut self, from: NodeId, first: Index, commands: &[Command]) {
         let executed = self.disk().executed.last_index();
         for (command, n) in commands.iter().zip(first.0..) {
@@ -124,7 +129,7 @@ impl Step<'_, '_> {
         self.replica.reports = open.map(|(who, command)| (*who, command.clone())).collect();
     }
 
-    /// What f + 1 replicas say that they have executed under a number: one of them is honest.
+    /// Returns the command that f + 1 replicas claim to have executed at `n`. At least one of them is honest.
     pub(super) fn vouched(&self, n: Index) -> Option<Command> {
         let reports = self.replica.reports.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
         let reports = reports.map(|(_, command)| command).collect_vec();

@@ -1,5 +1,5 @@
-//! A client (§4.1): asks the primary, and accepts a result that f + 1 replicas agree on. If it hears too little, it asks
-//! all of them.
+//! The client (§4.1): sends its request to the primary, and accepts a result that f + 1 replicas agree on. After a
+//! timeout, it sends the request to all replicas.
 
 use std::sync::Arc;
 
@@ -14,14 +14,12 @@ use lightcone_sim::sorted::Map;
 use super::Pbft;
 use super::messages::{Msg, Timer};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The request under way.
+    /// The request in progress.
     pub request: Option<Arc<Request>>,
-    /// What replicas have replied to it, each with its view.
+    /// Each replica's view and result for the current request.
     pub replies: Map<NodeId, (u64, ApplyResult)>,
 }
 
@@ -48,7 +46,7 @@ impl Client {
         let Some(view) = reached_by(views, enough) else {
             return ctx.note(|| format!("{from} could be faulty: {me} waits for {enough} matching replies."));
         };
-        // An honest replica is in this view, or in a later one.
+        // At least one honest replica has reached `view`, so use that view's primary.
         self.calls.redirect(Some(pbft.primary(view)), usize::from(pbft.servers));
         match outcome {
             ApplyResult::Done(ret) => {
@@ -79,14 +77,14 @@ impl Caller<Pbft> for Client {
         self.request.clone().map(Msg::Request)
     }
 
-    /// The number is on disk before it is sent, so that it is never used twice. The paper has a timestamp instead.
+    /// Persists the serial before it is sent, so that it is never reused. The paper uses a timestamp instead.
     fn prepare(&mut self, _: &Pbft, ctx: &mut Ctx<'_, Pbft>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);
         self.replies = Map::new();
     }
 
-    /// The primary may be down, or lie.
+    /// The retry goes to all replicas, since the primary may be down or Byzantine.
     fn prepare_retry(&mut self, _: &Pbft, _: NodeId, ctx: &mut Ctx<'_, Pbft>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} has too few replies, and sends the request to all replicas."));

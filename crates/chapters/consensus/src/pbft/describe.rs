@@ -13,7 +13,7 @@ use super::replica::votes;
 use super::{Pbft, Proposal, Replica, Stable, State};
 use crate::drawn;
 
-/// How many entries of a long log are shown.
+/// The maximum number of log entries or keys to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(pbft: &Pbft, state: &State, stable: &Stable) -> Status {
@@ -65,7 +65,7 @@ fn or_dash(text: Option<String>) -> String {
     text.unwrap_or_else(|| "–".to_owned())
 }
 
-/// A stretch of what a replica has executed.
+/// Returns up to `count` executed entries after index `before`.
 pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let length = stable.executed.last_index().0;
     let item = |index| {

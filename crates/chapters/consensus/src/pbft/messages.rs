@@ -7,130 +7,105 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
 
-/// The digest of a request.
 pub(super) fn digest(command: &Command) -> Digest {
     Digest::of(command)
 }
 
-/// A request with the view in which it has got its number.
+/// A request, with the view in which it was assigned its sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
-    /// The view.
     pub view: u64,
-    /// The request's digest.
     pub digest: Digest,
-    /// The request, or nothing at all (§4.4).
+    /// A client request, or the null request of §4.4.
     pub command: Command,
 }
 
-/// A certificate: 2f + 1 replicas were told that this request has this number. The paper's set P has the `PrePrepare` and 2f
-/// signed `Prepare`. Here nobody can invent one.
+/// A prepared certificate: a quorum has accepted this request for this sequence number. In the paper's set P, it
+/// consists of the `PrePrepare` and 2f signed `Prepare` messages. Here the simulator rules out forgery.
 pub type Prepared = (Index, Proposal);
 
-/// A replica wants another view (§4.4).
+/// A replica's request for a view change (§4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ViewChange {
-    /// Which.
+    /// The requested view.
     pub view: u64,
-    /// Its last stable checkpoint. The paper adds 2f + 1 signatures as a proof.
+    /// The sender's last stable checkpoint. The paper adds 2f + 1 signatures as a proof.
     pub checkpoint: Index,
-    /// What it has prepared since then: P.
+    /// The requests prepared since the checkpoint (P in the paper).
     pub prepared: Vec<Prepared>,
 }
 
-/// A new primary begins its view (§4.4).
+/// A new primary's announcement of its view (§4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct NewView {
-    /// Which.
     pub view: u64,
-    /// The messages that made it the primary, signed by their senders: V.
+    /// A quorum's `ViewChange` messages, with their senders (V in the paper).
     pub proofs: Vec<(NodeId, Arc<ViewChange>)>,
-    /// What follows from them: the requests that keep their numbers: O.
+    /// The requests that keep their sequence numbers, derived from `proofs` (O in the paper).
     pub commands: Vec<(Index, Command)>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks for an operation.
     Request(Arc<Request>),
-    /// The primary gives a request its number.
+    /// The primary assigns sequence number `n` to a request.
     PrePrepare {
-        /// The view.
         view: u64,
-        /// The number.
         n: Index,
-        /// The request's digest.
         digest: Digest,
-        /// The request.
         command: Command,
     },
-    /// A backup was told so.
+    /// A backup has accepted the `PrePrepare` for `n`.
     Prepare {
-        /// The view.
         view: u64,
-        /// The number.
         n: Index,
-        /// The request's digest.
         digest: Digest,
     },
-    /// A quorum was told so.
+    /// The sender has prepared request `n`: a quorum has accepted the same `PrePrepare`.
     Commit {
-        /// The view.
         view: u64,
-        /// The number.
         n: Index,
-        /// The request's digest.
         digest: Digest,
     },
     /// A replica has executed a request.
     Reply {
-        /// Its view.
         view: u64,
-        /// The request's number among those of its client.
+        /// The serial of the request that this answers.
         serial: Serial,
-        /// What came of it.
         outcome: ApplyResult,
     },
-    /// A replica has executed all requests up to this one (§4.3).
+    /// The sender has executed all requests up to `n` (§4.3).
     Checkpoint {
-        /// The last request.
         n: Index,
-        /// A digest of all of them.
+        /// The digest of the executed log up to `n`.
         digest: Digest,
     },
-    /// A replica wants another primary.
     ViewChange(Arc<ViewChange>),
-    /// The new primary begins.
     NewView(Arc<NewView>),
-    /// A replica misses something, and tells how far it is.
+    /// A stalled replica reports its progress, to request retransmission.
     Status {
-        /// Its view.
         view: u64,
-        /// The last request that it has executed.
+        /// The sequence number of the sender's last executed request.
         executed: Index,
     },
-    /// The sender has executed these requests.
+    /// The sender has executed `commands`, starting at sequence number `n`.
     Executed {
-        /// The number of the first one.
         n: Index,
-        /// The requests.
         commands: Vec<Command>,
     },
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A backup has waited long enough for the primary.
+    /// The primary has made no progress in time, so start a view change.
     Primary,
-    /// Something is missing for too long: messages may have been lost.
+    /// The replica is stalled, so request retransmission.
     Repeat,
-    /// A client has waited long enough for replies.
+    /// A client's request timed out.
     Retry,
 }
 
-/// The numbers that a sender could lie about.
+/// Returns the fields that a Byzantine sender can forge.
 pub(super) fn facts(msg: &Msg) -> Vec<(&'static str, i64)> {
     let number = |index: Index| index.0 as i64;
     match msg {
@@ -143,7 +118,7 @@ pub(super) fn facts(msg: &Msg) -> Vec<(&'static str, i64)> {
             value.parse().map(|value| ("result", value)).into_iter().collect_vec()
         }
         Msg::Checkpoint { n, digest } => vec![("n", number(*n)), ("digest", digest.0 as i64)],
-        // Certificates can be left out.
+        // A Byzantine sender can omit certificates by lowering this count.
         Msg::ViewChange(change) => vec![("prepared", change.prepared.len() as i64)],
         Msg::NewView(new) => vec![("requests", new.commands.len() as i64)],
         Msg::Executed { n, .. } => vec![("n", number(*n))],
@@ -151,7 +126,7 @@ pub(super) fn facts(msg: &Msg) -> Vec<(&'static str, i64)> {
     }
 }
 
-/// The message with another number.
+/// Returns a copy with the fact `name` set to `value`, or `None` if that cannot be forged.
 pub(super) fn with_fact(msg: &Msg, name: &str, value: i64) -> Option<Msg> {
     let mut msg = msg.clone();
     let count = usize::try_from(value).ok();

@@ -1,9 +1,10 @@
-//! Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999): a replicated state machine that bears replicas that lie.
+//! Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999): a replicated state machine that tolerates
+//! replicas that lie.
 //!
 //! # The idea
 //!
-//! Of 3f + 1 replicas, f may do anything. One replica is the **primary** of a *view*, and gives each request its number. It may lie:
-//! so the others compare what it has told them before they believe it.
+//! Of 3f + 1 replicas, f may behave arbitrarily. One replica is the **primary** of a *view*, and assigns each request a
+//! sequence number. The primary may lie, so the other replicas compare its messages before they act on them.
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
@@ -13,35 +14,38 @@
 //! | 4 | all | all | `Commit` | 2f + 1 of us were told the same |
 //! | 5 | all | client | `Reply` | done. f + 1 equal replies convince the client |
 //!
-//! Two groups of 2f + 1 have f + 1 members in common, and one of these is honest. So no two requests get the same number in one
-//! view. `Commit` carries this over to the next view: when a replica executes a request, 2f + 1 remember that it was *prepared*.
+//! Two groups of 2f + 1 have f + 1 members in common, and one of these is honest. So no two requests get the same
+//! number in one view. `Commit` carries this over to the next view: when a replica executes a request, 2f + 1 remember
+//! that it was *prepared*.
 //!
 //! # A primary that lies or is down
 //!
-//! Backups that wait too long for a request call a **view change** (§4.4). The next replica in line is the new primary. It shows the
-//! 2f + 1 `ViewChange` messages that made it one, and everybody works out from them which requests keep their numbers.
+//! Backups that wait too long for a request call a **view change** (§4.4). The next replica in line becomes the
+//! primary. It broadcasts 2f + 1 `ViewChange` messages as proof, and every replica derives from them which requests
+//! keep their numbers.
 //!
-//! In the paper the primary has no timer. Here it has one if it lacks a request that another replica has executed, and a third one
-//! has left the view: without the primary, too few may ask for the view change.
+//! In the paper the primary has no timer. Here it has one if it lacks a request that another replica has executed, and
+//! a third replica has left the view: without the primary, too few may ask for the view change.
 //!
-//! # What is modelled plainly
+//! # Simplifications
 //!
-//! - A *signature* is a promise of the engine. Lies change numbers in messages ([`Protocol::facts`]). They never change who sent
-//!   a message, what a client asked for, or what a message of somebody else says that is passed on.
-//! - So a replica that lies can leave certificates out of its `ViewChange`, and cannot invent any.
-//! - A *digest* is a 64-bit hash of the request. A liar can say a wrong one.
+//! - The simulator stands in for *signatures*. A Byzantine node can change numbers in its messages
+//!   ([`Protocol::facts`]), but cannot forge a sender, a client's request, or a forwarded message.
+//! - So a Byzantine replica can omit certificates from its `ViewChange`, but cannot invent any.
+//! - A *digest* is a 64-bit hash of the request. A Byzantine node can send a wrong one.
 //!
-//! # What is on disk
+//! # Durable state
 //!
-//! The paper counts a replica that has lost its memory as faulty. Here replicas keep on disk what they have accepted, prepared and
-//! executed, **before** they say so, and a crash costs nothing but time.
+//! The paper counts a replica that has lost its memory as faulty. Here replicas persist accepted, prepared and executed
+//! requests **before** they announce them, so a crash only causes a delay.
 //!
-//! # How many are enough
+//! # Quorums
 //!
-//! A quorum is all but f. [`Params::faulty`] may be too much for the number of replicas: with 3f of them, two quorums may have only
-//! liars in common, and two requests get the same number.
+//! A quorum is all but f replicas. [`Params::faulty`] can be set too high: with only 3f replicas, two quorums may share
+//! no honest member, and two requests can get the same number.
 //!
-//! Where to find what: `replica.rs` has the three phases, `view_change.rs` §4.4, `catch_up.rs` checkpoints (§4.3) and repetitions.
+//! Files: `replica.rs` has the three phases, `view_change.rs` has §4.4, and `catch_up.rs` has checkpoints (§4.3) and
+//! retransmission.
 
 mod catch_up;
 mod client;
@@ -69,9 +73,10 @@ pub use client::Client;
 pub use messages::{Msg, NewView, Prepared, Proposal, Timer, ViewChange};
 pub use replica::{Replica, Stable};
 
-/// Replicas compare their states after so many requests (§4.3).
+/// The number of requests between checkpoints (§4.3).
 const CHECKPOINT: u64 = 10;
-/// So many numbers are in use at a time: a primary that lies cannot use up all numbers (§4.2).
+/// The distance between the low and high water marks. Keeps a faulty primary from exhausting the sequence numbers
+/// (§4.2).
 const WINDOW: u64 = 4 * CHECKPOINT;
 
 params! {
@@ -90,32 +95,27 @@ params! {
 }
 
 variants! {
-    /// PBFT, or PBFT without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// There is no third phase: a replica executes what is prepared.
+        /// A replica executes a request as soon as it is prepared, without waiting for commits.
         NoCommit,
-        /// A backup takes over whatever a new primary says, and does not work it out for itself.
+        /// A backup accepts a `NewView` without verifying it.
         TrustNewPrimary,
         /// A client believes the first reply.
         FirstReply,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Pbft {
     params: Params,
     servers: u16,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A replica.
     Replica(Box<Replica>),
-    /// A client.
     Client(Client),
 }
 
@@ -124,20 +124,19 @@ impl Pbft {
         self.params.variant == variant
     }
 
-    /// How many replicas may lie: f.
+    /// Returns f, the number of Byzantine replicas to tolerate.
     pub fn faulty(&self) -> usize {
         let most = self.servers.saturating_sub(1) / 3;
         usize::from(if self.params.faulty == 0 { most } else { self.params.faulty })
     }
 
-    /// How many answers a replica waits for: all but f. With 3f + 1 replicas these are 2f + 1.
+    /// Returns the quorum size: all but f replicas, which is 2f + 1 out of 3f + 1.
     pub fn quorum(&self) -> usize {
         usize::from(self.servers) - self.faulty()
     }
 
-    /// How many matching replies a client waits for.
+    /// Returns the number of matching replies that a client waits for.
     fn replies_needed(&self) -> usize {
-        // The deviation: one reply is enough.
         if self.is(Variant::FirstReply) { 1 } else { self.faulty() + 1 }
     }
 
@@ -206,7 +205,7 @@ impl Protocol for Pbft {
                 Event::Message { from, msg: Msg::Reply { view, serial, outcome } } => {
                     client.on_reply(self, from, (*view, *serial, outcome), ctx);
                 }
-                // Nobody asks a client.
+                // Clients only handle replies.
                 Event::Message { .. } => {}
                 Event::Timer(_) => client.retry(self, ctx),
                 Event::Op { id, op, at } => {
@@ -221,7 +220,7 @@ impl Protocol for Pbft {
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        // Colours begin with 1, and views with 0.
+        // Epochs start at 1, and views at 0.
         format!("view {}", epoch.saturating_sub(1))
     }
 

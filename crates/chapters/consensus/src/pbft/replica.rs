@@ -13,58 +13,53 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::{CHECKPOINT, Pbft, Variant, WINDOW};
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The view that the replica is in, or wants to be in.
     pub view: u64,
-    /// Whether it waits for that view's primary to begin. Until then it takes part in nothing else.
+    /// Whether the replica is waiting for the `NewView` of `view`. Until then it accepts no proposals.
     pub is_changing: bool,
-    /// How its view has begun, for those who have missed it.
+    /// The last accepted `NewView`, kept for replicas that missed it.
     pub new_view: Option<Arc<NewView>>,
     /// Proposals received from this view's primary, by number.
     pub accepted: TreeMap<Index, Proposal>,
-    /// Proposals that a quorum received, by number, each from the last view in which it did.
+    /// Prepared proposals by sequence number, each from the latest view in which it was prepared.
     pub prepared: TreeMap<Index, Proposal>,
-    /// What it has executed.
     pub executed: Log,
     /// A quorum has executed all up to this number: the last stable checkpoint (§4.3).
     pub checkpoint: Index,
-    /// A client's number for its latest request.
+    /// Client only: the serial of its latest request.
     pub serial: Serial,
 }
 
-/// Who has said what about a number: the view and the digest.
+/// Maps a sequence number and a voter to the view and digest voted for.
 pub type Votes = Map<(Index, NodeId), (u64, Digest)>;
 
-/// What a crash takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its own name, to know whether it is the primary.
     pub me: NodeId,
-    /// The replicated state machine.
     pub machine: Machine,
-    /// Requests that it knows of and has not executed.
+    /// Requests received but not yet executed.
     pub waiting: Map<(NodeId, Serial), Arc<Request>>,
-    /// The backups' prepare votes, including its own.
+    /// The prepare votes, including this replica's own.
     pub prepares: Votes,
-    /// Who knows that a quorum was told so.
+    /// The commit votes, including this replica's own.
     pub commits: Votes,
     /// The last checkpoint of each replica.
     pub checkpoints: Map<NodeId, (Index, Digest)>,
     /// The last view that each replica asked for.
     pub view_changes: Map<NodeId, Arc<ViewChange>>,
-    /// What others say that they have executed.
+    /// The commands that other replicas claim to have executed.
     pub reports: Map<(Index, NodeId), Command>,
-    /// How often in a row it has wanted another view: it waits twice as long each time.
+    /// The number of view changes since the last progress. Each doubles the timeout, up to a limit.
     pub attempts: u32,
-    /// Whether its timer for the primary runs.
+    /// Whether `Timer::Primary` is set.
     pub is_timing: bool,
-    /// Whether its timer for lost messages runs.
+    /// Whether `Timer::Repeat` is set.
     pub is_repeating: bool,
 }
 
-/// One activation of a replica.
+/// The context in which a replica handles one event.
 pub(super) struct Step<'a, 'c> {
     pub pbft: &'a Pbft,
     pub replica: &'a mut Replica,
@@ -90,7 +85,6 @@ impl Replica {
 }
 
 impl Pbft {
-    /// A replica starts, empty or from its disk.
     pub(super) fn boot_replica(&self, ctx: &mut Ctx<'_, Pbft>) -> Replica {
         let mut replica = Replica::new(ctx.me());
         let mut step = Step { pbft: self, replica: &mut replica, ctx };
@@ -114,12 +108,12 @@ impl Step<'_, '_> {
         self.pbft.primary(self.disk().view) == self.ctx.me()
     }
 
-    /// Whether it takes part in a view: `Some`.
+    /// Returns the current view, or `None` during a view change.
     fn view(&self) -> Option<u64> {
         (!self.disk().is_changing).then_some(self.disk().view)
     }
 
-    /// Whether a number may be in use: between the low and the high water mark (§4.2).
+    /// Whether `n` lies between the low and high water marks (§4.2).
     fn is_in_window(&self, n: Index) -> bool {
         let low = self.disk().checkpoint.0;
         n.0 > low && n.0 <= low + WINDOW
@@ -133,7 +127,7 @@ impl Step<'_, '_> {
         if *disk == Stable::default() {
             return;
         }
-        // Its own words count again.
+        // Restore this replica's own prepare and commit votes.
         let (me, view) = (self.ctx.me(), disk.view);
         let vote = |(n, proposal): (&Index, &Proposal)| ((*n, me), (proposal.view, proposal.digest));
         let prepares = disk.accepted.iter().map(vote).collect();
@@ -155,7 +149,7 @@ impl Step<'_, '_> {
                 self.replica.is_repeating = false;
                 self.say_status();
             }
-            // Only clients are asked for operations.
+            // Only clients get these events.
             Event::Timer(Timer::Retry) | Event::Op { .. } => {}
         }
         self.set_timers();
@@ -164,7 +158,7 @@ impl Step<'_, '_> {
     fn on_message(&mut self, from: NodeId, msg: &Msg) {
         match msg {
             Msg::Request(request) => self.request(from, request),
-            // Clients have no say in the rest.
+            // Clients may only send requests.
             _ if from.is_client() => {}
             Msg::PrePrepare { view, n, digest, command } => {
                 self.pre_prepare(
@@ -174,7 +168,7 @@ impl Step<'_, '_> {
                 );
             }
             Msg::Prepare { view, n, digest } => {
-                // The primary has spoken with its `PrePrepare`.
+                // The primary's `PrePrepare` already counts as its vote.
                 if from != self.pbft.primary(*view) && self.may_count(*view, *n) {
                     count(&mut self.replica.prepares, (*n, from), (*view, *digest));
                     self.advance(*n);
@@ -191,7 +185,7 @@ impl Step<'_, '_> {
             Msg::NewView(new) => self.new_view(from, new),
             Msg::Status { view, executed } => self.status(from, *view, *executed),
             Msg::Executed { n, commands } => self.reported(from, *n, commands),
-            // Replicas ask no one for operations.
+            // Replies are for clients.
             Msg::Reply { .. } => {}
         }
     }
@@ -200,7 +194,7 @@ impl Step<'_, '_> {
         view >= self.disk().view && self.is_in_window(n)
     }
 
-    /// A client asks, or a backup passes it on (§4.1).
+    /// Handles a request from a client, or one forwarded by a backup (§4.1).
     fn request(&mut self, from: NodeId, request: &Arc<Request>) {
         let me = self.ctx.me();
         if let Some(outcome) = self.replica.machine.executed(request) {
@@ -220,7 +214,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The primary gives numbers to all requests that have none.
+    /// At the primary, assigns sequence numbers to all waiting requests that have none.
     pub(super) fn propose_waiting(&mut self) {
         let Some(view) = self.view().filter(|_| self.is_primary()) else { return };
         let disk = self.disk();
@@ -249,8 +243,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The primary says which request has number n. The backup accepts it if it has accepted no other one with this number
-    /// in this view (§4.2).
+    /// Accepts the primary's proposal for `n`, unless this backup has already accepted one for `n` in this view (§4.2).
     fn pre_prepare(&mut self, from: NodeId, n: Index, proposal: Proposal) {
         let me = self.ctx.me();
         let view = proposal.view;
@@ -278,14 +271,14 @@ impl Step<'_, '_> {
         self.prepare(view, n, digest);
     }
 
-    /// A backup tells all what the primary has told it.
+    /// Records and broadcasts this backup's `Prepare`.
     pub(super) fn prepare(&mut self, view: u64, n: Index, digest: Digest) {
         self.replica.prepares.insert((n, self.ctx.me()), (view, digest));
         self.broadcast(&Msg::Prepare { view, n, digest });
         self.advance(n);
     }
 
-    /// *prepared*: the primary and enough backups say the same (§4.2). Then the replica tells all that it knows.
+    /// Broadcasts `Commit` once request `n` is *prepared*: the primary and the agreeing backups form a quorum (§4.2).
     pub(super) fn advance(&mut self, n: Index) {
         let disk = self.disk();
         let Some(proposal) = disk.accepted.get(&n).filter(|_| !disk.is_changing).cloned() else { return };
@@ -293,7 +286,8 @@ impl Step<'_, '_> {
         let (view, digest) = (proposal.view, proposal.digest);
         let primary = self.pbft.primary(view);
         let others = votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
-        // What it has executed is committed, and no view can change it. It may be the only one that others can ask.
+        // An executed request is committed in every view, so it needs no new quorum. This replica may be the only one
+        // that can confirm it.
         let is_done =
             disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);
         if !is_known && (is_done || 1 + others >= self.pbft.quorum()) {
@@ -304,11 +298,11 @@ impl Step<'_, '_> {
         self.execute();
     }
 
-    /// *committed-local*: a quorum knows that a quorum was told so (§4.2).
+    /// Returns request `n` if it is *committed-local*: prepared here, with a quorum of matching commits (§4.2).
     fn committed(&self, n: Index) -> Option<Command> {
         let Proposal { view, digest, command } = self.disk().prepared.get(&n)?;
         let enough = votes(&self.replica.commits, n, (*view, *digest)).count() >= self.pbft.quorum();
-        // The deviation: to be prepared is enough.
+        // The broken variant does not wait for commits.
         (enough || self.pbft.is(Variant::NoCommit)).then(|| command.clone())
     }
 
@@ -321,7 +315,8 @@ impl Step<'_, '_> {
             self.ctx.persist(|disk| disk.executed.push(command.clone()));
             let outcome = self.perform(&command);
             if let (Command::Client(request), Some(outcome)) = (&command, outcome) {
-                // A client that has restarted may have left earlier requests behind. No primary proposes them any more.
+                // Also drop this client's earlier requests. It may have abandoned them in a restart, and no primary
+                // will propose them.
                 let done = self
                     .replica
                     .waiting
@@ -355,13 +350,13 @@ impl Step<'_, '_> {
     }
 }
 
-/// Who has said this about a number.
+/// Returns the replicas that voted for the given view and digest at `n`.
 pub(super) fn votes(votes: &Votes, n: Index, what: (u64, Digest)) -> impl Iterator<Item = NodeId> + '_ {
     let all = votes.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
     all.filter(move |(_, said)| **said == what).map(|((_, node), _)| *node)
 }
 
-/// Notes what somebody says about a number. The word of a later view counts.
+/// Records a vote. An existing vote is only replaced by one from a later view.
 fn count(votes: &mut Votes, who: (Index, NodeId), (view, digest): (u64, Digest)) {
     if votes.get(&who).is_none_or(|(before, _)| *before < view) {
         votes.insert(who, (view, digest));

@@ -1,4 +1,4 @@
-//! Another primary (§4.4).
+//! View changes, which replace the primary (§4.4).
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use super::Variant;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::replica::Step;
 
-/// The longest that waiting is doubled.
+/// The maximum number of times that the view change timeout doubles.
 const MOST_DOUBLINGS: u32 = 3;
 
-/// Which requests keep their numbers, and the last stable checkpoint: what follows from a quorum's `ViewChange` messages. Numbers
-/// in between that nobody has prepared get a request that does nothing.
+/// Computes, from a quorum's `ViewChange` messages, the latest stable checkpoint and the requests that keep their
+/// sequence numbers. Gaps are filled with no-ops.
 pub(super) fn outcome(proofs: &[(NodeId, Arc<ViewChange>)]) -> (Index, Vec<(Index, Command)>) {
     let checkpoint = proofs.iter().map(|(_, change)| change.checkpoint).max().unwrap_or_default();
     let mut found: Map<Index, &Proposal> = Map::new();
@@ -32,25 +32,25 @@ pub(super) fn outcome(proofs: &[(NodeId, Arc<ViewChange>)]) -> (Index, Vec<(Inde
 }
 
 impl Step<'_, '_> {
-    /// How many replicas want this view, or a later one.
+    /// Returns the number of replicas that have requested `view` or a later one.
     fn wanting(&self, view: u64) -> usize {
         self.replica.view_changes.values().filter(|change| change.view >= view).count()
     }
 
-    /// Whether one replica has executed what this one cannot, and another has left the view. Backups that have executed never time
-    /// out, so a view change may need the primary's own request for it.
+    /// Whether some replica has executed a request that this one lacks, and some replica has left the view. Up-to-date
+    /// backups never time out, so the view change may need the primary's vote.
     fn is_stranded(&self) -> bool {
         let (view, executed) = (self.disk().view, self.disk().executed.last_index());
         self.wanting(view.saturating_add(1)) > 0 && self.replica.reports.keys().any(|(n, _)| *n > executed)
     }
 
-    /// Sets or stops the timers, as the state wants it.
+    /// Starts or cancels the view change and retransmission timers to match the current state.
     pub(super) fn set_timers(&mut self) {
         let disk = self.disk();
         let is_behind = disk.accepted.get_max().is_some_and(|(n, _)| *n > disk.executed.last_index())
             || disk.checkpoint > disk.executed.last_index();
         let misses = !self.replica.waiting.is_empty() || disk.is_changing || is_behind;
-        // A new primary gets time once a quorum wants it (§4.5.2). Before that, nobody could begin.
+        // Time the new primary only once a quorum has requested its view (§4.5.2). It cannot start earlier.
         let waits = if disk.is_changing {
             self.wanting(disk.view) >= self.pbft.quorum()
         } else {
@@ -72,7 +72,7 @@ impl Step<'_, '_> {
         (self.replica.is_timing, self.replica.is_repeating) = (waits, misses);
     }
 
-    /// A request is not executed, or a new primary does not begin.
+    /// Requests the next view after a timeout waiting for an execution or a `NewView`.
     pub(super) fn on_no_progress(&mut self) {
         let me = self.ctx.me();
         self.replica.is_timing = false;
@@ -82,7 +82,6 @@ impl Step<'_, '_> {
         self.change_to(view + 1);
     }
 
-    /// What this replica has to say to a new primary.
     pub(super) fn own_view_change(&self, view: u64) -> Arc<ViewChange> {
         let disk = self.disk();
         let prepared = disk.prepared.iter().filter(|(n, _)| **n > disk.checkpoint);
@@ -90,7 +89,7 @@ impl Step<'_, '_> {
         Arc::new(ViewChange { view, checkpoint: disk.checkpoint, prepared })
     }
 
-    /// Leaves the view. From here on, the replica accepts nothing before a new view has begun.
+    /// Leaves the current view and requests `view`. The replica accepts no proposals until a new view starts.
     fn change_to(&mut self, view: u64) {
         self.ctx.persist(|disk| (disk.view, disk.is_changing) = (view, true));
         self.replica.attempts += 1;
@@ -103,7 +102,7 @@ impl Step<'_, '_> {
         self.begin_view();
     }
 
-    /// Somebody wants another view.
+    /// Handles another replica's `ViewChange`.
     pub(super) fn view_change(&mut self, from: NodeId, change: &Arc<ViewChange>) {
         let me = self.ctx.me();
         let disk = self.disk();
@@ -114,7 +113,8 @@ impl Step<'_, '_> {
             return;
         }
         self.replica.view_changes.insert(from, change.clone());
-        // One of f + 1 is honest: the replica joins them, though its own timer still runs (§4.5.2).
+        // If f + 1 replicas request a later view, one of them is honest, so join without waiting for the timeout
+        // (§4.5.2).
         let later = self.replica.view_changes.values().map(|change| change.view);
         let later = later.filter(|view| *view > self.disk().view).collect_vec();
         if let Some(view) = reached_by(later, self.pbft.faulty() + 1) {
@@ -128,7 +128,7 @@ impl Step<'_, '_> {
         self.begin_view();
     }
 
-    /// The new primary begins when a quorum wants it.
+    /// At the new primary, broadcasts `NewView` once a quorum has requested the view.
     fn begin_view(&mut self) {
         let (view, quorum) = (self.disk().view, self.pbft.quorum());
         if !self.disk().is_changing || !self.is_primary() {
@@ -144,7 +144,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A new primary begins. The proofs are valid no matter which replica forwards this.
+    /// Verifies a `NewView` and enters its view. The proofs are valid no matter which replica forwards the message.
     pub(super) fn new_view(&mut self, from: NodeId, new: &Arc<NewView>) {
         let disk = self.disk();
         if new.view < disk.view || (new.view == disk.view && !disk.is_changing) {
@@ -153,7 +153,7 @@ impl Step<'_, '_> {
         let is_proven = new.proofs.len() >= self.pbft.quorum()
             && new.proofs.iter().all(|(_, change)| change.view == new.view);
         let is_right = is_proven && outcome(&new.proofs).1 == new.commands;
-        // The deviation: nobody checks the new primary.
+        // The broken variant accepts an invalid `NewView`.
         if !is_right && !self.pbft.is(Variant::TrustNewPrimary) {
             return self
                 .ctx
@@ -187,7 +187,7 @@ impl Step<'_, '_> {
         self.propose_waiting();
     }
 
-    /// Shows how the view has begun to somebody who has missed it.
+    /// Sends the current view's `NewView` to a replica that missed it.
     pub(super) fn show_view(&mut self, to: NodeId) {
         if let Some(new) = self.disk().new_view.clone().filter(|new| new.view == self.disk().view) {
             self.ctx.send(to, Msg::NewView(new));

@@ -1,10 +1,10 @@
-//! CheckQuorum: a leader that a majority does not answer steps down (Ongaro, *Consensus: Bridging Theory and Practice*, 2014,
-//! §6.2), and a server that hears a leader helps nobody to depose it (§4.2.3).
+//! CheckQuorum: a leader steps down if no majority answers it (Ongaro, *Consensus: Bridging Theory and Practice*, 2014,
+//! §6.2), and a server that has recently heard from a leader ignores vote requests (§4.2.3).
 //!
-//! The two belong together. Servers that keep to a leader which hears nobody would never get another one.
+//! The second rule needs the first. Otherwise a leader that can send but not receive would block elections forever.
 //!
-//! The dissertation has the second rule as a part of PreVote. Here, as in etcd, it comes with `check_quorum`: PreVote alone
-//! compares logs.
+//! The dissertation makes the second rule part of PreVote. Here, as in etcd, it comes with `check_quorum`, and PreVote
+//! alone only compares logs.
 
 use lightcone_kit::quorum::{Vote, majority};
 use lightcone_sim::ids::NodeId;
@@ -15,7 +15,7 @@ use super::server::Step;
 use super::state::Role;
 
 impl Raft {
-    /// Whether servers keep to a leader that they have heard of late. Leases need it, too.
+    /// Whether servers ignore vote requests after recently hearing from a leader. Leases also need this rule.
     pub(super) fn keeps_to_leader(&self) -> bool {
         self.params.check_quorum || self.has_leases()
     }
@@ -43,7 +43,7 @@ impl Step<'_, '_> {
         self.become_follower(None);
     }
 
-    /// A follower has answered this leader.
+    /// Marks `follower` as active for the next quorum check.
     pub(super) fn has_answered(&mut self, follower: NodeId) {
         if self.raft.params.check_quorum
             && let Some(progress) = self.progress(follower)
@@ -52,8 +52,9 @@ impl Step<'_, '_> {
         }
     }
 
-    /// "If a server receives a RequestVote request within the minimum election timeout of hearing from a current leader, it
-    /// does not update its term or grant its vote" (§4.2.3). A leader hears itself.
+    /// "If a server receives a RequestVote request within the minimum election timeout of hearing from a current
+    /// leader, it does not update its term or grant its vote" (§4.2.3). Returns true if the request must be ignored.
+    /// With CheckQuorum, the leader always ignores it.
     pub(super) fn stays_with_leader(&mut self, from: NodeId) -> bool {
         let (me, now, patience) = (self.me(), self.ctx.monotonic(), self.raft.params.election_timeout_min);
         if self.raft.params.check_quorum && self.is_leader() {

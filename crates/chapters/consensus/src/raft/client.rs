@@ -1,4 +1,4 @@
-//! A client (§8): numbers its requests, finds the leader, and asks again until it is answered.
+//! The client (§8): numbers its requests, finds the leader, and retries until it gets a reply.
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::replicated::{ApplyResult, Op};
@@ -10,8 +10,7 @@ use super::state::Client;
 use super::{Raft, Variant};
 
 impl Raft {
-    /// A client starts with nothing to do. Its operations of before a crash are gone: whether they were executed, it
-    /// never learns.
+    /// A client starts with no calls. It never learns the outcome of calls that were pending when it crashed.
     pub(super) fn boot_client(&self, ctx: &Ctx<'_, Raft>) -> Client {
         let servers = ctx.server_count().max(1);
         let first = usize::from(ctx.me().number()) % servers;
@@ -86,14 +85,14 @@ impl Caller<Raft> for Client {
         self.request.clone().map(Msg::Request)
     }
 
-    /// The number is on disk before it is sent, so that it is never used twice.
+    /// Persists the serial before it is sent, so that it is never reused.
     fn prepare(&mut self, _: &Raft, ctx: &mut Ctx<'_, Raft>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);
     }
 
     /// "If the leader crashes, client requests will time out; clients then try again with randomly-chosen servers"
-    /// (§8); here, with the servers in turn.
+    /// (§8). This client tries the servers in turn.
     fn prepare_retry(&mut self, raft: &Raft, silent: NodeId, ctx: &mut Ctx<'_, Raft>) {
         let next = self.calls.server();
         let then = if raft.is(Variant::NoSessions) {

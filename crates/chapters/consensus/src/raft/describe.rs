@@ -1,4 +1,4 @@
-//! Raft for readers: roles and colours, the inspector's fields, and messages in a teacher's words.
+//! Raft: text for lanes, arrows and the inspector.
 
 use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, command_text};
 use lightcone_sim::ids::NodeId;
@@ -10,10 +10,10 @@ use super::messages::{
 };
 use super::state::{Client, Progress, Role, Server, Stable, State};
 
-/// How many entries of a long log are shown.
+/// The maximum number of log entries to show.
 const LOG_SHOWN: u64 = 20;
 
-/// How many keys are shown.
+/// The maximum number of keys to show.
 const KEYS_SHOWN: usize = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -88,13 +88,14 @@ fn server_view(raft: &Raft, server: &Server, stable: &Stable) -> View {
     View { log, log_before, ..view }
 }
 
-/// The end of a log, and how many entries stand before it.
+/// Returns the last entries of `log`, and the number of entries before them.
 pub(super) fn last_items(log: &Log, commit_index: Index) -> (Vec<LogItem>, u64) {
     let before = log.last_index().0.saturating_sub(LOG_SHOWN).max(log.discarded().0);
     (items(log, commit_index, before, LOG_SHOWN), before)
 }
 
-/// A stretch of a server's log. What it knows to be committed is in memory, and lost in a crash.
+/// Returns up to `count` entries after index `before`. The commit index is volatile, so a crashed server shows no entry
+/// as committed.
 pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u64) -> LogView {
     let (commit_index, last_applied) = match state {
         Some(State::Server(server)) => (server.commit_index, server.last_applied),
@@ -138,7 +139,8 @@ fn list(items: impl Iterator<Item = impl ToString>) -> String {
     items.map(|item| item.to_string()).collect::<Vec<_>>().join(" ")
 }
 
-/// A leader's numbers for the others. The leader is the one that it voted for.
+/// Formats one `Progress` field for each follower. Callers pass `voted_for` as `me`, since a leader has voted for
+/// itself.
 fn peers(progress: &[Progress], me: Option<NodeId>, number: impl Fn(&Progress) -> Index) -> String {
     let servers = (0..).map(NodeId::server).zip(progress);
     list(servers.filter(|&(server, _)| Some(server) != me).map(|(peer, p)| format!("{peer}:{}", number(p))))
@@ -191,7 +193,6 @@ pub(super) fn describe(msg: &Msg) -> MsgView {
     }
 }
 
-/// How far a candidate's log goes.
 fn end_of_log(rpc: &RequestVote) -> String {
     match rpc.last_log_index {
         Index(0) => "its log is empty".to_owned(),

@@ -11,7 +11,7 @@ use super::server::Step;
 use super::state::{Progress, Role};
 
 impl Step<'_, '_> {
-    /// Waits afresh, for a randomised time so that votes seldom split (§5.2).
+    /// Uses a random timeout, so that split votes are rare (§5.2).
     pub(super) fn reset_election_timer(&mut self) {
         let params = &self.raft.params;
         self.ctx.set_timer(Timer::Election, params.election_timeout_min, params.election_timeout_max);
@@ -21,12 +21,12 @@ impl Step<'_, '_> {
     /// candidate: convert to candidate"; and a candidate starts over (Figure 2).
     pub(super) fn election_timeout(&mut self) {
         if self.is_leader() {
-            // Without CheckQuorum a leader has no such timer.
+            // A leader only has an election timer with CheckQuorum.
             self.check_quorum();
         } else if !self.may_lead() {
             let me = self.me();
             self.ctx.note(|| format!("{me} has no vote: it waits for a leader that adds it (§4.2.1)."));
-            // Clients that it sent to the last leader would never find the next one.
+            // Forget the old leader, or clients redirected to it would never find the next one.
             self.become_follower(None);
         } else if self.raft.params.pre_vote {
             self.ask_for_pre_votes();
@@ -35,8 +35,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// "On conversion to candidate, start election: increment currentTerm, vote for self, reset election timer, send RequestVote
-    /// RPCs to all other servers" (Figure 2). It may be told to by the leader.
+    /// "On conversion to candidate, start election: increment currentTerm, vote for self, reset election timer, send
+    /// RequestVote RPCs to all other servers" (Figure 2). `is_told` is true in a leadership transfer.
     pub(super) fn call_election(&mut self, is_told: bool) {
         let (me, term) = (self.me(), self.term().next());
         let again = matches!(self.server.role, Role::Candidate { .. });
@@ -64,7 +64,6 @@ impl Step<'_, '_> {
         self.count_votes();
     }
 
-    /// What a candidate says of itself.
     pub(super) fn vote_request(&self, term: Term) -> RequestVote {
         RequestVote {
             term,
@@ -110,7 +109,7 @@ impl Step<'_, '_> {
         }
         let (index, last_term) = (self.log().last_index(), self.log().last_term());
         let up_to_date = self.log().is_no_newer_than(rpc.last_log_term, rpc.last_log_index);
-        // The deviation: the log is not looked at, and a leader may lack what is committed.
+        // The broken variant skips the log check, so a leader may lack committed entries.
         if !up_to_date && !self.raft.is(Variant::VoteWithoutLogCheck) {
             self.ctx.note(|| {
                 format!(
@@ -132,7 +131,6 @@ impl Step<'_, '_> {
         true
     }
 
-    /// A vote comes in.
     pub(super) fn request_vote_reply(&mut self, from: NodeId, reply: &RequestVoteReply) {
         let this_term = reply.term == self.term();
         let is_server = self.ctx.servers().any(|server| server == from);
@@ -188,7 +186,7 @@ impl Step<'_, '_> {
         self.plan_transfer();
         let uncommitted = self.server.commit_index.next();
         if self.raft.is(Variant::LeaderTruncates) && uncommitted <= last {
-            // The deviation: a new leader throws away what it does not know to be committed. It may be committed.
+            // The broken variant deletes the entries above its commit index, although they may be committed.
             self.ctx.persist(|disk| disk.log.delete_from(uncommitted));
         }
         if self.raft.params.noop {

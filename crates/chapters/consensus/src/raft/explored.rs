@@ -1,4 +1,4 @@
-//! What Raft promises of every state (Figure 3), for whoever goes through all of them.
+//! Raft's invariants (Figure 3) for the explorer.
 
 use lightcone_kit::digest::Digest;
 use lightcone_kit::replicated::{Command, Index, Serial, Term, command_text, store};
@@ -26,20 +26,20 @@ const ELECTED: &str = "a leader is elected";
 /// Some schedule commits an entry.
 const COMMITTED: &str = "an entry is committed";
 
-/// What PreVote is for: no server enters a term that no candidate has begun (dissertation, §9.6).
+/// With PreVote, a server only enters terms that a candidate has started (dissertation, §9.6).
 const NO_NEEDLESS_TERM: &str = "no needless term";
-/// What sessions are for: no request is executed a second time (§8).
+/// Client sessions ensure that no request is executed twice (§8).
 const EXECUTED_ONCE: &str = "executed once";
 
-/// [`Milestone::about`] of a term that a candidate has begun; otherwise it tells of a term that a server has entered.
+/// A flag in `Milestone::about`: set if the server started the term as a candidate, clear if it only entered the term.
 const BEGUN: u64 = 1 << 63;
 
-/// What a read that goes past the log promises: nothing is missing that was done before it began (dissertation, §6.4).
+/// A read that bypasses the log sees every operation that completed before the read began (dissertation, §6.4).
 const NO_STALE_READ: &str = "no stale read";
-/// [`Milestone::about`] of a read that was answered without the log; otherwise it tells of an entry that was executed.
+/// A flag in `Milestone::about`: set for a read that bypassed the log, clear for an applied entry.
 const LOCALLY: u64 = 1 << 63;
 
-/// A request, and how far the log was executed with it, for [`Milestone::about`].
+/// Packs a request's client, serial and log index into a `Milestone::about` key.
 fn request(client: NodeId, serial: Serial, index: Index) -> u64 {
     u64::from(client.number()) << 48 | (serial.0 & 0xffff) << 32 | index.0 & 0xffff_ffff
 }
@@ -51,7 +51,7 @@ fn server(local: &Local<Raft>) -> Option<&Server> {
     }
 }
 
-/// What stands at an index of a server's log: a digest of it alone, and its text.
+/// Returns the digest and text of the entry at `index`. The digest does not cover earlier entries.
 fn entry(stable: &Stable, index: u64) -> Option<(u64, String)> {
     let entry = stable.log.get(Index(index))?;
     let text = format!("{} of term {}", command_text(&entry.command), entry.term);
@@ -85,7 +85,7 @@ impl Explored for Raft {
             let text = format!("{me} leads term {term}");
             let is = u64::from(me.number());
             milestones.push(Milestone { property: ELECTION_SAFETY, about: term.0, is, text });
-            // One that is committed stands for all before it.
+            // The digest at the commit index covers all earlier entries, so one milestone is enough.
             let index = server.commit_index;
             if let (Some((_, text)), Some(digest)) =
                 (entry(&local.stable, index.0), local.stable.log.digest_at(index))
@@ -127,7 +127,7 @@ impl Explored for Raft {
             if !server(local).is_some_and(is_leader) {
                 continue;
             }
-            // A leader of that very term or an earlier one may not have heard of it.
+            // Only leaders of later terms are required to have the entry.
             let lacks = committed().find(|milestone| {
                 let index = Index(milestone.about & 0xffff_ffff);
                 term.0 > milestone.about >> 32 && local.stable.log.differs_at(index, Digest(milestone.is))
@@ -224,7 +224,7 @@ impl Explored for Raft {
     }
 }
 
-/// What was executed, and what was read without the log.
+/// Returns the milestones for the stale read check: applied requests, and reads that bypassed the log.
 fn reads(me: NodeId, server: &Server, stable: &Stable) -> Vec<Milestone> {
     let milestone = |about, is, text| Milestone { property: NO_STALE_READ, about, is, text };
     let executed = (1..=server.last_applied.0).filter_map(|index| {
@@ -239,7 +239,7 @@ fn reads(me: NodeId, server: &Server, stable: &Stable) -> Vec<Milestone> {
     executed.chain(read).collect()
 }
 
-/// A term that a server has entered has been begun by a candidate, unless all disks held it at the beginning.
+/// Checks that a candidate started every term that a server has entered, except the initial term.
 fn needless_term(milestones: &[&Milestone], first: Term) -> Result<(), Broken> {
     let terms = || milestones.iter().filter(|milestone| milestone.property == NO_NEEDLESS_TERM);
     let is_begun = |term| terms().any(|milestone| milestone.about == BEGUN | term);
@@ -253,7 +253,8 @@ fn needless_term(milestones: &[&Milestone], first: Term) -> Result<(), Broken> {
     }
 }
 
-/// A client calls once the call before is answered: so all that it asked for before stands before what it reads.
+/// Checks that each local read sees its client's earlier requests. Clients make one call at a time, so those requests
+/// completed before the read began.
 fn stale_read(milestones: &[&Milestone]) -> Result<(), Broken> {
     let of = |is_local: bool| {
         milestones.iter().filter(move |milestone| {
@@ -261,7 +262,7 @@ fn stale_read(milestones: &[&Milestone]) -> Result<(), Broken> {
         })
     };
     let (client, serial) = (|about: u64| about << 1 >> 49, |about: u64| about >> 32 & 0xffff);
-    // A request may stand in the log twice, and is executed the first time.
+    // A request may appear in the log twice. Only the first occurrence is executed.
     let is_first = |done: &Milestone| {
         !of(false).any(|other| other.about >> 32 == done.about >> 32 && other.is < done.is)
     };

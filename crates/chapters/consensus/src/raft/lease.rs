@@ -1,9 +1,8 @@
-//! Reads by lease (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4.1): a leader that a majority has just answered
-//! takes it that nobody else can be elected before an election timeout has passed, and answers reads by itself meanwhile.
+//! Lease reads (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4.1). After a majority acknowledges a
+//! leader, no other leader can be elected for an election timeout. During that time the leader answers reads locally.
 //!
-//! It trusts clocks, as nothing else in Raft does: that no follower's runs so fast, and that its own does not stand still. And
-//! it needs servers that keep to a leader which they have heard of late (§4.2.3, `check_quorum.rs`): they let nobody else have
-//! their vote.
+//! Unlike the rest of Raft, leases depend on clocks: followers' clocks must not run too fast, and the leader's must not
+//! stop. Servers must also ignore vote requests after recently hearing from a leader (§4.2.3, `check_quorum.rs`).
 
 use lightcone_kit::replicated::{Index, Request, Ret};
 use lightcone_sim::ids::NodeId;
@@ -13,18 +12,17 @@ use super::Raft;
 use super::server::Step;
 
 impl Raft {
-    /// Whether leaders answer reads by lease.
     pub(super) fn has_leases(&self) -> bool {
         self.params.lease > Ns::ZERO
     }
 }
 
 impl Step<'_, '_> {
-    /// Whether a leader may answer reads by itself: a majority has answered what it sent less than a lease ago, and all
-    /// entries of earlier terms are known to be committed.
+    /// Whether the leader may answer reads locally: a majority has acknowledged a message sent within the lease
+    /// duration, and all entries of earlier terms are known to be committed.
     pub(super) fn lease_holds(&self) -> bool {
         let (me, now, answered) = (self.me(), self.ctx.monotonic(), &self.server.lease.answered);
-        // A leader that has handed over has nobody's answers any more.
+        // `answered` is empty after a leadership transfer, so not even the leader itself counts.
         let answered = |server: NodeId| {
             let at = answered.get(usize::from(server.number()))?;
             if server == me { Some(now) } else { *at }

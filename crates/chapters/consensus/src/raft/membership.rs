@@ -1,18 +1,18 @@
-//! Changes of the cluster's members (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4): a client asks for them, as for
-//! any operation, and the cluster serves on meanwhile.
+//! Membership changes (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4). A client requests them like any
+//! other operation, and the cluster keeps serving meanwhile.
 //!
-//! The configuration is an entry of the log. Each server uses the latest one in its log, **committed or not** (§4.1). Two rules
-//! keep any two majorities that may decide at one time in touch:
+//! A configuration is a log entry. Each server uses the latest one in its log, **committed or not** (§4.1). Two rules
+//! ensure that concurrent majorities overlap:
 //!
-//! - A leader begins no change before the last one is committed.
-//! - Nor does it before it has committed an entry of its own term. The dissertation lacks this rule, and without it two leaders in
-//!   a row can each make a change that the other does not know. Ongaro reported that in 2015 (raft-dev, *Bug in single-server
-//!   membership changes*).
+//! - A leader starts no change until the previous one is committed.
+//! - A leader starts no change until it has committed an entry of its own term. The dissertation lacks this rule.
+//!   Without it, two successive leaders can each make a change that the other does not know. Ongaro reported this in
+//!   2015 (raft-dev, *Bug in single-server membership changes*).
 //!
-//! One voter at a time may come or go so. For more, the cluster goes through a joint configuration, in which the majorities of
-//! both have to agree (§4.3).
+//! These rules allow adding or removing one voter at a time. Larger changes go through a joint configuration, which
+//! needs majorities of both the old and the new voters (§4.3).
 //!
-//! A server that is removed hears no leader any more, and calls elections. `check_quorum` keeps the others from listening (§4.2.3).
+//! A removed server gets no more heartbeats, and starts elections. With `check_quorum`, the others ignore it (§4.2.3).
 
 use std::sync::Arc;
 
@@ -32,19 +32,18 @@ impl Raft {
         log.members().map_or(&self.first_config, |(_, members)| &members.config)
     }
 
-    /// The configuration that a server shows, unless it is the one that nobody has touched.
+    /// Returns the configuration to display, or `None` if it is still the default of all servers.
     pub(super) fn shown_config<'a>(&'a self, log: &'a Log) -> Option<&'a Config> {
         (self.params.members > 0 || log.members().is_some()).then(|| self.config(log))
     }
 }
 
-/// What every server knows of the cluster.
 impl Step<'_, '_> {
     pub(super) fn config(&self) -> &Config {
         self.raft.config(self.log())
     }
 
-    /// The others that get the log.
+    /// Returns the other servers that receive the log, including learners.
     pub(super) fn peers(&self) -> Vec<NodeId> {
         let config = self.config();
         if config.outgoing.is_empty() && config.learners.is_empty() {
@@ -53,14 +52,14 @@ impl Step<'_, '_> {
         self.others(&config.members())
     }
 
-    /// The others whose votes count.
+    /// Returns the other voters, including the outgoing ones of a joint configuration.
     pub(super) fn voting_peers(&self) -> Vec<NodeId> {
         let config = self.config();
         self.others(&config.voters.iter().chain(&config.outgoing).copied().collect())
     }
 
     fn others(&self, servers: &Set<NodeId>) -> Vec<NodeId> {
-        // Logs may come from anywhere; messages go only to servers that exist.
+        // A configuration may name servers that do not exist in this run. Skip them.
         servers.iter().copied().filter(|&server| server != self.me() && self.exists(server)).collect()
     }
 
@@ -81,8 +80,8 @@ impl Step<'_, '_> {
 
 /// The leader's side.
 impl Step<'_, '_> {
-    /// The highest entry that a majority stores, if that may be more than is committed. A leader that is being removed "does not
-    /// count itself in majorities" (§6 of the paper).
+    /// Returns the highest index stored by a majority. May return `None` if that index is already committed. A leader
+    /// that is being removed "does not count itself in majorities" (§6 of the paper).
     pub(super) fn stored_by_majority(&self) -> Option<Index> {
         let (me, config, last) = (self.me(), self.config(), self.log().last_index());
         let Role::Leader { progress } = &self.server.role else { return None };
@@ -91,19 +90,19 @@ impl Step<'_, '_> {
             progress => progress.map_or(Index(0), |progress| progress.match_index),
         };
         if self.raft.is(Variant::RemovedLeaderCounts) && !config.voters.contains(&me) {
-            // The deviation: it still takes itself for one of them.
+            // The broken variant still counts the removed leader.
             let servers = config.voters.iter().copied().chain([me]);
             return reached_by(servers.map(stored).collect(), majority(config.voters.len()));
         }
-        // Most answers commit nothing. Counting shows that sooner than sorting.
+        // Most replies commit nothing, so do a cheap count before the sort in `reached`.
         let is_ahead = |server| Some(stored(server) > self.server.commit_index);
         if config.vote(is_ahead) == Vote::Won { config.reached(stored) } else { None }
     }
 
-    /// A leader accepts a request that has not been executed.
+    /// Appends a new request to the leader's log. A membership change that must wait is answered with `NotYet`.
     pub(super) fn accept(&mut self, from: NodeId, request: &Arc<Request>) {
         let next = match &request.op {
-            // What does not exist can be removed, but not added.
+            // Every server named in the change must exist in this run.
             Op::Members(changes) if changes.servers().all(|server| self.exists(server)) => {
                 changes.after(self.config())
             }
@@ -119,17 +118,18 @@ impl Step<'_, '_> {
         }
         match next {
             Ok(config) => self.append_config(config, request.clone(), self.term()),
-            // The state machine answers that it cannot be done, so that it never will be.
+            // Log the invalid change as an ordinary request. The state machine records its failure, so a retry cannot
+            // succeed later.
             Err(_) => self.append_as_leader(Command::Client(request.clone())),
         }
     }
 
-    /// Why the cluster cannot change its members at this moment.
+    /// Returns the reason why a membership change must wait, or `None` if it may start.
     fn not_yet(&self, request: &Request) -> Option<&'static str> {
         let (log, committed) = (self.log(), self.server.commit_index);
         let under_way = log.members().filter(|(index, members)| *index > committed || !members.is_done());
         let has_committed = log.term_at(committed) == Some(self.term());
-        // The deviations: one rule each is left out.
+        // Each of these broken variants skips one rule.
         let several = self.raft.is(Variant::SeveralChangesAtOnce);
         let early = self.raft.is(Variant::ChangeBeforeCommit);
         match under_way {
@@ -150,8 +150,8 @@ impl Step<'_, '_> {
         self.append_as_leader(Command::Members(Arc::new(Members { config, request, accepted })));
     }
 
-    /// Once a configuration is committed: the leader leaves a joint one (§4.3), and steps down if it belongs to the cluster no more
-    /// (§4.2.2).
+    /// Once the latest configuration is committed, the leader leaves a joint configuration (§4.3), or steps down if it
+    /// is not a voter (§4.2.2).
     pub(super) fn finish_change(&mut self) {
         let Some((index, members)) = self.log().members().cloned() else { return };
         if !self.is_leader() || index > self.server.commit_index {

@@ -1,60 +1,58 @@
 //! Raft, from the paper: Diego Ongaro and John Ousterhout, *In Search of an Understandable Consensus Algorithm
 //! (Extended Version)*, 2014. Names, rules and sections are the paper's; Figure 2 is spread over this module's files.
 //!
-//! # What it is for
+//! # Guarantees
 //!
 //! Several servers keep one log of commands and execute it in order, so that all their state machines go through the
-//! same states. As long as a majority of the servers is up and can talk, clients are served; what was answered once is
-//! never forgotten, whoever crashes and whatever the network loses. It is never wrong for reasons of time: clocks only
-//! decide how soon it gets on.
+//! same states. Clients are served as long as a majority of the servers is up and connected. Acknowledged commands
+//! survive crashes and message loss. Safety does not depend on clocks; only progress does.
 //!
-//! # How it works
+//! # Algorithm
 //!
-//! Time is cut into **terms** (§5.1), numbered upwards. A server that hears of a newer term enters it at once; what
-//! comes from an older one it refuses. Each server is a follower, a candidate or a leader.
+//! Time is divided into numbered **terms** (§5.1). A server that sees a newer term enters it at once, and rejects
+//! requests from older terms. Each server is a follower, a candidate or a leader.
 //!
-//! **Election** (§5.2, `election.rs`). A follower that hears no leader for a while begins a new term, votes for itself
-//! and asks the others. Each server has one vote a term, so that no two candidates of a term can both have a majority.
-//! Waiting times are random, so that usually one candidate is far ahead. And a vote is refused to a candidate whose log
-//! is less up to date than the voter's own (§5.4.1): a majority holds every committed entry, so who is elected by a
-//! majority has them all.
+//! **Election** (§5.2, `election.rs`). A follower that hears from no leader for a while starts a new term, votes for
+//! itself and requests votes from the others. Each server has one vote per term, so at most one candidate can win a
+//! majority. Timeouts are random, so split votes are rare. A server refuses a candidate whose log is less up to date
+//! than its own (§5.4.1). Since a majority stores each committed entry, the winner has all of them.
 //!
-//! **Replication** (§5.3, `replication.rs`). Only the leader takes commands: it appends them to its log and sends them
-//! to the others, together with index and term of the entry before. A follower that has no such entry refuses, and the
-//! leader goes back until the two logs agree; from there on, the follower's log becomes the leader's. An entry that
-//! a majority stores is **committed** and is executed; but a leader counts only entries of its own term so, and those
-//! before them are committed with them (§5.4.2). That is why it begins its term with an entry that does nothing.
+//! **Replication** (§5.3, `replication.rs`). The leader appends commands to its log and sends them to the followers,
+//! with the index and term of the preceding entry. A follower that lacks that entry rejects the append. The leader
+//! backs up until the logs agree, and overwrites the follower's log from there. An entry of the leader's own term is
+//! **committed** once a majority stores it, which also commits all earlier entries (§5.4.2). That is why a leader
+//! starts its term with a no-op entry.
 //!
-//! **Clients** (§8, `client.rs`, and the kit's [`Machine`]) look for the leader, number their requests and repeat those that are not
-//! answered. The state machine remembers each client's latest number and answer, and executes nothing twice. Reads go
-//! through the log like writes: that makes every operation linearizable, and costs a round.
+//! **Clients** (§8, `client.rs`, and the kit's [`Machine`]) find the leader, number their requests and retry on
+//! timeout. The state machine stores each client's latest number and result, and skips duplicates. Reads go through the
+//! log like writes, which makes them linearizable but costs a round trip.
 //!
-//! # What is kept on disk
+//! # Durable state
 //!
-//! currentTerm, votedFor and log\[\], written **before** any message that depends on them. A server that votes, crashes
-//! and forgets can elect two leaders in one term; [`Variant::VoteNotPersisted`] shows it. Amnesia, which takes the
-//! disk as well, is outside of what Raft promises to survive.
+//! `currentTerm`, `votedFor` and `log[]` are written **before** any message that depends on them. A server that forgets
+//! its vote in a crash can elect two leaders in one term, as [`Variant::VoteNotPersisted`] shows. Raft does not promise
+//! to survive the loss of a disk (amnesia).
 //!
-//! # How we know
+//! # Checks
 //!
-//! The five properties of Figure 3 are watched in every run, by `monitors`. For each there is a [`Variant`] without the
-//! rule that protects it, and random runs find it out. So it is with clients' requests (§8) and with each extension.
+//! `monitors` checks the five properties of Figure 3 in every run. For each property, a [`Variant`] omits the rule that
+//! protects it, and random runs find the violation. The same holds for client sessions (§8) and the extensions.
 //!
 //! # Extensions
 //!
-//! They are Diego Ongaro's, *Consensus: Bridging Theory and Practice*, 2014, and off unless a parameter asks for them.
+//! These come from Diego Ongaro, *Consensus: Bridging Theory and Practice*, 2014, and are off by default.
 //!
-//! | parameter | what it does | where |
+//! | parameter | effect | file |
 //! |---|---|---|
-//! | [`Params::pre_vote`] | a server asks who would vote for it before it begins a term (§9.6) | `prevote.rs` |
-//! | [`Params::check_quorum`] | a leader that no majority answers steps down (§6.2) | `check_quorum.rs` |
+//! | [`Params::pre_vote`] | a server checks that it could win before it starts a term (§9.6) | `prevote.rs` |
+//! | [`Params::check_quorum`] | a leader steps down if no majority answers (§6.2) | `check_quorum.rs` |
 //! | [`Params::read_index`] | a leader asks a majority, and answers reads without the log (§6.4) | `read_index.rs` |
 //! | [`Params::snapshot_after`] | servers replace their logs by snapshots (§5.1, and §7 of the paper) | `snapshot.rs` |
 //! | [`Params::transfer_after`] | a leader hands over to another server (§3.10) | `transfer.rs` |
-//! | [`Params::lease`] | a leader answers reads by itself for a while (§6.4.1): then clocks do decide | `lease.rs` |
-//! | [`Params::members`] | so many servers begin, the others wait to be added | `membership.rs`, `config.rs` |
+//! | [`Params::lease`] | a leader answers reads locally (§6.4.1); safety then depends on clocks | `lease.rs` |
+//! | [`Params::members`] | the initial cluster size; the other servers wait to be added | `membership.rs` |
 //!
-//! Servers come and go (§4) when a client asks for it, with or without parameters.
+//! Clients can request membership changes (§4) whatever the parameters.
 
 mod check_quorum;
 mod client;
@@ -101,22 +99,19 @@ pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State, Wai
 
 pub use crate::compat::raft::*;
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Raft {
     params: Params,
-    /// The configuration with which the cluster begins.
+    /// The cluster's initial membership.
     first_config: Arc<Config>,
 }
 
 impl Raft {
-    /// Whether this variant runs.
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
 
-    /// The term on every server's disk at the beginning: the latest that any given log knows of. Nobody has given a vote in
-    /// it, or nobody remembers.
+    /// Returns every server's initial term: the highest term in `Params::logs`. No vote is recorded for that term.
     fn first_term(&self) -> Term {
         Term(self.params.logs.iter().flatten().max().copied().unwrap_or(0))
     }
@@ -182,7 +177,7 @@ impl Protocol for Raft {
                 match event {
                     Event::Message { from, msg } => step.on_message(from, msg),
                     Event::Timer(timer) => step.on_timer(timer),
-                    // Operations are clients' business.
+                    // Only clients receive operations.
                     Event::Op { .. } => {}
                 }
             }
@@ -264,7 +259,7 @@ impl Protocol for Raft {
         let under = hunted::with_lease(self.params.lease);
         // Without CheckQuorum, a server that was removed calls elections for ever (dissertation, §4.2.3).
         let is_undisturbed = self.params.check_quorum || self.params.members == 0;
-        // Without its no-op, a leader waits for a write before it changes members or answers reads by itself.
+        // Without the no-op, a leader needs a client's write before it can change members or answer reads locally.
         let is_live = is_undisturbed && self.params.noop;
         let changes: &[&str] =
             &["add-server {s}", "remove-server {s}", "add-learner {s}", "add-server {s} remove-server {s}"];

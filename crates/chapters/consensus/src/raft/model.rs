@@ -59,7 +59,6 @@ impl Searched for Raft {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let variant = context.variant(&Variant::ALL)?;
     let noop = context.number::<u64>("noop")? != 0;
@@ -91,7 +90,8 @@ fn ask(context: Context<'_>) -> Result<Query, String> {
     context.narrowed::<Raft>(params, context.number("nodes")?, &ops, narrowed)
 }
 
-/// Clocks stand still in a question about a run, so a lease would seem to cause stale reads.
+/// Refuses to check a run with leases for stale reads: clocks stand still when exploring from a run, so a lease would
+/// never expire.
 fn never_ending_lease(scenario: &Scenario, watched: &Watched) -> Option<&'static str> {
     let has_lease =
         scenario.params.get("lease").and_then(|lease| lease.as_u64()).is_some_and(|lease| lease > 0);

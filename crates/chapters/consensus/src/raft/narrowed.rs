@@ -1,4 +1,4 @@
-//! Schedules that are left out where a bug lies too deep for all of them.
+//! Prunes the explorer's schedules, to reach bugs that are too deep for a full search.
 
 use lightcone_explore::Narrowed;
 use lightcone_sim::ids::NodeId;
@@ -6,8 +6,8 @@ use lightcone_sim::single_step::Local;
 
 use super::{Appended, Msg, Raft, Role, Server, State, Timer};
 
-/// Elections to the point, and no news of what is over. Whoever is to hear of a newer term does so by the vote that it is
-/// asked for, in one step; a refusal would take two.
+/// Skips repeated candidacies, heartbeats, and messages of past terms. Servers learn a newer term from a vote request,
+/// in one step, instead of from a rejection, which takes two.
 pub(super) const NARROWED: Narrowed<Raft> = Narrowed {
     words: "no messages of past terms arrive, candidates do not ask again, leaders send no heartbeats",
     fires: |_, _, local, timer| match (server(local), timer) {
@@ -29,7 +29,8 @@ fn arrives(_: &Raft, me: NodeId, local: &Local<Raft>, msg: &Msg) -> bool {
     let disk = &local.stable;
     let Some(term) = msg.term().filter(|_| !me.is_client()) else { return true };
     if term != disk.current_term {
-        // Terms only grow; and a refusal tells a newer one of nothing that the vote asked for does not.
+        // Drop messages of past terms. Also drop rejections with a newer term, since a vote request conveys that term
+        // too.
         let refuses = |msg: &Msg| match msg {
             Msg::RequestVoteReply(reply) => !reply.vote_granted,
             Msg::AppendEntriesReply(reply) => reply.result == Appended::OldTerm,
@@ -39,7 +40,7 @@ fn arrives(_: &Raft, me: NodeId, local: &Local<Raft>, msg: &Msg) -> bool {
     }
     let Some(server) = server(local) else { return true };
     match msg {
-        // Its one vote of this term may be given.
+        // Drop the request if this server has already voted for another candidate.
         Msg::RequestVote(rpc) => disk.voted_for.is_none_or(|voted| voted == rpc.candidate_id),
         Msg::RequestVoteReply(reply) => reply.vote_granted && matches!(server.role, Role::Candidate { .. }),
         Msg::AppendEntriesReply(reply) => {

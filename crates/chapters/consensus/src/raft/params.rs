@@ -1,53 +1,50 @@
-//! What a person can set, and what a person can break.
+//! Raft's parameters and deliberately broken variants.
 
 use lightcone_kit::variants;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// So many entries of a log can be given at most.
+/// The maximum length of an initial log in `Params::logs`.
 const LONGEST_GIVEN: usize = 1_000;
 
-/// Raft's parameters. All times are local: they pass as the node's own clock runs.
+/// All durations are measured on the node's local clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
-    /// The shortest that a follower waits for its leader (§5.2; the paper suggests 150–300 ms).
+    /// The lower bound of the random election timeout (§5.2; the paper suggests 150–300 ms).
     pub election_timeout_min: Ns,
-    /// The longest.
     pub election_timeout_max: Ns,
-    /// How often a leader shows that it is there.
     pub heartbeat_interval: Ns,
-    /// How long a client waits for an answer before it asks another server.
+    /// The time after which a client retries with another server.
     pub client_timeout: Ns,
-    /// How many entries one AppendEntries carries at most.
+    /// The maximum number of entries in one AppendEntries.
     pub max_entries: u32,
-    /// Whether a leader begins its term with an entry that does nothing (§8). Without it, what earlier leaders left
-    /// behind is not committed before a client asks for something new.
+    /// Whether a leader starts its term with a no-op entry (§8). Without it, entries of earlier terms stay uncommitted
+    /// until a client sends a new request.
     pub noop: bool,
-    /// For how long a leader answers reads by itself after a majority has answered it (dissertation, §6.4.1); 0: reads go
-    /// through the log. Safe only if it is so much less than the shortest election timeout as clocks may differ.
+    /// The time for which a leader may answer reads locally after a majority has acknowledged it (dissertation,
+    /// §6.4.1). 0 disables leases. To be safe, it must be less than `election_timeout_min` minus the possible clock
+    /// drift.
     pub lease: Ns,
-    /// Whether a leader answers reads from its own state machine once a majority has confirmed that it leads (dissertation,
-    /// §6.4). Where a lease holds, that is not asked for.
+    /// Whether a leader answers reads from its own state machine once a majority has confirmed that it leads
+    /// (dissertation, §6.4). A valid lease skips the confirmation.
     pub read_index: bool,
-    /// After how many executed entries a server replaces its log by a snapshot (§7); 0: never.
+    /// The number of applied entries after which a server compacts its log into a snapshot (§7). 0 disables snapshots.
     pub snapshot_after: u64,
-    /// For how long a server leads before it hands over to another one (dissertation, §3.10); 0: as long as it can. With a
-    /// long time, it hands over when somebody fires its timer.
+    /// The time after which a leader transfers leadership (dissertation, §3.10). 0 disables transfers. To transfer on
+    /// demand, set a long time and fire the timer by hand.
     pub transfer_after: Ns,
-    /// Whether a server asks who would vote for it before it begins a term (dissertation, §9.6).
+    /// Whether a server checks that it could win an election before it starts a term (dissertation, §9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down that a majority has not answered for an election timeout (dissertation, §6.2), and servers
-    /// that have heard a leader of late help nobody to depose it (§4.2.3).
+    /// Whether a leader steps down if no majority answers within an election timeout (dissertation, §6.2). Also makes
+    /// servers ignore vote requests after recently hearing from a leader (§4.2.3).
     pub check_quorum: bool,
-    /// How many servers belong to the cluster at the beginning, the first ones; 0: all. The others wait to be added (dissertation,
-    /// §4).
+    /// The number of initial members, taken from the first servers. 0 means all. The others wait to be added
+    /// (dissertation, §4).
     pub members: u16,
-    /// The terms of the entries that stand in each server's log at the beginning, as in Figure 7. Servers that are not
-    /// named begin with an empty log.
+    /// Each server's initial log as a list of terms, as in Figure 7. Servers without a list start with an empty log.
     pub logs: Vec<Vec<u64>>,
-    /// Which rule is left out.
     pub variant: Variant,
 }
 
@@ -116,57 +113,56 @@ pub(super) const DESCRIPTIONS: &[(&str, &str)] = &[
 ];
 
 variants! {
-    /// Raft, or Raft without one of its rules: what goes wrong shows what the rule is for.
+    /// Selects correct Raft, or omits one rule to show why it is needed.
     #[derive(Hash)]
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// votedFor is not on disk. A server that restarts votes a second time in one term: two leaders.
+        /// votedFor is not persisted. A restarted server can vote twice in one term, and elect two leaders.
         VoteNotPersisted,
-        /// A vote is granted without comparing logs (§5.4.1). A leader may lack what is committed.
+        /// A vote is granted without comparing logs (§5.4.1). A leader may lack committed entries.
         VoteWithoutLogCheck,
-        /// Entries are stored without looking at what stands before them (§5.3). Logs differ before equal entries.
+        /// Followers append entries without checking the preceding one (§5.3), which breaks Log Matching.
         NoConsistencyCheck,
-        /// A leader counts replicas of entries of earlier terms (§5.4.2, Figure 8). What was committed is overwritten.
-        /// Seen best with `noop` off: the entry that does nothing is itself a protection.
+        /// A leader commits entries of earlier terms by counting replicas (§5.4.2, Figure 8), so committed entries can
+        /// be overwritten. Easiest to see with `noop` off, since the no-op usually hides the bug.
         CommitOlderTerm,
-        /// A new leader deletes what it does not know to be committed. It was, perhaps.
+        /// A new leader deletes the entries above its commit index, although they may be committed.
         LeaderTruncates,
-        /// Entries are executed when they are stored, not when they are committed. State machines part ways.
+        /// Entries are applied when stored instead of when committed, so state machines can diverge.
         ApplyUncommitted,
-        /// A server that is asked for a PreVote enters the term that is asked about, as it does for a vote. So does the leader, and
-        /// steps down: PreVote is of no use.
+        /// A server enters the term of a PreVote, as it does for a real vote. This deposes the leader, which defeats
+        /// the purpose of PreVote.
         PreVoteBeginsTerm,
-        /// Nobody looks at the numbers of clients' requests (§8). A request that is sent again is executed again.
+        /// Servers ignore request serials (§8), so a retried request is executed again.
         NoSessions,
-        /// With `read_index`: a leader answers reads at once, without asking whether it still leads (dissertation, §6.4, step 3). One
-        /// that was deposed answers from the past.
+        /// With `read_index`: a leader answers reads without confirming its leadership (dissertation, §6.4, step 3), so
+        /// a deposed leader serves stale reads.
         ReadUnconfirmed,
-        /// With `read_index`: a new leader answers reads before it knows what is committed (dissertation, §6.4, step 1).
+        /// With `read_index`: a new leader answers reads before its commit index is up to date (dissertation, §6.4,
+        /// step 1).
         ReadTooEarly,
-        /// With `transfer_after` and `lease`: a leader that hands over goes on answering (dissertation, §6.4.1). Its successor may be
-        /// elected before its lease ends, and it answers reads from the past.
+        /// With `transfer_after` and `lease`: a leader keeps serving during a transfer (dissertation, §6.4.1). Its
+        /// successor may be elected before the lease expires, which causes stale reads.
         ServeWhileTransferring,
-        /// With `snapshot_after`: a snapshot holds keys and values, but not whose requests were executed (dissertation, §5.1). A server
-        /// that begins with it executes a repeated request again, and the others do not.
+        /// With `snapshot_after`: snapshots omit client sessions (dissertation, §5.1). A server restored from a
+        /// snapshot executes a retried request again, while the others skip it.
         SnapshotWithoutSessions,
-        /// A new leader changes the cluster's members before it has committed an entry of its term (the bug that Ongaro reported in
-        /// 2015). Two leaders in a row can each make a change that the other does not know, and then majorities need not meet.
-        /// Seen best with `noop` off, so that there is such a moment.
+        /// A new leader changes the membership before it has committed an entry of its term (the bug that Ongaro
+        /// reported in 2015). Two successive leaders can then make different changes whose majorities do not overlap.
+        /// Easiest to see with `noop` off.
         ChangeBeforeCommit,
-        /// A leader changes the cluster's members while an earlier change is not committed (dissertation, §4.1). After two changes,
-        /// majorities need not meet those of before.
+        /// A leader changes the membership while an earlier change is uncommitted (dissertation, §4.1). After two
+        /// changes, old and new majorities need not overlap.
         SeveralChangesAtOnce,
         /// A leader that is being removed counts itself as one of the majority (dissertation, §4.2.2).
         RemovedLeaderCounts,
-        /// With `read_index` or `lease`: a follower's refusal of an earlier term's heartbeat counts as a confirmation in the current
-        /// term. A server that leads for the second time answers reads from the past.
+        /// With `read_index` or `lease`: a follower's refusal of an earlier term's heartbeat counts as a confirmation
+        /// in the current term. A server that leads for the second time can then serve stale reads.
         CountOldHeartbeats,
     }
 }
 
 impl Params {
-    /// What is wrong with these parameters for these nodes, in one sentence.
     pub(super) fn check(&self, nodes: Nodes) -> Result<(), String> {
         let shortest = Ns::ms(1);
         let times = [

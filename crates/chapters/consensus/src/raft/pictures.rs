@@ -1,4 +1,4 @@
-//! A server's state as a teacher draws it. Its log is drawn without being described here.
+//! Pictures of a server's state: election timer, votes, replication, lease, store and log terms.
 
 use lightcone_kit::quorum::majority;
 use lightcone_sim::ids::NodeId;
@@ -13,7 +13,7 @@ use crate::drawn;
 
 pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Picture> {
     let config = raft.config(&stable.log);
-    // In a joint configuration, the count is that of the servers which come.
+    // In a joint configuration, count only the new voters.
     let count = |name, counts: &dyn Fn(NodeId) -> bool| {
         let have = config.voters.iter().filter(|&&voter| counts(voter)).count();
         Picture::count(name, have, majority(config.voters.len()), config.voters.len())

@@ -1,13 +1,12 @@
-//! PreVote (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §9.6): a server asks whether it would be elected before it
-//! begins a term.
+//! PreVote (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §9.6): a server checks that it could win an
+//! election before it starts a term.
 //!
-//! A follower that is cut off hears no leader and calls one election after another. When it comes back, its term is higher than
-//! anybody's, and by the rule of §5.1 the leader steps down, although a majority was content with it. With PreVote, a server
-//! whose election timeout elapses keeps its term and asks the others whether they *would* vote for it in the next one. Only if a
-//! majority would does it begin that term.
+//! A partitioned follower starts one election after another. When it reconnects, its high term forces a healthy leader
+//! to step down (§5.1). With PreVote, a server whose election timeout elapses keeps its term, and asks the others
+//! whether they *would* vote for it in the next one. It starts that term only if a majority agrees.
 //!
-//! Nothing is promised and nothing is persisted: a server may say yes to several candidates, and votes for one of them later.
-//! Safety rests on the votes alone, as without PreVote.
+//! Pre-votes are neither binding nor persisted: a server may grant them to several candidates. Safety still rests on
+//! the real votes alone.
 
 use lightcone_kit::quorum::Vote;
 use lightcone_sim::ids::NodeId;
@@ -19,7 +18,7 @@ use super::server::Step;
 use super::state::Role;
 
 impl Step<'_, '_> {
-    /// An election timeout has elapsed: asks for the votes of a term that has not begun.
+    /// Becomes a pre-candidate, and requests pre-votes for the next term without entering it.
     pub(super) fn ask_for_pre_votes(&mut self) {
         let (me, next) = (self.me(), self.term().next());
         self.ctx.note(|| {
@@ -37,10 +36,10 @@ impl Step<'_, '_> {
         self.count_pre_votes();
     }
 
-    /// A server asks whether it would have this server's vote.
+    /// Answers a PreVote request.
     pub(super) fn pre_vote(&mut self, from: NodeId, rpc: &RequestVote) {
         let vote_granted = self.would_vote(rpc);
-        // A yes speaks of the term that is asked about, a no of the term in which this server is.
+        // An approval carries the proposed term, and a rejection carries this server's current term.
         let term = if vote_granted { rpc.term } else { self.term() };
         self.ctx.send(from, Msg::PreVoteReply(RequestVoteReply { term, vote_granted }));
     }
@@ -67,7 +66,6 @@ impl Step<'_, '_> {
         has_vote && up_to_date
     }
 
-    /// The answer to a PreVote.
     pub(super) fn pre_vote_reply(&mut self, from: NodeId, reply: &RequestVoteReply) {
         let is_for_next_term = reply.term == self.term().next();
         let is_server = self.ctx.servers().any(|server| server == from);

@@ -1,11 +1,11 @@
-//! Reads by ReadIndex (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4): a leader answers reads from its own state
-//! machine, after a majority has confirmed that it still leads.
+//! ReadIndex reads (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4): a leader answers reads from its own
+//! state machine, after a majority has confirmed that it still leads.
 //!
-//! A read changes nothing, so it needs no entry in five logs. But a leader that was deposed may not know it, and would answer from
-//! the past. So it asks first: it remembers how far the log is committed, sends a round of heartbeats, and answers when a majority
-//! has answered them. No later leader can have been elected before they set out.
+//! A read changes nothing, so it needs no log entry. But a leader may be deposed without knowing it, and would return
+//! stale data. So the leader saves its commit index, sends a round of heartbeats, and answers once a majority has
+//! acknowledged them. That proves that no later leader existed when the heartbeats were sent.
 //!
-//! The dissertation has the leader wait at the beginning of its term until it knows what is committed. Here reads go through the
+//! In the dissertation, a new leader delays reads until it knows the current commit index. Here reads go through the
 //! log until then.
 
 use std::sync::Arc;
@@ -27,19 +27,19 @@ impl Raft {
 
 /// The leader's side.
 impl Step<'_, '_> {
-    /// Whether this server leads and knows of every entry that is committed whether it is.
+    /// Whether this server is the leader and its commit index covers all entries of earlier terms.
     ///
-    /// "The Leader Completeness Property guarantees that a leader has all committed entries, but at the start of its term, it may
-    /// not know which those are. To find out, it needs to commit an entry from its term" (§6.4, step 1).
+    /// "The Leader Completeness Property guarantees that a leader has all committed entries, but at the start of its
+    /// term, it may not know which those are. To find out, it needs to commit an entry from its term" (§6.4, step 1).
     pub(super) fn knows_what_is_committed(&self) -> bool {
         let next = self.server.commit_index.next();
         let is_known = self.log().term_at(next).is_none_or(|term| term == self.term());
-        // The deviation: it reads from what it happens to know.
+        // The broken variant trusts a commit index that may be stale.
         self.is_leader() && (is_known || self.raft.is(Variant::ReadTooEarly))
     }
 
-    /// A client reads: "the leader saves its current commit index in a local variable readIndex" and "issues a new round of
-    /// heartbeats" (§6.4, steps 2 and 3).
+    /// Starts a read: "the leader saves its current commit index in a local variable readIndex" and "issues a new round
+    /// of heartbeats" (§6.4, steps 2 and 3).
     pub(super) fn read_by_index(&mut self, request: &Arc<Request>) {
         let (me, read_index) = (self.me(), self.server.commit_index);
         self.server.reads.round += 1;
@@ -62,14 +62,14 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Reads that still wait at the next ordinary heartbeat ask again: messages may have been lost.
+    /// Resends the latest round if reads are still waiting, since messages may have been lost.
     pub(super) fn repeat_round(&mut self) {
         if !self.server.reads.waiting.is_empty() {
             self.send_round();
         }
     }
 
-    /// A follower confirms that it still follows.
+    /// Records a follower's confirmation, and answers the reads that have a majority.
     pub(super) fn heartbeat_reply(&mut self, from: NodeId, reply: &HeartbeatReply) {
         if reply.term != self.term() || !self.is_leader() {
             return;
@@ -91,7 +91,7 @@ impl Step<'_, '_> {
         };
         // A majority has answered this round or a later one.
         let confirmed = self.config().reached(answered).unwrap_or(0);
-        // The deviation: nobody has to confirm anything.
+        // The broken variant does not wait for confirmation.
         let is_trusting = self.raft.is(Variant::ReadUnconfirmed);
         let applied = self.server.last_applied;
         let may_answer =
@@ -119,14 +119,14 @@ impl Step<'_, '_> {
 
 /// The follower's side.
 impl Step<'_, '_> {
-    /// A leader asks whether it still leads. It does, unless this server has entered a later term: then the answer says so.
+    /// Answers a leader's request for confirmation. If this server is in a later term, the reply carries that term.
     pub(super) fn heartbeat(&mut self, from: NodeId, rpc: &Heartbeat) {
         let term = self.term();
         if rpc.term == term && !matches!(self.server.role, Role::Leader { .. }) {
             self.hear_leader(rpc.leader_id);
         }
-        // Rounds begin at 1 in each term, and the sender may lead the current term, too: a refusal must confirm no round.
-        // The deviation: it names the old term's round.
+        // A rejection must not confirm a round: rounds restart at 1 in each term, and the sender may also lead the
+        // current term. The broken variant echoes the old term's round.
         let confirms = rpc.term == term || self.raft.is(Variant::CountOldHeartbeats);
         let round = if confirms { rpc.round } else { 0 };
         self.ctx.send(from, Msg::HeartbeatReply(HeartbeatReply { term, round }));

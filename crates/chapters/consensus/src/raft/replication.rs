@@ -1,4 +1,4 @@
-//! Log replication (§5.3) and when an entry is committed (§5.3, §5.4.2).
+//! Log replication and the commit rule (§5.3, §5.4.2).
 
 use lightcone_kit::replicated::{Command, Entry, Index, Sent};
 use lightcone_sim::ids::NodeId;
@@ -11,7 +11,7 @@ use super::state::{Progress, Role};
 /// The leader's side.
 impl Step<'_, '_> {
     /// "If command received from client: append entry to local log, respond after entry applied to state machine"
-    /// (Figure 2). Followers are told at once.
+    /// (Figure 2). Replication starts immediately.
     pub(super) fn append_as_leader(&mut self, command: Command) {
         let (term, index) = (self.term(), self.log().last_index().next());
         self.ctx.note(|| {
@@ -23,11 +23,11 @@ impl Step<'_, '_> {
         for peer in self.peers() {
             self.send_unsent(peer);
         }
-        // A server alone is a majority.
+        // In a single-server cluster, the entry commits immediately.
         self.commit();
     }
 
-    /// Commits what a majority stores, and does what follows from it.
+    /// Advances the commit index, applies the committed entries, and continues any membership change.
     fn commit(&mut self) {
         self.advance_commit_index();
         self.apply();
@@ -42,8 +42,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// "Repeat during idle periods to prevent election timeouts" (§5.2); and what has had no answer for a whole
-    /// interval is sent again: "the leader retries AppendEntries RPCs indefinitely" (§5.3).
+    /// "Repeat during idle periods to prevent election timeouts" (§5.2). Also resends entries that have been
+    /// unacknowledged for a whole interval: "the leader retries AppendEntries RPCs indefinitely" (§5.3).
     pub(super) fn send_heartbeats(&mut self) {
         let last = self.log().last_index();
         for peer in self.peers() {
@@ -73,12 +73,12 @@ impl Step<'_, '_> {
     }
 
     /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
-    /// (Figure 2), as many as one message may carry; unless all of these are on their way already.
+    /// (Figure 2). Sends up to `max_entries`, unless all of them are already in flight.
     fn send_unsent(&mut self, peer: NodeId) {
         let (last, discarded) = (self.log().last_index(), self.log().discarded());
         let limit = self.raft.params.max_entries;
         let Some(progress) = self.progress(peer) else { return };
-        // What is discarded goes out as a snapshot, all at once.
+        // Discarded entries are sent as one snapshot.
         let batch = Index(progress.next_index.0.saturating_add(u64::from(limit))).prev().min(last);
         let would_send = if progress.next_index <= discarded { discarded } else { batch };
         if would_send > progress.sent_index && would_send >= progress.next_index {
@@ -93,7 +93,8 @@ impl Step<'_, '_> {
         if next_index <= discarded && limit > 0 {
             return self.send_snapshot(peer);
         }
-        // To a follower that lacks what is discarded, a heartbeat is only a sign of life.
+        // If the follower needs discarded entries, base the heartbeat on the snapshot's last index. It then only
+        // prevents an election.
         let prev_log_index = next_index.prev().max(discarded);
         let rpc = AppendEntries {
             term: self.term(),
@@ -107,13 +108,12 @@ impl Step<'_, '_> {
         self.ctx.send(peer, Msg::AppendEntries(rpc));
     }
 
-    /// A follower answers.
     pub(super) fn append_entries_reply(&mut self, from: NodeId, reply: &AppendEntriesReply) {
         if reply.term != self.term() {
-            // It answers an earlier term of this leader's.
+            // Ignore replies from an earlier term.
             return;
         }
-        // A follower that refuses a message of an earlier term promises no lease. The deviation: it is taken to.
+        // An `OldTerm` rejection does not extend the lease, except in the broken variant.
         let follows = reply.result != Appended::OldTerm || self.raft.is(Variant::CountOldHeartbeats);
         if follows
             && let Some(sent) = reply.sent.0
@@ -136,7 +136,7 @@ impl Step<'_, '_> {
         // No honest follower matches more than the leader has.
         let index = index.min(self.log().last_index());
         let Some(progress) = self.progress(from) else { return };
-        // An answer may have been overtaken by a later one: neither number ever goes back here.
+        // Replies can be reordered, so never decrease an index here.
         let has_more = index > progress.match_index;
         progress.overdue &= index < progress.next_index;
         progress.match_index = progress.match_index.max(index);
@@ -154,10 +154,10 @@ impl Step<'_, '_> {
     fn conflicted(&mut self, from: NodeId, prev_log_index: Index, retry_at: Index) {
         let Some(progress) = self.progress(from) else { return };
         if progress.next_index.prev() != prev_log_index || prev_log_index == Index(0) {
-            // It refuses what the leader has stopped asking.
+            // Ignore a stale rejection.
             return;
         }
-        // This may be below matchIndex: the follower has lost its disk.
+        // This can fall below matchIndex if the follower has lost its disk.
         progress.next_index = retry_at.min(prev_log_index).max(Index(1));
         progress.sent_index = progress.next_index.prev();
         progress.overdue = false;
@@ -177,7 +177,7 @@ impl Step<'_, '_> {
             return;
         }
         let (term, of_term) = (self.term(), self.log().term_at(n).unwrap_or_default());
-        // The deviation: entries of earlier terms count as committed once a majority stores them (Figure 8).
+        // The broken variant commits entries of earlier terms by counting replicas (Figure 8).
         if of_term != term && !self.raft.is(Variant::CommitOlderTerm) {
             self.ctx.note(|| {
                 format!(
@@ -208,7 +208,7 @@ impl Step<'_, '_> {
             return self.answer(from, rpc, Appended::OldTerm);
         }
         if self.is_leader() {
-            // Two leaders of one term: not in Raft.
+            // Two leaders in one term: only possible if Raft's rules or assumptions are broken.
             self.ctx.note(|| format!("{me} leads term {term} itself, and does not listen to {from}."));
             return;
         }
@@ -242,15 +242,14 @@ impl Step<'_, '_> {
     fn conflict_with(&mut self, rpc: &AppendEntries) -> Option<Appended> {
         let (me, log, prev_log_index) = (self.me(), self.log(), rpc.prev_log_index);
         let mine = log.term_at(prev_log_index);
-        // The deviation: the entries are stored without asking what stands before them.
-        // Discarded entries were committed, so they are the same on every server.
+        // Discarded entries were committed, so they match on every server. The broken variant skips the check.
         if mine == Some(rpc.prev_log_term)
             || prev_log_index < log.discarded()
             || self.raft.is(Variant::NoConsistencyCheck)
         {
             return None;
         }
-        // What is committed is the same at the leader, so there is no need to look further back.
+        // Committed entries match the leader's, so do not search below the commit index.
         let retry_at = match mine {
             Some(_) => log.first_of_term(prev_log_index, self.server.commit_index),
             None => log.last_index().next(),
@@ -266,11 +265,11 @@ impl Step<'_, '_> {
     }
 
     /// Steps 3 and 4: "If an existing entry conflicts with a new one (same index but different terms), delete the
-    /// existing entry and all that follow it"; "append any new entries not already in the log" (§5.3). Tells the index
-    /// of the last new entry.
+    /// existing entry and all that follow it"; "append any new entries not already in the log" (§5.3). Returns the
+    /// index of the last new entry.
     fn store(&mut self, rpc: &AppendEntries) -> Index {
         let log = self.log();
-        // Only without the consistency check can a gap be left before the entries; there, they close it.
+        // Without the consistency check, `prev_log_index` may lie beyond the log. Append at the end in that case.
         let first = rpc.prev_log_index.min(log.last_index()).next();
         let mut index = first;
         let known = rpc.entries.iter().take_while(|entry| {

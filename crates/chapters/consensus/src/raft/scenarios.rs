@@ -1,4 +1,4 @@
-//! Scenarios worth opening. With the usual seed, C wins the first election; each example is played in the tests.
+//! The default scenario and the examples. With the default seed, C wins the first election. The tests run each example.
 
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::{Action, ClockSpec, Scenario, WeightedOp, Workload, WorkloadMode};
@@ -11,7 +11,7 @@ const C: NodeId = NodeId::server(2);
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);
 
-/// The scenario that opens by itself: one client that writes and reads, so that something commits with no click.
+/// The default scenario: one client writes and reads, so that entries commit without user input.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
@@ -27,7 +27,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn all() -> Vec<(&'static str, Scenario)> {
     vec![
         ("The leader crashes", leader_crashes()),
@@ -48,8 +47,8 @@ fn leader_crashes() -> Scenario {
     scenario
 }
 
-/// C goes on leading a minority, and commits nothing; the others elect a leader of a later term. After the partition,
-/// C steps down, and what it took from the client alone is overwritten.
+/// C keeps leading a minority and commits nothing, while the others elect a new leader. After the partition heals, C
+/// steps down, and its uncommitted entries are overwritten.
 fn leader_cut_off() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(6), ..usual(5) };
     let groups = vec![vec![B, C], vec![A, D, E]];
@@ -74,7 +73,7 @@ fn fast_clock() -> Scenario {
     scenario
 }
 
-/// The leader's answer to an `append` is lost. The client asks again; the state machine has seen the number before.
+/// The leader's reply to an `append` is lost. The client retries, and its session prevents a second execution.
 fn answer_lost() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..usual(5) };
     scenario.workload.ops.clear();
@@ -99,13 +98,13 @@ fn vote_not_persisted() -> Scenario {
     scenario
 }
 
-/// §5.4.2, Figure 8. A leads and stores x at B alone; A crashes, and E leads and stores y alone; E crashes, and A (or B)
-/// leads again and has a majority store x, which is of an earlier term. It counts x as committed and executes it. Then E
-/// comes back: its y is of a later term than x, so it may lead, and x is overwritten.
+/// §5.4.2, Figure 8. Leader A replicates x only to B, and crashes. Leader E stores y only locally, and crashes. A (or
+/// B) becomes leader, replicates x to a majority, and commits and applies it, although x is from an earlier term. Then
+/// E returns. Since y has a later term than x, E is elected and overwrites x.
 fn figure_8() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..variant(usual(5), "commit-older-term") };
     scenario.params.insert("noop".to_owned(), Value::Bool(false));
-    // The clients wait as long as it takes, so that nothing new hides the old.
+    // Prevent client retries: a new entry in the current term would hide the bug.
     scenario.params.insert("client_timeout".to_owned(), Value::from(Ns::s(10).0));
     // E is quick to call elections.
     scenario.clocks.insert(E, ClockSpec { drift_ppm: 1_000_000, ..ClockSpec::default() });

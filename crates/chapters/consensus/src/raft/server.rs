@@ -1,4 +1,4 @@
-//! A server's step: what every server does whatever its role (Figure 2, "Rules for Servers").
+//! The rules that all servers follow in any role (Figure 2, "Rules for Servers").
 
 use std::sync::Arc;
 
@@ -10,9 +10,9 @@ use super::messages::{Answer, Msg, Reply, Timer};
 use super::state::{Reads, Role, Server, Stable};
 use super::{Raft, Variant};
 
-/// One activation of a server: the protocol, the server's state, and its window on the world.
+/// The context in which a server handles one event.
 ///
-/// The rules are this type's methods: those on elections in `election.rs`, those on logs in `replication.rs`.
+/// Raft's rules are this type's methods: elections in `election.rs`, and log replication in `replication.rs`.
 pub(super) struct Step<'a, 'c> {
     pub raft: &'a Raft,
     pub server: &'a mut Server,
@@ -20,17 +20,17 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Raft {
-    /// A server starts, empty or from its disk: as a follower (§5.2).
+    /// Starts a server as a follower (§5.2), restoring its snapshot if it has one.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Raft>) -> Server {
         let mut server = Server::default();
         if self.is(Variant::VoteNotPersisted) && ctx.stable().voted_for.is_some() {
-            // The deviation: the vote was never on disk, so the crash has taken it.
+            // The broken variant erases the vote, as if it had never been persisted.
             ctx.persist(|disk| disk.voted_for = None);
         }
         let me = ctx.me();
         ctx.note(|| format!("{me} starts as a follower and waits for a leader to be heard (§5.2)."));
         if self.has_leases() && ctx.stable().current_term > Term(0) {
-            // A leader may count on what this server has forgotten: that it was heard.
+            // This server may have granted a lease just before it crashed, so assume that it did.
             server.lease.heard = Some(ctx.monotonic());
         }
         let mut step = Step { raft: self, server: &mut server, ctx };
@@ -61,14 +61,14 @@ impl Step<'_, '_> {
         matches!(self.server.role, Role::Leader { .. })
     }
 
-    /// A message arrived. It may be old, doubled, overtaken, or from a server that has forgotten all.
+    /// Handles a message. It may be stale, duplicated, reordered, or from a server that has lost its disk.
     pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
         if matches!(msg, Msg::RequestVote(_) | Msg::PreVote(_)) && self.stays_with_leader(from) {
             return;
         }
         // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (§5.1).
         let term = match msg {
-            // The deviation: the term that somebody asks about is entered as if it had begun.
+            // The broken variant enters the term that a PreVote only proposes.
             Msg::PreVote(rpc) if self.raft.is(Variant::PreVoteBeginsTerm) => Some(rpc.term),
             _ => msg.sender_term(),
         };
@@ -81,7 +81,7 @@ impl Step<'_, '_> {
             Msg::AppendEntries(rpc) => self.append_entries(from, rpc),
             Msg::AppendEntriesReply(reply) => self.append_entries_reply(from, reply),
             Msg::Request(request) => self.request(from, request),
-            // Servers ask no one for operations.
+            // Replies are for clients.
             Msg::Reply(_) => {}
             Msg::PreVote(rpc) => self.pre_vote(from, rpc),
             Msg::PreVoteReply(reply) => self.pre_vote_reply(from, reply),
@@ -92,19 +92,18 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A timer fired.
     pub(super) fn on_timer(&mut self, timer: Timer) {
         match timer {
             Timer::Election => self.election_timeout(),
             Timer::Heartbeat => self.heartbeat_timeout(),
             Timer::Transfer => self.transfer_timeout(),
             Timer::Snapshot => self.take_snapshot(),
-            // Only clients set it.
+            // Only clients set this timer.
             Timer::Retry => {}
         }
     }
 
-    /// A newer term has been heard of: it is entered with no vote given and no leader known (§5.1).
+    /// Enters a newer term as a follower, with no vote and no known leader (§5.1).
     fn enter_term(&mut self, term: Term, from: NodeId) {
         let (me, before, was_leader) = (self.me(), self.term(), self.is_leader());
         self.ctx.note(|| {
@@ -126,16 +125,16 @@ impl Step<'_, '_> {
         self.server.role = Role::Follower { leader };
         if was_leader {
             self.server.lease.answered.clear();
-            // Clients whose reads wait ask again, and then another server.
+            // Drop the waiting reads. Their clients will time out and retry.
             self.server.reads = Reads::default();
             self.forget_transfer();
             self.ctx.cancel(Timer::Heartbeat);
-            // A leader has no election timer; a follower must have one.
+            // A follower needs an election timer, which a leader may not have had.
             self.reset_election_timer();
         }
     }
 
-    /// A client asks for an operation (§8).
+    /// Handles a client request (§8).
     fn request(&mut self, from: NodeId, request: &Arc<Request>) {
         let serial = request.serial;
         if let Some(answer) = self.transferred() {
@@ -174,14 +173,16 @@ impl Step<'_, '_> {
         self.ctx.send(from, Msg::Reply(Reply { serial, answer }));
     }
 
-    /// What the client's session knows of a request that was executed before (§8).
+    /// Returns the outcome from the client's session if `request` was already executed (§8).
     fn executed(&self, request: &Request) -> Option<ApplyResult> {
-        // The deviation: there are no sessions, and every request is a new one.
+        // The broken variant treats every request as new.
         if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
     }
 
-    /// Whether a request already waits among more uncommitted entries than one message carries. The paper appends each repetition
-    /// (§8). But then impatient clients can lengthen the log as fast as followers catch up, and nothing is ever committed.
+    /// Whether `request` is already in a backlog of more than `max_entries` uncommitted entries.
+    ///
+    /// The paper appends every retry (§8). But retries could then grow the log as fast as followers catch up, and
+    /// nothing would ever commit.
     fn is_in_backlog(&self, request: &Arc<Request>) -> bool {
         let (log, committed) = (self.log(), self.server.commit_index);
         let is_same = |index| matches!(log.get(Index(index)), Some(Entry { command: Command::Client(other), .. }) if other == request);
@@ -207,7 +208,7 @@ impl Step<'_, '_> {
     /// "If commitIndex > lastApplied: increment lastApplied, apply log\[lastApplied\] to state machine" (§5.3).
     pub(super) fn apply(&mut self) {
         let limit = if self.raft.is(Variant::ApplyUncommitted) {
-            // The deviation: an entry is executed as soon as it is in the log, committed or not.
+            // The broken variant also applies uncommitted entries.
             self.log().last_index()
         } else {
             self.server.commit_index
@@ -239,8 +240,8 @@ impl Step<'_, '_> {
                 format!("{me} finds {client}'s request {serial} a second time at {index}: not executed again (§8).")
             });
         }
-        // "Respond after entry applied to state machine" (Figure 2): the leader that accepted the request does, and entries of
-        // its own term are those that it accepted. Clients of earlier leaders have to ask again (§8).
+        // "Respond after entry applied to state machine" (Figure 2). Only the leader that accepted the request in its
+        // current term replies. Clients of earlier leaders must retry (§8).
         if self.is_leader() && accepted == self.term() {
             let reply = Reply { serial: request.serial, answer: Answer::Outcome(outcome) };
             self.ctx.send(request.client, Msg::Reply(reply));

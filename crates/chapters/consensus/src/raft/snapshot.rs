@@ -1,11 +1,10 @@
-//! Log compaction (§7; Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §5.1): a log that grows for ever fills every disk,
-//! so each server replaces what it has executed by a snapshot of its state machine.
+//! Log compaction (§7; Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §5.1): to bound its log, each server
+//! replaces the applied entries with a snapshot of its state machine.
 //!
-//! A server that was away for long may need entries that its leader has discarded. It is sent the leader's snapshot instead
-//! (InstallSnapshot). Here that is one message; the paper cuts it into chunks.
+//! If a follower needs entries that the leader has discarded, the leader sends its snapshot instead (InstallSnapshot).
+//! Here that is one message; the paper splits it into chunks.
 //!
-//! Clients' sessions belong to the state machine, and so to its snapshot: a request that is sent again may stand in the part of
-//! the log that is gone.
+//! A snapshot includes the client sessions, because a client may retry a request whose entry was discarded.
 
 use std::sync::Arc;
 
@@ -17,17 +16,15 @@ use super::messages::{AppendEntriesReply, Appended, InstallSnapshot, Msg, Timer}
 use super::server::Step;
 use super::{Raft, Variant};
 
-/// How long it takes to write a snapshot. Meanwhile the server goes on (dissertation, §5.1.1).
+/// The time needed to write a snapshot. The server keeps running meanwhile (dissertation, §5.1.1).
 const WRITING: Ns = Ns::ms(5);
 
 impl Raft {
-    /// Whether servers discard what they have executed.
     fn has_snapshots(&self) -> bool {
         self.params.snapshot_after > 0
     }
 }
 
-/// What each server does for itself.
 impl Step<'_, '_> {
     /// "Take a snapshot when the log reaches a fixed size" (§7).
     pub(super) fn plan_snapshot(&mut self) {
@@ -41,7 +38,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A snapshot is written, and the log that it covers is discarded.
+    /// Persists a snapshot, and discards the entries that it covers.
     pub(super) fn take_snapshot(&mut self) {
         self.server.writes_snapshot = false;
         let (me, index) = (self.me(), self.server.last_applied);
@@ -53,7 +50,7 @@ impl Step<'_, '_> {
         }
         let mut machine = self.server.machine.clone();
         if self.raft.is(Variant::SnapshotWithoutSessions) {
-            // The deviation: only keys and values are saved.
+            // The broken variant saves only keys and values.
             machine.forget_sessions();
         }
         self.ctx.note(|| {
@@ -68,7 +65,7 @@ impl Step<'_, '_> {
         });
     }
 
-    /// A server that starts has the state of its snapshot.
+    /// Restores the state machine from the snapshot on disk, if there is one.
     pub(super) fn load_snapshot(&mut self) {
         if let Some(snapshot) = self.disk().snapshot.clone() {
             self.server.machine = snapshot.machine.clone();
@@ -92,7 +89,7 @@ impl Step<'_, '_> {
         self.ctx.send(peer, Msg::InstallSnapshot(rpc));
     }
 
-    /// Receiver implementation.
+    /// InstallSnapshot RPC, receiver implementation (Figure 13).
     pub(super) fn install_snapshot(&mut self, from: NodeId, rpc: &InstallSnapshot) {
         // 1. "Reply immediately if term < currentTerm."
         if rpc.term < self.term() {
@@ -125,7 +122,7 @@ impl Step<'_, '_> {
         self.answer_snapshot(from, Appended::Match(index));
     }
 
-    /// The paper's reply is the term alone. This one says what AppendEntries would say.
+    /// Replies with an `AppendEntriesReply`. In the paper, the reply carries only the term.
     fn answer_snapshot(&mut self, to: NodeId, result: Appended) {
         let reply = AppendEntriesReply { term: self.term(), result, heartbeat: false, sent: Sent(None) };
         self.ctx.send(to, Msg::AppendEntriesReply(reply));

@@ -8,108 +8,97 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 
-/// What survives a crash. The first three are Figure 2's "persistent state on all servers", the last is a client's.
+/// A node's durable state. The first three fields are Figure 2's "persistent state on all servers".
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// currentTerm: the latest term that this server has seen.
     pub current_term: Term,
     /// votedFor: the candidate that has this server's vote in the current term.
     pub voted_for: Option<NodeId>,
-    /// log\[\], as far as it has not been discarded.
+    /// `log[]`: the entries that have not been compacted.
     pub log: Log,
-    /// What stands for the discarded part of the log (§7).
+    /// Replaces the discarded prefix of the log (§7).
     pub snapshot: Option<Arc<Snapshot>>,
-    /// The number of this client's latest request (§8): never used twice, crash or no crash.
+    /// Client only: the serial of its latest request (§8). Persisted so that it is not reused after a crash.
     pub serial: Serial,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Server(Server),
-    /// A client.
     Client(Client),
 }
 
 /// A server's volatile state (Figure 2).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Follower, candidate or leader (§5.1), with what only such a server knows.
     pub role: Role,
     /// commitIndex: the highest entry that this server knows to be committed.
     pub commit_index: Index,
-    /// lastApplied: the highest entry that its state machine has executed.
+    /// lastApplied: the highest entry applied to the state machine.
     pub last_applied: Index,
-    /// The replicated state machine.
     pub machine: Machine,
-    /// What it knows for leases.
     pub lease: Lease,
-    /// What it knows for reads by ReadIndex.
     pub reads: Reads,
-    /// Whether it is writing a snapshot.
     pub writes_snapshot: bool,
-    /// As a leader: the server to which it is handing over.
+    /// Leader only: the target of a leadership transfer in progress.
     pub transfer: Option<NodeId>,
 }
 
-/// What a server knows for leases (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4.1). Times are those of its own
-/// monotonic clock; where there are no leases all is empty.
+/// A server's lease state (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §6.4.1). Times are on its own
+/// monotonic clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lease {
-    /// When it last heard a leader, or started.
+    /// The time of the last message from a leader or, with leases, of the last restart. Only set with leases or
+    /// CheckQuorum.
     pub heard: Option<Ns>,
-    /// As a leader, by the server's number: when the latest call was sent that this one has answered.
+    /// Leader only: the send time of the latest AppendEntries that each server has answered, by server number.
     pub answered: Vec<Option<Ns>>,
-    /// The last read that it answered by its lease: whose, which, and how far its log was executed.
+    /// The last read answered under the lease: its client, its serial, and `last_applied` at the time.
     pub read: Option<(NodeId, Serial, Index)>,
 }
 
-/// What a leader knows for reads by ReadIndex (dissertation, §6.4). Where there are none all is empty.
+/// A leader's state for ReadIndex reads (dissertation, §6.4). Empty if they are disabled.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Reads {
     /// The latest round of heartbeats of this term.
     pub round: u64,
-    /// By the server's number: the latest round that this one has answered.
+    /// The latest round that each server has acknowledged, by server number.
     pub answered: Vec<u64>,
     /// Reads that wait for a majority's answers.
     pub waiting: Vec<WaitingRead>,
-    /// The reads that it answered last: whose, which, and how far its log was executed.
+    /// The last batch of answered reads, each with its client, its serial, and `last_applied` at the time.
     pub answers: Vec<(NodeId, Serial, Index)>,
 }
 
 /// A read that waits until a majority has confirmed the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct WaitingRead {
-    /// What is asked.
     pub request: Arc<Request>,
-    /// readIndex: how far the log was committed when the request came.
+    /// readIndex: the commit index when the request arrived.
     pub read_index: Index,
-    /// The round of heartbeats that was sent for it.
+    /// The heartbeat round that was started for this read.
     pub round: u64,
 }
 
 /// A server's role (§5.1, Figure 4).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
-    /// Answers others, asks nothing.
     Follower {
-        /// The leader of the current term, once it has been heard: clients are sent there.
+        /// The leader of the current term, if known. Clients are redirected there.
         leader: Option<NodeId>,
     },
-    /// Wants to lead the current term.
     Candidate {
-        /// Who has voted for it, itself included.
+        /// The votes received, including the candidate's own.
         votes: Set<NodeId>,
     },
-    /// Leads the current term.
     Leader {
-        /// What it believes of each server, by the server's number; its own place is unused.
+        /// Indexed by server number. The leader's own entry is unused.
         progress: Vec<Progress>,
     },
-    /// Asks whether it would be elected, before it begins a term (dissertation, §9.6).
+    /// Collects pre-votes before starting a term (dissertation, §9.6).
     PreCandidate {
-        /// Who would vote for it, itself included.
+        /// The pre-votes received, including this server's own.
         votes: Set<NodeId>,
     },
 }
@@ -120,26 +109,25 @@ impl Default for Role {
     }
 }
 
-/// What a leader believes of one follower (Figure 2, "volatile state on leaders").
+/// A follower's replication progress, tracked by the leader (Figure 2, "volatile state on leaders").
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// nextIndex: the next entry to send to it.
+    /// nextIndex: the next entry to send to the follower.
     pub next_index: Index,
-    /// matchIndex: the highest entry known to be replicated on it.
+    /// matchIndex: the highest entry known to be replicated on the follower.
     pub match_index: Index,
-    /// The highest entry sent to it and not refused since. What is on its way is not sent again at once.
+    /// The highest entry sent and not rejected since. Avoids resending entries that are in flight.
     pub sent_index: Index,
-    /// Whether what is on its way was so already at the last heartbeat: then the next one repeats it.
+    /// Whether entries were already unacknowledged at the last heartbeat. If so, the next heartbeat resends them.
     pub overdue: bool,
-    /// Whether it has answered since the leader last counted who does, where leaders count (dissertation, §6.2).
+    /// CheckQuorum: whether the follower has answered since the last check (dissertation, §6.2).
     pub active: bool,
 }
 
 /// A client's volatile state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The request under way, as it is sent, and sent again.
+    /// The request in progress, kept for retries.
     pub request: Option<Arc<Request>>,
 }

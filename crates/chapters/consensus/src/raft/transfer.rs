@@ -1,9 +1,10 @@
-//! Leadership transfer (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §3.10): a leader that is to stop, for
-//! maintenance say, has another server take its place at once. When a leader simply stops, nobody leads for an election timeout.
+//! Leadership transfer (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §3.10): a leader hands over to another
+//! server, for example before maintenance. Simply stopping would leave the cluster without a leader for an election
+//! timeout.
 //!
-//! The leader takes no more requests, sends the target all of its log, and then tells it to call an election, as if its election
-//! timer had fired. The other servers vote by the usual rules, so the transfer is safe. Leases are the exception: a leader that
-//! has let another server replace it must not trust its own lease any more (§6.4.1).
+//! The leader stops accepting requests, brings the target's log up to date, and tells it to start an election. The
+//! other servers vote by the usual rules, so the transfer is safe. The leader must give up its lease, however, since
+//! the target can be elected before the lease expires (§6.4.1).
 
 use lightcone_sim::ids::NodeId;
 
@@ -13,7 +14,6 @@ use super::state::Role;
 use super::{Raft, Variant};
 
 impl Raft {
-    /// Whether leaders hand over.
     pub(super) fn has_transfers(&self) -> bool {
         self.params.transfer_after.0 > 0
     }
@@ -21,7 +21,7 @@ impl Raft {
 
 /// The leader's side.
 impl Step<'_, '_> {
-    /// A leader's term begins, or it has given up handing over.
+    /// Schedules the next transfer, at the start of a term or after an aborted transfer.
     pub(super) fn plan_transfer(&mut self) {
         self.server.transfer = None;
         if self.raft.has_transfers() {
@@ -29,7 +29,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// It leads no more.
+    /// Cancels any transfer when the leader steps down.
     pub(super) fn forget_transfer(&mut self) {
         self.server.transfer = None;
         if self.raft.has_transfers() {
@@ -37,7 +37,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The time has come to hand over, or handing over has taken too long.
+    /// Starts a transfer, or aborts one that has taken too long.
     pub(super) fn transfer_timeout(&mut self) {
         let (me, target) = (self.me(), self.server.transfer);
         if let Some(target) = target {
@@ -54,11 +54,11 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The follower that lacks least of the leader's log.
+    /// Returns the voting follower with the highest `match_index`.
     fn most_up_to_date(&self) -> Option<NodeId> {
         let Role::Leader { progress } = &self.server.role else { return None };
         let stored = |peer: &NodeId| progress.get(usize::from(peer.number())).map(|peer| peer.match_index);
-        // Of several, the first.
+        // Reverse, so that ties go to the first server.
         self.voting_peers().into_iter().rev().max_by_key(stored)
     }
 
@@ -69,7 +69,7 @@ impl Step<'_, '_> {
         let is_ready = self.progress(to).is_some_and(|progress| progress.match_index == last);
         if self.server.transfer == Some(to) && is_ready {
             if !self.raft.is(Variant::ServeWhileTransferring) {
-                // However late the request arrives, from now on another server may be elected at any time.
+                // Give up the lease: `TimeoutNow` may be delayed, so the target can be elected at any later time.
                 self.server.lease.answered.clear();
             }
             let term = self.term();
@@ -77,9 +77,9 @@ impl Step<'_, '_> {
         }
     }
 
-    /// "The prior leader stops accepting new client requests": what clients are told meanwhile.
+    /// Returns the redirect for clients during a transfer: "The prior leader stops accepting new client requests".
     pub(super) fn transferred(&self) -> Option<Answer> {
-        // The deviation: it goes on serving, and answers reads by a lease that it has given away.
+        // The broken variant keeps serving requests, including lease reads.
         let serves = self.raft.is(Variant::ServeWhileTransferring);
         self.server.transfer.filter(|_| !serves).map(|target| Answer::NotLeader { hint: Some(target) })
     }

@@ -22,7 +22,6 @@ impl Vote {
         }
     }
 
-    /// An acceptor hears a proposal.
     pub(super) fn on_propose(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
         let value = if self.params.variant == Variant::Foregone { Value::Water } else { value };
         let (me, disk) = (ctx.me(), ctx.stable().clone());
@@ -41,7 +40,7 @@ impl Vote {
             }
             None => ctx.note(|| format!("{me} hears of {value} first, and gives it its only vote.")),
         }
-        // On disk first: a vote that could be forgotten could be cast twice.
+        // Persist before sending, or the acceptor could vote again after a crash.
         ctx.persist(|disk| disk.votes.push(value));
         self.send_vote(value, ctx);
     }

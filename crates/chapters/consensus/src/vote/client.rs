@@ -1,4 +1,4 @@
-//! The client: it proposes, counts votes, and recovers a vote that ended in nothing.
+//! The client: proposes, counts votes, and recovers from an undecided vote.
 
 use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -14,7 +14,7 @@ impl Vote {
             return;
         }
         client.votes.push((from, value));
-        // In an order that says nothing of when they came.
+        // Sort, so that the state does not depend on arrival order.
         sort(&mut client.votes);
         let (votes, quorum) =
             (client.votes.iter().filter(|(_, other)| *other == value).count(), self.quorum());

@@ -45,7 +45,7 @@ impl Explored for Vote {
         }
     }
 
-    /// Every node that received a request has learned the chosen value.
+    /// A run may end once no client has a pending call.
     fn may_end(&self, world: &World<'_, Vote>) -> bool {
         let mut clients = world.nodes.iter().filter_map(|(_, local)| client(local));
         clients.all(|client| client.asked.is_none())

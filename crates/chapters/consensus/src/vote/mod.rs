@@ -1,13 +1,17 @@
-//! One vote: acceptors vote for the first proposal that they hear, and a value with enough votes is chosen.
+//! One vote: acceptors vote for the first proposal that they receive, and a value with a quorum of votes is chosen.
 //!
-//! This is the simplest thing that looks like consensus, and is none: no two learners learn different values, but a vote that
-//! splits chooses nothing for ever, and one acceptor that falls silent may take with it what was chosen (Lamport, *Paxos Made
-//! Simple*, §2.1, dismisses it for that; Fischer, Lynch and Paterson, 1985, call the gap a window of vulnerability). It is also
-//! the first round of protocols that learn in two message delays (Lamport, *Fast Paxos*, 2006), and so a place to see how many
-//! acceptors those need (Lamport, *Lower Bounds for Asynchronous Consensus*, 2003 and 2006): N > 2F + M so that a value can be
-//! learned though F acceptors are silent and M lie; N > 2E + F so that it can be learned in two delays though E are silent.
+//! This is safe, but does not solve consensus: a split vote never chooses a value, and one failed acceptor can make the
+//! chosen value impossible to learn. Lamport dismisses it for that reason (*Paxos Made Simple*, §2.1); Fischer, Lynch
+//! and Paterson (1985) call the gap a window of vulnerability.
 //!
-//! Servers are the acceptors. Clients are proposers and learners: each proposes to all acceptors, and hears all votes.
+//! It is also the first round of protocols that learn in two message delays (Lamport, *Fast Paxos*, 2006), and shows
+//! how many acceptors N those need (Lamport, *Lower Bounds for Asynchronous Consensus*, 2003 and 2006):
+//!
+//! - N > 2F + M to learn a value although F acceptors are silent and M lie;
+//! - N > 2E + F to learn it in two delays although E are silent.
+//!
+//! Servers are the acceptors. Clients are proposers and learners: each proposes to all acceptors, and receives their
+//! votes.
 
 mod acceptor;
 mod client;
@@ -29,7 +33,6 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Vote {
     params: Params,
@@ -52,33 +55,26 @@ params! {
 }
 
 variants! {
-    /// What acceptors vote for.
+    /// The rule by which acceptors vote.
     pub enum Variant {
-        /// The first proposal that they hear.
+        /// Vote for the first proposal received.
         FirstHeard,
-        /// Water, whatever was proposed: that was settled before anybody was asked.
+        /// Always vote for water, whatever was proposed.
         Foregone,
     }
 }
 
-/// What can be proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Value {
-    /// Tea.
     Tea,
-    /// Coffee.
     Coffee,
-    /// Milk.
     Milk,
-    /// Water.
     Water,
 }
 
 impl Value {
-    /// All of them.
     pub const ALL: [Value; 4] = [Value::Tea, Value::Coffee, Value::Milk, Value::Water];
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Value::Tea => "tea",
@@ -95,12 +91,10 @@ impl fmt::Display for Value {
     }
 }
 
-/// What a client is asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// To propose a value.
     Propose(Value),
-    /// To end the vote, and to learn what it may have chosen.
+    /// Closes the vote, and learns the value that may have been chosen.
     Recover,
 }
 
@@ -128,60 +122,54 @@ impl FromStr for Op {
     }
 }
 
-/// What one node tells another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A proposer to an acceptor.
+    /// From a proposer to an acceptor.
     Propose(Value),
-    /// An acceptor to a learner.
+    /// From an acceptor to a learner.
     Vote(Value),
     /// From a recovering node to an acceptor: stop voting and report your vote.
     Ask,
-    /// The answer.
+    /// The reply to `Ask`: the acceptor's vote, if it has voted.
     Report(Option<Value>),
 }
 
-/// What a node keeps on disk: acceptors alone do.
+/// An acceptor's durable state. Clients have none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// What it has voted for: one value, unless it lies.
+    /// At most one value, unless the acceptor is Byzantine.
     pub votes: Vec<Value>,
-    /// Whether it votes no more.
+    /// Whether a recovery has stopped this acceptor from voting.
     pub is_closed: bool,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// All that an acceptor knows is on its disk.
+    /// An acceptor keeps all its state on disk.
     Acceptor,
     /// A client: proposer and learner.
     Client(Client),
 }
 
-/// What a client knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for and has not answered.
+    /// The pending call.
     asked: Option<OpId>,
-    /// What it has proposed.
     proposed: Option<Value>,
-    /// Who voted for what.
+    /// The votes received, sorted by acceptor.
     votes: Vec<(NodeId, Value)>,
-    /// What acceptors have reported to it, as it recovers.
+    /// The acceptors' reports during a recovery, and `None` otherwise.
     reports: Option<Map<NodeId, Option<Value>>>,
-    /// What it has learned.
     pub learned: Option<Value>,
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// This value was chosen, which need not be the one proposed.
+    /// The chosen value, which may differ from the proposed one.
     Chosen(Value),
-    /// Nobody has voted.
+    /// The recovery found no votes.
     Nothing,
-    /// Recovery was not agreed on beforehand.
+    /// `Params::recovery` is off.
     Refused,
 }
 
@@ -196,7 +184,7 @@ impl fmt::Display for Ret {
 }
 
 impl Vote {
-    /// How many votes choose a value.
+    /// Returns the number of votes needed to choose a value.
     pub fn quorum(&self) -> usize {
         usize::from(if self.params.quorum == 0 { self.nodes.servers / 2 + 1 } else { self.params.quorum })
     }
@@ -230,7 +218,7 @@ impl Protocol for Vote {
         Ok(Vote { params, nodes })
     }
 
-    /// Two proposals, the one a little before the other.
+    /// Two proposals, 5 ms apart.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.workload.clients = 2;

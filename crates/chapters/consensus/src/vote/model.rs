@@ -21,7 +21,6 @@ impl Searched for Vote {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let recovery = context.number::<u64>("recovery")? != 0;
     let params = Params {

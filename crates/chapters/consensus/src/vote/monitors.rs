@@ -9,7 +9,7 @@ use super::{Op, State, Value, Variant, Vote};
 
 /// No two learners learn different values.
 pub(super) const AGREEMENT: &str = "agreement";
-/// Only what was proposed is learned.
+/// Only proposed values are learned.
 pub(super) const NONTRIVIALITY: &str = "nontriviality";
 /// Some value can still get enough votes, or has them.
 pub(super) const DECIDABLE: &str = "still decidable";
@@ -23,8 +23,8 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
     monitors
 }
 
-/// Why no value can be chosen any more, if it is so: the votes of each acceptor, and an acceptor that has not voted may
-/// vote for any.
+/// Describes the split if no value can reach a quorum any more. `votes` yields each acceptor's votes; an acceptor that
+/// has not voted may still vote for any value.
 pub(super) fn split<'a>(protocol: &Vote, votes: impl Iterator<Item = &'a [Value]>) -> Option<String> {
     if protocol.params.recovery || protocol.params.variant != Variant::FirstHeard {
         return None;
@@ -47,7 +47,6 @@ pub(super) fn split<'a>(protocol: &Vote, votes: impl Iterator<Item = &'a [Value]
     Some(format!("No value can get {quorum} votes any more: there are {words}, and {open} to come."))
 }
 
-/// What a client has learned.
 fn learned(state: Option<&State>) -> Option<Value> {
     match state {
         Some(State::Client(client)) => client.learned,

@@ -1,4 +1,4 @@
-//! A client (§4): numbers its requests, remembers the view, and so knows whom to ask.
+//! The client (§4): numbers its requests, and finds the primary from the view in each reply.
 
 use std::sync::Arc;
 
@@ -10,17 +10,15 @@ use lightcone_sim::protocol::Ctx;
 use super::Vr;
 use super::messages::{Msg, Timer};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// The request under way.
+    /// The request in progress.
     pub request: Option<Arc<Request>>,
 }
 
 impl Client {
-    /// The first view belongs to the first replica.
+    /// Starts with the first replica, which is the primary of view 0.
     pub(super) fn new() -> Client {
         Client { calls: Calls::new(NodeId::server(0)), request: None }
     }
@@ -66,7 +64,7 @@ impl Caller<Vr> for Client {
         self.request.clone().map(Msg::Request)
     }
 
-    /// The number is on disk before it is sent, so that it is never used twice.
+    /// Persists the serial before it is sent, so that it is never reused.
     fn prepare(&mut self, _: &Vr, ctx: &mut Ctx<'_, Vr>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);

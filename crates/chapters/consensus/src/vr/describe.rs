@@ -12,7 +12,7 @@ use super::messages::{Body, Held, Msg};
 use super::{Stable, State, Status, Vr};
 use crate::drawn;
 
-/// How many entries of a long log are shown.
+/// The maximum number of log entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State) -> lightcone_sim::protocol::Status {
@@ -25,7 +25,7 @@ pub(super) fn status(state: &State) -> lightcone_sim::protocol::Status {
         Status::ViewChange { .. } => ("view change", Weight::Dashed),
         Status::Recovering(_) => ("recovering", Weight::Dashed),
     };
-    // One that recovers knows of no view.
+    // A recovering replica does not know the view.
     let epoch = (!matches!(replica.status, Status::Recovering(_))).then_some(replica.view);
     lightcone_sim::protocol::Status { role, weight, epoch }
 }

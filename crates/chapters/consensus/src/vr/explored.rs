@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -12,7 +12,7 @@ use super::{Params, State, Status, Variant, Vr};
 
 /// Some schedule executes an operation.
 const EXECUTED: &str = "an operation is executed";
-/// Some schedule begins a view.
+/// Some schedule completes a view change.
 const NEW_VIEW: &str = "another replica is primary";
 
 impl Explored for Vr {

@@ -5,41 +5,36 @@ use std::sync::Arc;
 use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// REQUEST: a client asks for an operation.
     Request(Arc<Request>),
     /// REPLY: the primary answers.
     Reply {
-        /// The view, so that the client knows whom to ask.
+        /// Tells the client which replica is the primary.
         view: u64,
-        /// The request's number.
+        /// The serial of the request that this answers.
         serial: Serial,
-        /// What became of it.
         outcome: ApplyResult,
     },
-    /// What replicas say to one another.
+    /// A message between replicas.
     Replica {
-        /// Whose messages of before do not count.
+        /// The sender's crash vector. Lets receivers ignore messages that were sent before a crash.
         restarts: Restarts,
-        /// The message.
         body: Body,
     },
 }
 
-/// How often each replica is known to have lost its memory: a *crash vector* (Michael, Ports, Sharma and Szekeres, *Recovering
+/// The known number of restarts of each replica: a *crash vector* (Michael, Ports, Sharma and Szekeres, *Recovering
 /// Shared Objects Without Stable Storage*, 2017).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Restarts(pub Vec<u32>);
 
 impl Restarts {
-    /// The number of one replica.
     pub fn of(&self, node: NodeId) -> u32 {
         self.0.get(usize::from(node.number())).copied().unwrap_or(0)
     }
 
-    /// Sets the number of one replica.
     pub fn set(&mut self, node: NodeId, restarts: u32) {
         let place = usize::from(node.number());
         if self.0.len() <= place {
@@ -49,128 +44,94 @@ impl Restarts {
     }
 }
 
-/// What replicas say to one another.
+/// Messages between replicas. `op` and `commit` are the paper's op-number and commit-number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     /// PREPARE (§4.1).
     Prepare {
-        /// The primary's view.
         view: u64,
-        /// op-number.
         op: Index,
-        /// The request, and the view in which it came.
+        /// The request, with the view in which it arrived.
         entry: Entry,
-        /// commit-number.
         commit: Index,
     },
-    /// PREPAREOK: the backup has all operations up to this one.
-    PrepareOk {
-        /// The view.
-        view: u64,
-        /// op-number.
-        op: Index,
-    },
-    /// COMMIT: sent when there is no request to carry the commit-number.
-    Commit {
-        /// The primary's view.
-        view: u64,
-        /// commit-number.
-        commit: Index,
-    },
+    /// PREPAREOK: the backup has all operations up to `op`.
+    PrepareOk { view: u64, op: Index },
+    /// COMMIT: the primary's heartbeat, which carries the commit-number.
+    Commit { view: u64, commit: Index },
     /// STARTVIEWCHANGE (§4.2).
-    StartViewChange {
-        /// The new view.
-        view: u64,
-    },
-    /// DOVIEWCHANGE.
-    DoViewChange {
-        /// The new view.
-        view: u64,
-        /// What the sender has.
-        held: Held,
-    },
-    /// STARTVIEW.
-    StartView {
-        /// The new view.
-        view: u64,
-        /// Its log.
-        log: Log,
-        /// commit-number.
-        commit: Index,
-    },
-    /// Asks how often the sender has lost its memory, as far as others know.
+    StartViewChange { view: u64 },
+    /// DOVIEWCHANGE: sends a replica's log to the new primary.
+    DoViewChange { view: u64, held: Held },
+    /// STARTVIEW: the new primary announces the view and its log.
+    StartView { view: u64, log: Log, commit: Index },
+    /// A recovering replica asks the others for its own restart count.
     AskRestarts {
-        /// Tells the answers apart from those to earlier questions.
+        /// Distinguishes the replies from those of an earlier recovery.
         nonce: Nonce,
     },
-    /// The answer to [`Body::AskRestarts`]. It is in what goes with every message.
+    /// The reply to [`Body::AskRestarts`]. The count is in the crash vector that accompanies every message.
     KnownRestarts {
-        /// The question's.
+        /// The nonce of the `AskRestarts` that this answers.
         nonce: Nonce,
     },
     /// RECOVERY (§4.3).
     Recovery {
-        /// Tells the answers apart from those to earlier questions.
+        /// Distinguishes the replies from those of an earlier recovery.
         nonce: Nonce,
     },
-    /// RECOVERYRESPONSE.
+    /// RECOVERYRESPONSE (§4.3).
     RecoveryResponse {
-        /// The sender's view.
         view: u64,
-        /// The question's.
+        /// The nonce of the recovery request that this answers.
         nonce: Nonce,
         /// Log and commit-number, if the sender is the primary.
         state: Option<(Log, Index)>,
     },
     /// GETSTATE (§5.2).
     GetState {
-        /// The view that the sender has heard of.
         view: u64,
-        /// It needs what comes after this.
+        /// The sender needs the operations after this op-number.
         after: Index,
     },
-    /// NEWSTATE.
+    /// NEWSTATE: the reply to GETSTATE.
     NewState {
-        /// The sender's view.
         view: u64,
-        /// The entries come after this.
+        /// The op-number that precedes `entries`.
         after: Index,
-        /// What the other lacks.
         entries: Vec<Entry>,
-        /// commit-number.
         commit: Index,
     },
 }
 
-/// What a replica has when a view ends.
+/// The state that a replica reports in DOVIEWCHANGE.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Held {
-    /// Its log. The op-number is the log's length.
+    /// The log's length is the op-number.
     pub log: Log,
-    /// The last view in which its status was normal.
+    /// The last view in which the replica's status was normal (v′).
     pub last_normal: u64,
-    /// commit-number.
     pub commit: Index,
 }
 
-/// A value that a replica uses only once (§4.3). The paper offers a clock or a counter on disk. These are both: either may fail.
+/// Identifies one recovery (§4.3). The paper suggests a clock or a counter on disk. This uses both, since either may
+/// fail.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Nonce {
-    /// What the wall clock showed, in ns.
+    /// The wall clock time, in ns.
     pub clock: i64,
-    /// How often the replica has started, by its disk.
+    /// The replica's start count, from its disk.
     pub starts: u32,
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// A backup has heard nothing from its primary, or a view change takes too long.
     Primary,
-    /// A primary tells what is committed.
+    /// The primary's next heartbeat is due.
     Commit,
-    /// A recovering replica asks again.
+    /// A recovering replica resends its request.
     Recovery,
-    /// A client has waited long enough for an answer.
+    /// A client's request timed out.
     Retry,
 }

@@ -1,13 +1,13 @@
-//! Viewstamped Replication. After Liskov and Cowling, *Viewstamped Replication Revisited* (2012). All sections are those of that
-//! paper, unless another one is named.
+//! Viewstamped Replication, after Liskov and Cowling, *Viewstamped Replication Revisited* (2012). Section numbers are
+//! that paper's, unless another is named.
 //!
 //! # The idea
 //!
-//! 2f + 1 replicas keep the same service, and f of them may fail. One is the **primary** and puts the clients' requests in order.
-//! Each request is safe as soon as f backups have it too: f + 1 replicas know it, and any other f + 1 have one in common with them.
+//! 2f + 1 replicas run the same service, and f of them may fail. One is the **primary**, and orders the clients'
+//! requests. A request is committed once f backups also have it: those f + 1 replicas overlap with any other f + 1.
 //!
-//! A **view** is a period with one primary. Replicas take turns: view v belongs to replica v mod n. There is no vote, and so the new
-//! primary may lack something. It asks f + 1 replicas what they have, and begins with the best log among theirs.
+//! A **view** is a period with one primary. The primary of view v is replica v mod n. There is no election, so a new
+//! primary may lack operations. It collects the logs of f + 1 replicas, and starts with the most recent one.
 //!
 //! | | from | to | message | says |
 //! |---|---|---|---|---|
@@ -19,26 +19,25 @@
 //! | recovery (§4.3) | one | all | RECOVERY x | I have lost everything |
 //! | | all | one | RECOVERYRESPONSE v x l n k | this is our view, and the primary's log |
 //!
-//! # What is kept on disk
+//! # Durable state
 //!
-//! **Nothing** that the protocol needs: replicas that fail at different times hold the state for one another. So a replica that
-//! comes back must not act as if it had never been away, and takes no part before it has recovered. If more than f fail at once,
-//! nobody can recover any more.
+//! The log and the view are **not** on disk. A restarted replica recovers them from the others, and does not take part
+//! until it has. If more than f replicas fail at once, none can recover.
 //!
-//! The disk holds a mark that the replica has started before, and a count for the nonce. A client keeps its request-number.
+//! A replica's disk only holds a first-start flag and a counter for the nonce. A client persists its request-number.
 //!
-//! # Where this differs from the paper
+//! # Differences from the paper
 //!
-//! Two of the paper's rules lose operations in rare runs. Both are here as variants.
+//! Two of the paper's rules lose operations in rare runs. Both are available as variants.
 //!
-//! - A replica that hears of a later view discards what is not committed, and then asks for the rest (§5.2). Others may need what it
-//!   discards. Here it keeps its log until the answer comes.
-//! - Messages that a replica sent before it crashed still count, although it no longer knows of them (§4.3). Here they do not:
-//!   see `recovery.rs`.
+//! - In the paper, a replica that learns of a later view discards its uncommitted operations before it requests the new
+//!   state (§5.2), although other replicas may need them. Here it keeps its log until the reply arrives.
+//! - In the paper, messages that a replica sent before a crash still count, although it has forgotten them (§4.3). Here
+//!   they are ignored: see `recovery.rs`.
 //!
-//! Left out: reconfiguration (§7), and the optimisations of §5.1 and §6.
+//! Not implemented: reconfiguration (§7), and the optimisations of §5.1 and §6.
 //!
-//! Where to find what: `replica.rs` is normal operation and state transfer, `view_change.rs` and `recovery.rs` are what they say.
+//! Files: `replica.rs` has normal operation and state transfer, `view_change.rs` has §4.2, and `recovery.rs` has §4.3.
 
 mod client;
 mod describe;
@@ -85,48 +84,42 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// A new primary takes the longest log, whenever its owner last served.
+        /// A new primary picks the longest log, ignoring the last normal view of its sender.
         LongestLog,
-        /// A recovering replica takes part in view changes, with what little it knows.
+        /// A recovering replica takes part in view changes, although it has lost its log.
         RecoveringVotes,
-        /// A recovering replica believes answers to questions that it asked before its last crash.
+        /// A recovering replica accepts responses to a recovery request from before its last crash.
         NoNonce,
         /// Messages that a replica sent before losing its memory still count. This is the published rule.
         CountOldMessages,
-        /// A replica that has missed the beginning of a view discards what is not committed before it has the rest. This is the
-        /// published rule.
+        /// A replica that missed the start of a view discards its uncommitted operations before the new state arrives.
+        /// This is the published rule.
         TruncateFirst,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Vr {
     params: Params,
     servers: usize,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A replica.
     Replica(Replica),
-    /// A client.
     Client(Client),
 }
 
-/// What a node keeps on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The replica has never started. The replica that installs it writes this.
+    /// True on the initial disk, until the first start. A wiped disk has false, so its replica runs recovery.
     pub is_fresh: bool,
-    /// How often it has started.
+    /// The number of times that the replica has started.
     pub starts: u32,
-    /// A client's number for its latest request.
+    /// Client only: the serial of its latest request.
     pub serial: Serial,
 }
 
@@ -140,7 +133,6 @@ impl Vr {
         NodeId::server((view % self.servers.max(1) as u64) as u16)
     }
 
-    /// What is wrong with the parameters, in one sentence.
     fn check(&self) -> Result<(), String> {
         let params = &self.params;
         let times = [
@@ -226,7 +218,7 @@ impl Protocol for Vr {
                     Event::Timer(Timer::Primary) => step.primary_is_silent(),
                     Event::Timer(Timer::Commit) => step.send_heartbeat(),
                     Event::Timer(Timer::Recovery) => step.ask_to_recover(),
-                    // These are clients' business.
+                    // Only clients get these events.
                     Event::Message { msg: Msg::Reply { .. }, .. }
                     | Event::Timer(Timer::Retry)
                     | Event::Op { .. } => {}
@@ -236,7 +228,7 @@ impl Protocol for Vr {
                 Event::Message { msg: Msg::Reply { view, serial, outcome }, .. } => {
                     client.on_reply(self, *view, *serial, outcome, ctx)
                 }
-                // Nobody asks a client.
+                // Clients only handle replies.
                 Event::Message { .. } => {}
                 Event::Timer(_) => client.retry(self, ctx),
                 Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),
@@ -279,7 +271,7 @@ impl Protocol for Vr {
     }
 
     fn promises(&self) -> Promises {
-        // Replicas have no disks. If more than a minority lose their memory, none may be able to recover (§4.3).
+        // Replicas keep no log on disk. If more than a minority lose their memory, recovery may be impossible (§4.3).
         let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Amnesia]);
         // A replica that is still recovering does not count towards a majority.
         let no_recovery = under.without(&[Hazard::ManyCrashes, Hazard::Restart]);

@@ -1,8 +1,8 @@
-//! Recovery (§4.3): a replica that has lost its memory gets it from the others, and takes no part before.
+//! Recovery (§4.3): a restarted replica fetches its state from the others, and does not take part until it has it.
 //!
-//! The paper's rule is not enough: what a replica has said before it crashed may still be on its way, and it no longer knows of it.
-//! So each replica knows how often others have lost their memory, and messages from before do not count (Michael et al., 2017).
-//! The replica first asks for that number, and then recovers with the next one.
+//! The paper's rule is not enough: messages that the replica sent before its crash may still be in flight, and it has
+//! forgotten them. So replicas track each other's restart counts, and ignore messages with an outdated count (Michael
+//! et al., 2017). A recovering replica first asks the others for its own count, increments it, and then sends RECOVERY.
 
 use lightcone_kit::replicated::{Index, Log};
 use lightcone_sim::ids::NodeId;
@@ -18,14 +18,14 @@ use super::{Variant, Vr};
 pub struct Recovering {
     /// The value that answers must carry.
     pub nonce: Nonce,
-    /// Who has said how often it has lost its memory; `None`: enough have.
+    /// The replicas that have answered `AskRestarts`. `None` once f + 1 have.
     pub counted: Option<Set<NodeId>>,
-    /// RECOVERYRESPONSE, by sender: its view, and what a primary has.
+    /// Each sender's RECOVERYRESPONSE: its view and, from a primary, the log and commit-number.
     pub responses: Map<NodeId, (u64, Option<(Log, Index)>)>,
 }
 
 impl Vr {
-    /// A replica starts. All but the first time, it has lost its memory.
+    /// Enters view 0 on the first start, and runs recovery on every later one.
     pub(super) fn boot_replica(&self, ctx: &mut Ctx<'_, Vr>) -> Replica {
         let is_first = ctx.stable().is_fresh;
         ctx.persist(|disk| (disk.is_fresh, disk.starts) = (false, disk.starts.saturating_add(1)));
@@ -51,7 +51,7 @@ impl Step<'_, '_> {
         self.ask_to_recover();
     }
 
-    /// Asks, or asks again.
+    /// Broadcasts the request for the current step of recovery, and sets the retry timer.
     pub(super) fn ask_to_recover(&mut self) {
         let Status::Recovering(Recovering { nonce, counted, .. }) = &self.replica.status else { return };
         let nonce = *nonce;
@@ -64,7 +64,8 @@ impl Step<'_, '_> {
         self.ctx.set_timer_after(Timer::Recovery, patience);
     }
 
-    /// Whether a message counts: its sender has not lost its memory since. What it says of others is remembered.
+    /// Merges a message's crash vector into this replica's. Returns false if the sender is known to have restarted
+    /// since it sent the message.
     pub(super) fn counts(&mut self, from: NodeId, restarts: &Restarts) -> bool {
         if self.vr.is(Variant::CountOldMessages) {
             return true;
@@ -90,7 +91,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Another replica has told how often this one has lost its memory.
+    /// Counts a reply to `AskRestarts`. After f + 1 replies, increments this replica's restart count and sends
+    /// RECOVERY.
     pub(super) fn known_restarts(&mut self, from: NodeId, nonce: Nonce) {
         let (f, me) = (self.f(), self.ctx.me());
         let Status::Recovering(recovering) = &mut self.replica.status else { return };

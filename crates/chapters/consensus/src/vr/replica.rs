@@ -1,4 +1,4 @@
-//! A replica in normal operation (§4.1), and how one that has missed something catches up (§5.2).
+//! Normal operation (§4.1) and state transfer (§5.2).
 
 use std::sync::Arc;
 
@@ -13,58 +13,56 @@ use super::messages::{Body, Held, Msg, Restarts, Timer};
 use super::recovery::Recovering;
 use super::{Variant, Vr};
 
-/// All that a replica knows (Figure 2). None of it is on a disk.
+/// A replica's state (Figure 2), all of it in memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// view-number.
+    /// The paper's view-number.
     pub view: u64,
-    /// status.
     pub status: Status,
-    /// Whether its last normal view was its own.
+    /// Whether this replica is the primary of view `last_normal`.
     pub is_own: bool,
     /// The last view in which the status was normal.
     pub last_normal: u64,
-    /// log; its length is the op-number.
+    /// The log's length is the paper's op-number.
     pub log: Log,
-    /// commit-number: all up to this operation is executed.
+    /// The paper's commit-number. All operations up to it are executed.
     pub commit: Index,
     /// The service, and the client-table: the last request of each client with its answer.
     pub machine: Machine,
-    /// As primary: up to which operation each backup has prepared.
+    /// Primary only: the highest op-number that each backup has acknowledged.
     pub prepared: Map<NodeId, Index>,
-    /// As primary: the last operation when it last told what is committed. If it is still open then, it is sent again.
+    /// Primary only: the op-number at the last heartbeat. The next heartbeat resends that operation if it is still the
+    /// latest and uncommitted.
     pub told: Index,
-    /// Who has lost its memory how often.
+    /// The known restart count of each replica.
     pub restarts: Restarts,
 }
 
 impl Replica {
-    /// Whether it serves as primary.
     pub fn is_primary(&self) -> bool {
         self.is_own && self.status == Status::Normal
     }
 }
 
-/// A replica's status.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Status {
-    /// It serves, as primary or as backup.
+    /// Serving as primary or backup.
     #[default]
     Normal,
-    /// It has left one view, and the next has not begun.
+    /// Waiting for the next view to start.
     ViewChange {
-        /// Who else wants the new view (STARTVIEWCHANGE).
+        /// The other replicas that have sent STARTVIEWCHANGE.
         started: Set<NodeId>,
-        /// Whether it has told the new primary what it has (DOVIEWCHANGE).
+        /// Whether this replica has sent its DOVIEWCHANGE.
         is_told: bool,
-        /// As the new primary: what replicas have.
+        /// New primary only: the DOVIEWCHANGE messages received.
         held: Map<NodeId, Held>,
     },
-    /// It has lost its memory.
+    /// Fetching the state that was lost in a crash.
     Recovering(Recovering),
 }
 
-/// One activation of a replica.
+/// The context in which a replica handles one event.
 pub(super) struct Step<'a, 'c> {
     pub vr: &'a Vr,
     pub replica: &'a mut Replica,
@@ -72,7 +70,7 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Step<'_, '_> {
-    /// f: how many replicas may fail.
+    /// Returns the paper's f: one less than a majority of the replicas.
     pub(super) fn f(&self) -> usize {
         majority(self.vr.servers) - 1
     }
@@ -96,7 +94,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A replica says something.
+    /// Handles a message from another replica.
     pub(super) fn on_replica(&mut self, from: NodeId, restarts: &Restarts, body: &Body) {
         if let Body::AskRestarts { nonce } = body {
             if !matches!(self.replica.status, Status::Recovering(_)) {
@@ -136,12 +134,12 @@ impl Step<'_, '_> {
             Body::NewState { view, after, entries, commit } => {
                 self.new_state(from, *view, *after, entries, *commit)
             }
-            // These are for replicas that recover, and come first.
+            // Handled above.
             Body::AskRestarts { .. } | Body::KnownRestarts { .. } | Body::RecoveryResponse { .. } => {}
         }
     }
 
-    /// A client asks. Only the primary listens.
+    /// Handles a client request. Only the primary responds.
     pub(super) fn request(&mut self, request: &Arc<Request>) {
         if !self.is_primary() {
             return;
@@ -165,7 +163,7 @@ impl Step<'_, '_> {
         self.commit_prepared();
     }
 
-    /// A backup accepts operations in order, and lacks none before (§4.1, step 4).
+    /// Appends the operation if it is the next one, or requests the missing ones if there is a gap (§4.1, step 4).
     fn prepare(&mut self, from: NodeId, view: u64, op: Index, entry: &Entry, commit: Index) {
         if !self.is_from_primary(from, view) {
             return;
@@ -181,8 +179,8 @@ impl Step<'_, '_> {
         self.learn_commit(from, commit);
     }
 
-    /// Whether this comes from the primary that this replica follows. If the view is one whose beginning it has missed, it asks for
-    /// the state.
+    /// Whether this replica is in `view` with normal status. If it missed the start of `view`, requests a state
+    /// transfer and returns false.
     fn is_from_primary(&mut self, from: NodeId, view: u64) -> bool {
         if view < self.replica.view {
             return false;
@@ -196,7 +194,7 @@ impl Step<'_, '_> {
             format!("{me} has missed the beginning of view {view}. Up to number {commit} its log is right; it asks for the rest (§5.2).")
         });
         if self.vr.is(Variant::TruncateFirst) {
-            // The deviation, which is the paper's own rule: it enters the view with what is left of its log.
+            // The broken variant follows the paper: it truncates its log and enters the view immediately.
             self.replica.log.delete_from(commit.next());
             self.enter(view);
         }
@@ -226,7 +224,8 @@ impl Step<'_, '_> {
         }
         let is_new_view = view > self.replica.view || !self.is_normal();
         if is_new_view {
-            // What it had may have been replaced. It goes at the moment at which the right one comes, and not before.
+            // The view change may have replaced the uncommitted operations. Discard them only here, when their
+            // replacements have arrived.
             self.replica.log.delete_from(after.next());
             self.enter(view);
         }
@@ -238,7 +237,6 @@ impl Step<'_, '_> {
         self.learn_commit(from, commit);
     }
 
-    /// A backup has prepared all up to an operation.
     fn prepare_ok(&mut self, from: NodeId, view: u64, op: Index) {
         if self.is_primary() && view == self.replica.view {
             let known = self.replica.prepared.get(&from).copied().unwrap_or_default();
@@ -256,7 +254,7 @@ impl Step<'_, '_> {
         self.execute_to(committed.unwrap_or_default());
     }
 
-    /// A backup learns what is committed.
+    /// At a backup, executes up to `commit`, and requests any missing operations.
     fn learn_commit(&mut self, from: NodeId, commit: Index) {
         self.execute_to(commit);
         let last = self.replica.log.last_index();
@@ -265,7 +263,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Executes what is committed, in order. The primary answers clients.
+    /// Executes the operations up to `commit` in order. The primary also replies to their clients.
     pub(super) fn execute_to(&mut self, commit: Index) {
         let answers = self.is_primary();
         while self.replica.commit < commit.min(self.replica.log.last_index()) {
@@ -284,7 +282,7 @@ impl Step<'_, '_> {
         self.ctx.send(request.client, Msg::Reply { view, serial, outcome });
     }
 
-    /// Sets the timer after which a replica wants another primary.
+    /// Restarts the timer that triggers a view change.
     pub(super) fn wait_for_primary(&mut self) {
         let params = &self.vr.params;
         self.ctx.set_timer(Timer::Primary, params.primary_timeout_min, params.primary_timeout_max);

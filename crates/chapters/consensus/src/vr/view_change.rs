@@ -9,7 +9,7 @@ use super::messages::{Body, Held, Timer};
 use super::replica::{Status, Step};
 
 impl Step<'_, '_> {
-    /// No word from the primary, or no new view in time.
+    /// Starts a change to the next view, after a timeout waiting for the primary or for STARTVIEW.
     pub(super) fn primary_is_silent(&mut self) {
         if matches!(self.replica.status, Status::Recovering(_)) || self.is_primary() {
             return;
@@ -31,7 +31,7 @@ impl Step<'_, '_> {
         self.count_started();
     }
 
-    /// Another replica wants a view.
+    /// Counts another replica's STARTVIEWCHANGE, and joins the view change if its view is later.
     pub(super) fn start_view_change(&mut self, from: NodeId, view: u64) {
         if view > self.replica.view {
             self.leave_for(view);
@@ -61,7 +61,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The new primary hears what a replica has.
+    /// Records a replica's DOVIEWCHANGE at the new primary.
     pub(super) fn do_view_change(&mut self, from: NodeId, view: u64, theirs: &Held) {
         if view > self.replica.view {
             self.leave_for(view);
@@ -74,15 +74,16 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Step 3: with f + 1 such messages, it "selects as the new log the one contained in the message with the largest v′; if several
-    /// messages have the same v′ it selects the one among them with the largest n".
+    /// Step 3: with f + 1 DOVIEWCHANGE messages, the new primary "selects as the new log the one contained in the
+    /// message with the largest v′; if several messages have the same v′ it selects the one among them with the largest
+    /// n".
     fn count_held(&mut self) {
         let (f, me, view) = (self.f(), self.ctx.me(), self.replica.view);
         let Status::ViewChange { held, .. } = &self.replica.status else { return };
         if held.len() <= f {
             return;
         }
-        // The deviation: a long log may be one that nobody needs any more.
+        // The broken variant compares only lengths, although a longer log may be from an older view.
         let longest_only = self.vr.is(Variant::LongestLog);
         let rank = |held: &Held| (if longest_only { 0 } else { held.last_normal }, held.log.last_index());
         let Some((who, best)) = held.iter().max_by_key(|(_, held)| rank(held)) else { return };
@@ -100,7 +101,7 @@ impl Step<'_, '_> {
         self.commit_prepared();
     }
 
-    /// A view begins here.
+    /// Enters `view` with normal status.
     pub(super) fn enter(&mut self, view: u64) {
         let is_own = self.vr.primary(view) == self.ctx.me();
         let replica = &mut self.replica;
@@ -114,7 +115,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Step 5: the others take over the new log, and acknowledge what is not committed.
+    /// Step 5: a backup adopts the new log, and acknowledges its uncommitted operations.
     pub(super) fn start_view(&mut self, from: NodeId, view: u64, log: &Log, commit: Index) {
         if view < self.replica.view || view == self.replica.view && self.is_normal() {
             return;

@@ -1,5 +1,5 @@
-//! A client is connected to one server. Where that one is silent or cannot help, it goes to the next, but never back in time: it says
-//! how far the servers were that it has talked to.
+//! The client: uses one server, and moves to the next after a timeout or a refusal. Each request carries the highest
+//! index that the client has seen, so that a lagging server does not return older state.
 
 use std::sync::Arc;
 
@@ -13,14 +13,12 @@ use super::op::Op;
 use super::{Zab, first_server};
 use crate::raft;
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked for.
     pub calls: Calls<Op>,
-    /// What it has asked its server for, and the number of that.
+    /// The request in progress, with its serial.
     pub asked: Option<(Serial, ClientRequest)>,
-    /// How far the servers were that it has talked to.
+    /// The highest delivered index reported in a successful reply.
     pub seen: Index,
 }
 
@@ -29,7 +27,7 @@ impl Client {
         Client { calls: Calls::new(first_server(me, servers)), asked: None, seen: Index(0) }
     }
 
-    /// Each question has a number of its own, on disk before it is sent.
+    /// Makes `ask` the current request, with a new serial that is persisted before it is sent.
     fn number(&mut self, ask: ClientRequest, ctx: &mut Ctx<'_, Zab>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.asked = Some((ctx.stable().serial, ask));
@@ -54,7 +52,7 @@ impl Client {
                         self.number(ClientRequest::Read(op), ctx);
                         self.send(zab, ctx);
                     }
-                    // That server has caught up, and the client has gone elsewhere.
+                    // Ignore a `sync` reply from a server that the client has since left.
                     (ClientRequest::Sync, Op::Store(_)) => {}
                     _ => {
                         self.asked = None;
@@ -62,7 +60,7 @@ impl Client {
                     }
                 }
             }
-            // It has lost its disk, and with it its count.
+            // This client lost its disk and reused a serial. Retry with a higher one.
             Answer::Done(ApplyResult::Stale { latest }) => {
                 ctx.persist(|disk| disk.serial = disk.serial.max(*latest));
                 self.begin(zab, ctx);
@@ -90,7 +88,7 @@ impl Caller<Zab> for Client {
         self.asked.clone().map(|(serial, ask)| Msg::Request { serial, ask, seen: self.seen })
     }
 
-    /// A read may need a `sync` before it.
+    /// Builds the request for the current call. With `sync_reads`, a read starts with a `sync`.
     fn prepare(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
         let Some(Call { id, op, .. }) = self.calls.current().cloned() else { return };
         let ask = |serial| match op {
@@ -104,7 +102,7 @@ impl Caller<Zab> for Client {
         self.number(ask, ctx);
     }
 
-    /// A write keeps its number, so that it is not executed twice.
+    /// A write keeps its serial, so that it is not executed twice. Other requests start over.
     fn prepare_retry(&mut self, zab: &Zab, _: NodeId, ctx: &mut Ctx<'_, Zab>) {
         let next = self.calls.server();
         ctx.note(|| format!("The client connects to {next}, and asks again."));
@@ -114,7 +112,6 @@ impl Caller<Zab> for Client {
     }
 }
 
-/// What a client waits for, as its inspector shows it.
 pub(super) fn text(ask: &ClientRequest) -> String {
     let text = |op: &raft::Op| op.short();
     match ask {

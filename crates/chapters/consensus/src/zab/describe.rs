@@ -13,7 +13,7 @@ use super::messages::{Answer, Held, Msg};
 use super::{Role, Server, Stable, State, Zab, client};
 use crate::drawn;
 
-/// How many entries of a long history are shown.
+/// The maximum number of history entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -73,7 +73,8 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     View { log, log_before: before, ..view.field("state machine", one_log::values(&server.machine)) }
 }
 
-/// A stretch of a server's history. It is on disk, and there while the server is down.
+/// Returns up to `count` entries after index `before`. The history is on disk, so it also shows while the server is
+/// down.
 pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u64) -> LogView {
     let delivered = match state {
         Some(State::Server(server)) => server.delivered,

@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all schedules are searched.
+//! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -12,7 +12,7 @@ use lightcone_sim::sorted::Set;
 
 use super::{Params, Role, Stable, State, Variant, Zab};
 
-/// A primary delivers all of earlier epochs before it broadcasts (*primary integrity*).
+/// A primary delivers all operations of earlier epochs before it broadcasts (*primary integrity*).
 const PRIMARY_ORDER: &str = "primary order";
 
 /// Some schedule makes a server broadcast.
@@ -20,13 +20,13 @@ const BROADCASTS: &str = "a leader broadcasts";
 /// Some schedule delivers an operation.
 const DELIVERED: &str = "an operation is delivered";
 
-/// The first operation that a leader has broadcast before it had delivered all of earlier epochs, if there is one.
+/// Returns the index of a leader's latest proposal if operations of earlier epochs are still undelivered.
 fn broadcast_early(state: Option<&State>, stable: &Stable) -> Option<Index> {
     let Some(State::Server(server)) = state else { return None };
     let Role::Leading(leading) = &server.role else { return None };
     let next = server.delivered.next();
     let is_own = |index: Index| stable.history.term_at(index).is_some_and(|term| term.0 == leading.epoch);
-    // What comes next is of an earlier epoch, and still there is something of its own.
+    // A violation: the next entry to deliver is from an earlier epoch, but the last entry is from this one.
     let last = stable.history.last_index();
     (leading.epoch > 0 && next < last && is_own(last) && !is_own(next)).then_some(last)
 }
@@ -35,7 +35,7 @@ fn early_sentence(node: NodeId, index: Index) -> String {
     format!("{node} broadcasts number {index}, and has not delivered all of earlier epochs.")
 }
 
-/// Watches each leader.
+/// Checks that no leader broadcasts before it has delivered the operations of earlier epochs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PrimaryOrder {
     told: Set<NodeId>,

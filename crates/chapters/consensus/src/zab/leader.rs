@@ -12,44 +12,45 @@ use super::Variant;
 use super::messages::{Held, Msg, Syncing, Timer};
 use super::server::{Role, Step};
 
-/// So many proposals at most are sent again at a time.
+/// The maximum number of proposals to resend to a follower per ping.
 const MOST_AT_ONCE: u32 = 16;
 
-/// What a leader knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LeaderState {
-    /// e′; 0 as long as it is not chosen.
+    /// The new epoch e′, or 0 until it is chosen.
     pub epoch: u64,
-    /// How far it has come.
     pub phase: Phase,
-    /// Phase 1: what each follower has promised (CEPOCH).
+    /// Phase 1: each follower's last promised epoch (CEPOCH).
     pub promised: Map<NodeId, u64>,
-    /// Phase 1: what each follower has (ACK-E).
+    /// Phase 1: each follower's history (ACK-E).
     pub held: Map<NodeId, Held>,
-    /// Phases 2 and 3: up to where each follower has accepted its history, its own included.
+    /// Phases 2 and 3: the last index that each server has accepted, including the leader.
     pub accepted: Map<NodeId, Index>,
-    /// Who has answered since it last counted its followers.
+    /// The followers that have answered since the last quorum check.
     pub heard: Set<NodeId>,
-    /// Its last proposal at the last ping. What was open then and still is, is sent again.
+    /// The last proposed index at the previous ping. The next ping resends proposals to followers that are still behind
+    /// it.
     pub pinged: Index,
-    /// `sync` under way: who asked, for whom, and up to where.
+    /// Pending `sync` requests: the requesting server, the client's request, and the index that must be delivered
+    /// first.
     pub syncs: Vec<(NodeId, Syncing, Index)>,
 }
 
 /// The paper's phases, as a leader goes through them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// Phase 1: it looks for the latest epoch, and then for the latest history.
+    /// Phase 1: the leader finds the latest epoch, and then the latest history.
     #[default]
     Discovery,
-    /// Phase 2: a quorum takes over that history.
+    /// Phase 2: a quorum adopts the leader's initial history.
     Synchronisation,
-    /// Phase 3: it broadcasts.
+    /// Phase 3: the leader proposes new operations.
     Broadcast,
 }
 
 impl LeaderState {
-    /// Whether it takes requests; some do so early.
+    /// Whether the leader accepts requests. With `early` (variant `broadcast-early`), it also does during
+    /// synchronisation.
     pub(super) fn is_serving(&self, early: bool) -> bool {
         self.phase == Phase::Broadcast || early && self.phase == Phase::Synchronisation
     }
@@ -60,7 +61,8 @@ impl Step<'_, '_> {
         majority(self.zab.servers)
     }
 
-    /// No leader was heard, no quorum has followed, or it is time to count who still does.
+    /// A non-leader tries to lead. A leader steps down unless it is broadcasting and a quorum has answered since the
+    /// last check.
     pub(super) fn on_election_timer(&mut self) {
         let quorum = self.quorum();
         match &mut self.server.role {
@@ -79,7 +81,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 0: the first server to ask may lead. Nothing depends on who it is.
+    /// Phase 0: offers to lead. Safety does not depend on which server leads.
     fn try_to_lead(&mut self) {
         let (me, promised) = (self.ctx.me(), self.disk().promised);
         self.ctx.note(|| format!("{me} has heard no leader, and is ready to lead."));
@@ -90,7 +92,8 @@ impl Step<'_, '_> {
         self.count_promised();
     }
 
-    /// Phase 0: another server is ready to lead. Who has no leader follows it. If two want to lead, the higher name does.
+    /// Phase 0: handles another server's offer to lead. A server without a leader follows the sender. Of two
+    /// candidates, the one with the higher id wins.
     pub(super) fn on_lead(&mut self, from: NodeId) {
         match &self.server.role {
             Role::Leading(leading) if leading.epoch == 0 && from < self.ctx.me() => {
@@ -105,7 +108,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 1: a follower comes.
+    /// Phase 1: handles a follower's CEPOCH.
     pub(super) fn c_epoch(&mut self, from: NodeId, theirs: u64) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         let epoch = leading.epoch;
@@ -114,17 +117,18 @@ impl Step<'_, '_> {
             return self.count_promised();
         }
         if theirs > epoch {
-            // That follower can never accept this epoch. A new one can have all.
+            // This follower has promised a later epoch and can never join. Step down, so that a new epoch can include
+            // it.
             return self.look();
         }
         match leading.phase {
             Phase::Discovery => self.ctx.send(from, Msg::NewEpoch { epoch }),
-            // It comes later than the others: it promises and accepts at once.
+            // A late follower promises the epoch and accepts the history in one step.
             Phase::Synchronisation | Phase::Broadcast => self.send_history(from),
         }
     }
 
-    /// Step l.1: with a quorum, it chooses an epoch "such that e′ is later than any e received".
+    /// Step l.1: with a quorum, the leader chooses an epoch "such that e′ is later than any e received".
     fn count_promised(&mut self) {
         let (quorum, me) = (self.quorum(), self.ctx.me());
         let held = self.held();
@@ -146,7 +150,7 @@ impl Step<'_, '_> {
         self.count_held();
     }
 
-    /// Phase 1: a follower tells what it has.
+    /// Phase 1: handles a follower's ACK-E, which carries its history.
     pub(super) fn ack_epoch(&mut self, from: NodeId, epoch: u64, theirs: &Held) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         if leading.epoch != epoch {
@@ -160,8 +164,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Step l.2: with a quorum, it selects the history of the follower whose last accepted epoch is the latest, and among those the
-    /// one with the latest zxid.
+    /// Step l.2: with a quorum, selects the history with the latest accepted epoch, breaking ties by the latest zxid.
     fn count_held(&mut self) {
         let (quorum, me) = (self.quorum(), self.ctx.me());
         let Role::Leading(leading) = &mut self.server.role else { return };
@@ -172,9 +175,9 @@ impl Step<'_, '_> {
         let rank = |(node, held): &(&NodeId, &Held)| {
             let (epoch, last) = (held.history.last_term(), held.history.last_index());
             match variant {
-                // The deviation: what others have does not matter.
+                // Broken: ignores the followers' histories.
                 Variant::OwnHistory => (u64::from(**node == me), Term(0), Index(0)),
-                // The deviation: a long history may be an old one.
+                // Broken: a longer history may be from an older epoch.
                 Variant::LongestHistory => (0, Term(0), last),
                 _ => (held.accepted, epoch, last),
             }
@@ -203,7 +206,7 @@ impl Step<'_, '_> {
         self.ctx.send(to, Msg::NewLeader { epoch, history });
     }
 
-    /// A follower has accepted all up to a place, in phase 2 or 3.
+    /// Records that a follower has accepted the history up to `upto` (phase 2 or 3).
     pub(super) fn accepted(&mut self, from: NodeId, epoch: u64, upto: Index) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         if leading.epoch != epoch || leading.phase == Phase::Discovery {
@@ -219,7 +222,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// What a quorum has accepted is committed: first the whole history (phase 2), then each proposal (phase 3).
+    /// Commits the entries that a quorum has accepted: first the initial history (phase 2), then each proposal (phase
+    /// 3).
     fn count_accepted(&mut self) {
         let (quorum, me) = (self.quorum(), self.ctx.me());
         let Role::Leading(leading) = &mut self.server.role else { return };
@@ -245,7 +249,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 3, step l.1: a new operation, unless it is known already.
+    /// Phase 3, step l.1: proposes `request`, unless it is already executed or pending.
     pub(super) fn propose_request(&mut self, request: &Arc<Request>) {
         let open = self.disk().history.entries_from(self.server.delivered.next(), u32::MAX);
         let is_same =
@@ -269,8 +273,8 @@ impl Step<'_, '_> {
         self.count_accepted();
     }
 
-    /// A client of some server wants to read all that is committed. Whether this server still leads, only a quorum can tell: so an
-    /// operation has to be committed after the question, if need be one that does nothing.
+    /// Handles a `sync` at the leader. Proposes a no-op and answers once that commits, which proves that this server
+    /// still led when the request arrived.
     pub(super) fn sync(&mut self, from: NodeId, syncing: Syncing) {
         if !matches!(&self.server.role, Role::Leading(leading) if leading.is_serving(false)) {
             return;
@@ -300,7 +304,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A server that leads, or wants to, repeats what has not been answered.
+    /// Resends the unanswered messages of the current phase and, in phase 3, pings the followers.
     pub(super) fn on_ping_timer(&mut self) {
         let Role::Leading(leading) = &self.server.role else { return };
         let (epoch, phase) = (leading.epoch, leading.phase);
@@ -323,7 +327,7 @@ impl Step<'_, '_> {
         self.ctx.set_timer_after(Timer::Ping, self.zab.params.ping_interval);
     }
 
-    /// The leader shows that it is there, and sends again what has been open for long.
+    /// Pings all peers, and resends proposals that have been unacknowledged since the previous ping.
     fn ping_followers(&mut self) {
         let (upto, last) = (self.server.delivered, self.last());
         let Role::Leading(leading) = &mut self.server.role else { return };

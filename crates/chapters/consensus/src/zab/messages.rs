@@ -5,34 +5,28 @@ use std::sync::Arc;
 use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks the server that it is connected to.
+    /// A client's request to the server that it is connected to.
     Request {
-        /// The client's number for it.
         serial: Serial,
-        /// What it wants.
         ask: ClientRequest,
-        /// How far the servers were that it has talked to: it does not want to go back in time.
+        /// The highest index that the client has seen. A server that has delivered less refuses the request.
         seen: Index,
     },
-    /// That server answers.
     Reply {
-        /// The request's number.
+        /// The serial of the request that this answers.
         serial: Serial,
-        /// What became of it.
         answer: Answer,
-        /// How far the server has delivered.
+        /// The last index that the server has delivered.
         seen: Index,
     },
     /// A server passes a client's write on to the leader.
     Forward(Arc<Request>),
     /// A server asks how far it must deliver before a client may read.
     Sync(Syncing),
-    /// The leader answers: up to here.
+    /// The leader's reply to `Sync`.
     Synced {
-        /// For whom.
         syncing: Syncing,
         /// The last operation that may have been committed when the client asked.
         upto: Index,
@@ -41,119 +35,92 @@ pub enum Msg {
     Lead,
     /// CEPOCH: the last epoch that the follower has promised.
     CEpoch {
-        /// f.p
+        /// f.p in the paper.
         promised: u64,
     },
     /// NEWEPOCH: the new epoch.
     NewEpoch {
-        /// e′
+        /// e′ in the paper.
         epoch: u64,
     },
-    /// ACK-E: the follower has promised the epoch, and tells what it has.
-    AckEpoch {
-        /// e′
-        epoch: u64,
-        /// What it has.
-        held: Held,
-    },
+    /// ACK-E: the follower promises the epoch and reports its history.
+    AckEpoch { epoch: u64, held: Held },
     /// NEWLEADER: the history with which the epoch begins.
     NewLeader {
-        /// e′
         epoch: u64,
-        /// I
+        /// I in the paper.
         history: Log,
     },
     /// ACK-LD: the follower has accepted the history.
     AckLeader {
-        /// e′
         epoch: u64,
-        /// Its length.
+        /// The last index of the follower's history.
         upto: Index,
     },
-    /// A proposal.
+    /// PROPOSE: asks a follower to accept `entry` at `index`.
     Propose {
-        /// The leader's epoch.
         epoch: u64,
-        /// The operation's place.
         index: Index,
         /// The operation, with the epoch of its zxid.
         entry: Entry,
     },
-    /// ACK: the follower has accepted all up to here.
-    Ack {
-        /// The epoch.
-        epoch: u64,
-        /// The last proposal.
-        upto: Index,
-    },
-    /// COMMIT: all up to here can be delivered.
-    Commit {
-        /// The epoch.
-        epoch: u64,
-        /// The last operation.
-        upto: Index,
-    },
-    /// The leader is there.
+    /// ACK: the follower has accepted all entries up to `upto`.
+    Ack { epoch: u64, upto: Index },
+    /// COMMIT: all entries up to `upto` can be delivered.
+    Commit { epoch: u64, upto: Index },
+    /// The leader's heartbeat.
     Ping {
-        /// Its epoch.
         epoch: u64,
-        /// All up to here can be delivered.
+        /// The last committed index.
         upto: Index,
     },
-    /// The follower is there.
+    /// A follower's reply to `Ping`.
     Pong {
-        /// The epoch.
         epoch: u64,
-        /// It has accepted all up to here.
+        /// The last index that the follower has accepted.
         upto: Index,
     },
 }
 
-/// What a client wants of a server.
+/// The content of a client's request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ClientRequest {
-    /// A write. Its number keeps it from being executed twice.
+    /// The request's serial keeps the write from being executed twice.
     Write(Arc<Request>),
-    /// The value of a key, as this server has it.
+    /// Reads from this server's local copy, which may be stale.
     Read(lightcone_kit::replicated::Op),
     /// Asks this server to catch up with everything committed.
     Sync,
 }
 
-/// A client's `sync` under way.
+/// Identifies a client's pending `sync`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Syncing {
-    /// Who wants it.
     pub client: NodeId,
-    /// The client's number for it.
     pub serial: Serial,
 }
 
-/// What became of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// Here is the answer.
     Done(ApplyResult),
-    /// This server follows no leader, or is behind what the client has seen.
+    /// Try another server: this one has no leader, or lags behind the state that the client has seen.
     Elsewhere,
 }
 
-/// What a follower tells a new leader.
+/// The state that a follower reports to a new leader in ACK-E.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Held {
-    /// f.a: the last epoch whose history it has accepted.
+    /// f.a: the last epoch whose history the follower has accepted.
     pub accepted: u64,
-    /// h_f: its history.
+    /// h_f in the paper.
     pub history: Log,
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// No leader has been heard, or no quorum has followed.
+    /// Starts an election or, at a leader, checks that a quorum still follows.
     Election,
-    /// A leader shows that it is there.
     Ping,
-    /// A client has waited long enough for an answer.
+    /// A client's request timed out.
     Retry,
 }

@@ -1,15 +1,16 @@
 //! Zab, the broadcast protocol of ZooKeeper. After Junqueira, Reed and Serafini, *Zab: High-performance broadcast for
-//! primary-backup systems* (2011). Reads and `sync` are those of Hunt, Konar, Junqueira and Reed, *ZooKeeper: Wait-free coordination
-//! for Internet-scale systems* (2010).
+//! primary-backup systems* (2011). Reads and `sync` are those of Hunt, Konar, Junqueira and Reed, *ZooKeeper: Wait-free
+//! coordination for Internet-scale systems* (2010).
 //!
 //! # The idea
 //!
-//! One server leads, and broadcasts operations. All servers deliver them in the same order, and each answers reads from its own
-//! copy. The copy may be old: a client that wants to see all that was written says `sync` first.
+//! One server leads, and broadcasts operations. All servers deliver them in the same order, and each answers reads from
+//! its own copy. The copy may be stale: a client that needs the latest writes calls `sync` first.
 //!
-//! A primary may compute what it broadcasts from the state that it has: "x is 12" instead of "append 2 to x". That is right only if
-//! everybody delivers it after all that the primary had seen. So Zab promises more than one order for all: **primary order**. What a
-//! primary broadcasts comes after all of earlier primaries, and a primary delivers all of those before it broadcasts.
+//! A primary may broadcast state changes: "x is 12" instead of "append 2 to x". That is only correct if every server
+//! applies the change to the state from which it was computed. So besides a total order, Zab guarantees **primary
+//! order**: a primary's operations follow those of earlier primaries, and a primary delivers the earlier ones before it
+//! broadcasts.
 //!
 //! | phase | from | to | message | says |
 //! |---|---|---|---|---|
@@ -20,24 +21,24 @@
 //! | | follower | leader | ACK-LD e′ | I have accepted it |
 //! | 3 broadcast | leader | followers | PROPOSE, COMMIT | accept this; deliver this |
 //!
-//! An operation's **zxid** is its epoch and a counter. Here the counter goes on from epoch to epoch: it is the operation's place in
-//! the history.
+//! An operation's **zxid** is its epoch and a counter. Here the counter is the index in the history, so it does not
+//! restart with each epoch.
 //!
-//! # What is kept on disk
+//! # Durable state
 //!
-//! The last promised epoch, the last accepted one, and the history; each **before** any message that depends on it.
+//! A server persists its last promised epoch, its last accepted epoch and its history **before** it sends any message
+//! that depends on them.
 //!
-//! # Where this differs from the paper
+//! # Differences from the paper
 //!
-//! - Who leads is left open there (phase 0). Here it is the first server to ask. ZooKeeper elects a server with the latest
-//!   zxid, and so
-//!   seldom has to fetch a history.
-//! - Zab needs channels that keep order and lose nothing. Over datagrams, proposals that come early are dropped, and open ones are
-//!   sent again.
-//! - A leader that is asked to `sync` commits an operation that does nothing, to be sure that it still leads. ZooKeeper saves that,
-//!   and trusts its time-outs: see the variant `sync-unconfirmed`.
+//! - The paper leaves leader election open (phase 0). Here the first server to ask leads. ZooKeeper elects a server
+//!   with the latest zxid, and so seldom has to fetch a history.
+//! - Zab assumes reliable FIFO channels. Here followers drop out-of-order proposals, and the leader resends
+//!   unacknowledged ones.
+//! - On `sync`, the leader commits a no-op to confirm that it still leads. ZooKeeper skips this and relies on timeouts:
+//!   see the variant `sync-unconfirmed`.
 //!
-//! Where to find what: `leader.rs` and `server.rs` are the two sides of the phases, `client.rs` is connected to one server.
+//! Files: `leader.rs` has the leader's side of the phases, `server.rs` the follower's side, and `client.rs` the client.
 
 mod client;
 mod describe;
@@ -88,40 +89,35 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// A new leader begins with its own history, whatever others have (phase 1).
+        /// A new leader keeps its own history, ignoring those of its followers (phase 1).
         OwnHistory,
-        /// A new leader takes the longest history, whenever it was accepted (phase 1).
+        /// A new leader picks the longest history, ignoring the epoch in which it was accepted (phase 1).
         LongestHistory,
         /// A follower that has promised a new epoch still accepts proposals of the old one (phase 1).
         IgnorePromise,
-        /// A follower keeps what it has beyond the new leader's history (phase 2).
+        /// A follower keeps its entries beyond the end of the new leader's history (phase 2).
         KeepTail,
         /// A new leader takes requests before a quorum has its history (phase 2).
         BroadcastEarly,
         /// A leader answers `sync` without asking whether it still leads.
         SyncUnconfirmed,
-        /// A server answers clients that have seen more than it has.
+        /// A server answers a client that has already seen a newer state.
         GoBack,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Zab {
     params: Params,
     servers: usize,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Server(Server),
-    /// A client.
     Client(Client),
 }
 
@@ -130,7 +126,6 @@ impl Zab {
         self.params.variant == variant
     }
 
-    /// What is wrong with the parameters, in one sentence.
     fn check(&self) -> Result<(), String> {
         let params = &self.params;
         let times = [
@@ -159,7 +154,7 @@ impl Zab {
             Event::Message { from, msg } => (from, msg),
             Event::Timer(Timer::Election) => return step.on_election_timer(),
             Event::Timer(Timer::Ping) => return step.on_ping_timer(),
-            // These are clients' business.
+            // Only clients get these events.
             Event::Timer(Timer::Retry) | Event::Op { .. } => return,
         };
         match msg {
@@ -178,7 +173,7 @@ impl Zab {
             Msg::Propose { epoch, index, entry } => step.accept(from, *epoch, *index, entry),
             Msg::Commit { epoch, upto } => step.commit(from, *epoch, *upto),
             Msg::Ping { epoch, upto } => step.ping(from, *epoch, *upto),
-            // Servers ask no one for operations.
+            // Replies are for clients.
             Msg::Reply { .. } => {}
         }
     }
@@ -241,7 +236,7 @@ impl Protocol for Zab {
                 Event::Message { from, msg: Msg::Reply { serial, answer, seen } } => {
                     client.on_reply(self, from, *serial, answer, *seen, ctx)
                 }
-                // Nobody asks a client.
+                // Clients only handle replies.
                 Event::Message { .. } => {}
                 Event::Timer(_) => client.retry(self, ctx),
                 Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),
@@ -297,7 +292,7 @@ impl Protocol for Zab {
     }
 }
 
-/// The servers that a client asks first: each client another one.
+/// Returns the server that a client contacts first, spreading clients over the servers.
 fn first_server(client: NodeId, servers: usize) -> NodeId {
     NodeId::server((usize::from(client.number()) % servers.max(1)) as u16)
 }

@@ -5,12 +5,10 @@ use std::str::FromStr;
 
 use crate::raft;
 
-/// What clients call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// An operation of the store.
     Store(raft::Op),
-    /// `sync`: the client's server catches up with all that is committed.
+    /// Waits until the client's server has delivered all committed operations.
     Sync,
 }
 
@@ -31,7 +29,7 @@ impl FromStr for Op {
             return Ok(Op::Sync);
         }
         match text.parse() {
-            // Who serves the store never changes here.
+            // Membership changes are not supported here.
             Ok(raft::Op::Members(_) | raft::Op::LeaveJoint) => {
                 Err("write `get x`, `put x 1`, `append x 1`, `cas x 1 2` or `sync`".to_owned())
             }

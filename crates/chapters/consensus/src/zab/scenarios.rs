@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -23,12 +23,11 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     }
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![("Each server crashes once", crashes())]
 }
 
-/// The leader is among them, whichever server it is.
+/// Crashes each server in turn, so that the leader is among them.
 fn crashes() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(6), ..usual(3) };
     for number in 0..3 {

@@ -1,4 +1,4 @@
-//! The server: follows a leader (phases 1 to 3), delivers what is committed, and serves its clients.
+//! The server: follows a leader (phases 1 to 3), delivers committed operations, and serves its clients.
 
 use std::sync::Arc;
 
@@ -13,54 +13,47 @@ use super::leader::LeaderState;
 use super::messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};
 use super::{Variant, Zab};
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// f.p: the last epoch that this server has promised to follow.
     pub promised: u64,
-    /// f.a: the last epoch whose history it has accepted.
+    /// f.a: the last epoch whose history this server has accepted.
     pub accepted: u64,
-    /// h_f: its history. The zxid of an operation is its epoch and its place.
+    /// h_f in the paper. An operation's zxid is its epoch and its index.
     pub history: Log,
-    /// A client's number for its latest request.
+    /// Client only: the serial of its latest request.
     pub serial: Serial,
 }
 
-/// What a crash takes away.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Whom it follows, or what it knows as leader.
     pub role: Role,
-    /// How far it has delivered its history.
+    /// The last index applied to the state machine.
     pub delivered: Index,
-    /// The replicated state machine.
     pub machine: Machine,
-    /// Writes of its own clients that it is to answer once it has delivered them.
+    /// The writes of this server's clients, to be answered on delivery.
     pub writes: Set<(NodeId, Serial)>,
-    /// Clients that wait until it has delivered all up to a place.
+    /// Pending `sync` requests, each with the index that must be delivered first.
     pub syncs: Map<Syncing, Index>,
 }
 
-/// What a server is to the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Role {
-    /// Phase 0: it looks for a leader.
+    /// Phase 0: looking for a leader.
     #[default]
     Looking,
-    /// It follows a leader.
     Following {
-        /// Whom.
         leader: NodeId,
-        /// The epoch that it has promised this leader; 0: none.
+        /// The epoch promised to this leader, or 0 if none yet.
         epoch: u64,
-        /// Whether it has accepted the history of that epoch.
+        /// Whether this server has accepted the leader's initial history.
         is_synced: bool,
     },
-    /// It leads, or wants to.
+    /// Leading, or trying to become the leader.
     Leading(LeaderState),
 }
 
-/// One activation of a server.
+/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub zab: &'a Zab,
     pub server: &'a mut Server,
@@ -77,8 +70,8 @@ impl Step<'_, '_> {
         self.disk().history.last_index()
     }
 
-    /// Waits for a leader or for followers. To agree on a history takes many messages, and so has more time (ZooKeeper's `initLimit`
-    /// and `syncLimit`).
+    /// Restarts the election timer. Phases 1 and 2 take many messages, so they get three times as long (compare
+    /// ZooKeeper's `initLimit` and `syncLimit`).
     pub(super) fn patience(&mut self) {
         let params = &self.zab.params;
         let times = match &self.server.role {
@@ -102,7 +95,7 @@ impl Step<'_, '_> {
         self.patience();
     }
 
-    /// Phase 1, step f.1: the follower tells the last epoch that it has promised.
+    /// Phase 1, step f.1: sends the last promised epoch to `leader`.
     pub(super) fn follow(&mut self, leader: NodeId) {
         self.change_role(Role::Following { leader, epoch: 0, is_synced: false });
         self.ctx.send(leader, Msg::CEpoch { promised: self.disk().promised });
@@ -112,18 +105,18 @@ impl Step<'_, '_> {
         matches!(self.server.role, Role::Following { leader, .. } if leader == node)
     }
 
-    /// Whether it takes part in the broadcast of this leader's epoch (phase 3).
+    /// Whether this server is in phase 3 of `epoch`, with `node` as its leader.
     fn is_synced_with(&self, node: NodeId, epoch: u64) -> bool {
         let disk = self.disk();
         let is_synced =
             matches!(self.server.role, Role::Following { leader, is_synced: true, .. } if leader == node);
-        // The deviation: a promise to a new leader does not end the epoch of the old one.
+        // The broken variant stays in the old epoch after promising a new one.
         let ignores = self.zab.is(Variant::IgnorePromise);
         disk.accepted == epoch && (ignores || is_synced && disk.promised == epoch)
     }
 
-    /// Phase 1, step f.2: "if f.p < e′ then f.p ← e′", and the follower tells what it has. It promises each epoch only once: two
-    /// leaders may have chosen the same one.
+    /// Phase 1, step f.2: "if f.p < e′ then f.p ← e′", and the follower reports its history. It promises each epoch
+    /// only once, since two leaders may have chosen the same one.
     pub(super) fn new_epoch(&mut self, from: NodeId, epoch: u64) {
         let promised = self.disk().promised;
         let Role::Following { leader, epoch: known, .. } = &mut self.server.role else { return };
@@ -146,17 +139,17 @@ impl Step<'_, '_> {
         Held { accepted: disk.accepted, history: disk.history.clone() }
     }
 
-    /// Phase 2, step f.1: the follower's history becomes that of the new epoch.
+    /// Phase 2, step f.1: adopts the new epoch's initial history.
     pub(super) fn new_leader(&mut self, from: NodeId, epoch: u64, history: &Log) {
         let (promised, accepted) = (self.disk().promised, self.disk().accepted);
         if !self.follows(from) || epoch < promised {
             return;
         }
-        // A copy that comes late must not take back what was proposed since.
+        // A late duplicate must not erase proposals accepted since.
         if accepted < epoch || history.last_index() > self.last() {
             let mut history = history.clone();
             if self.zab.is(Variant::KeepTail) {
-                // The deviation: what the follower has beyond that history stays.
+                // The broken variant keeps its entries beyond the new history.
                 let tail = self.disk().history.entries_from(history.last_index().next(), u32::MAX);
                 for entry in tail {
                     history.append(entry);
@@ -169,7 +162,7 @@ impl Step<'_, '_> {
         self.ctx.send(from, Msg::AckLeader { epoch, upto: self.last() });
     }
 
-    /// Phase 3, step f.1: proposals are accepted in order. One that comes too early comes again.
+    /// Phase 3, step f.1: accepts proposals in order. An out-of-order proposal is dropped, and the leader resends it.
     pub(super) fn accept(&mut self, from: NodeId, epoch: u64, index: Index, entry: &Entry) {
         if !self.is_synced_with(from, epoch) || index > self.last().next() {
             return;
@@ -187,7 +180,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The leader is there. A server that has none follows it.
+    /// Handles a leader's heartbeat. A server without a leader starts following the sender.
     pub(super) fn ping(&mut self, from: NodeId, epoch: u64, upto: Index) {
         if self.is_synced_with(from, epoch) {
             self.patience();
@@ -195,18 +188,18 @@ impl Step<'_, '_> {
             return self.ctx.send(from, Msg::Pong { epoch, upto: self.last() });
         }
         match &self.server.role {
-            // Something was lost on the way.
+            // Not synchronised with this leader yet. A message may have been lost, so resend CEPOCH.
             Role::Following { leader, .. } if *leader == from => {
                 self.ctx.send(from, Msg::CEpoch { promised: self.disk().promised })
             }
-            // That leader has been replaced, and does not know it.
+            // Ignore pings from a deposed leader.
             Role::Following { is_synced: true, .. } if epoch <= self.disk().accepted => {}
             Role::Leading(leading) if epoch <= leading.epoch => {}
             _ => self.follow(from),
         }
     }
 
-    /// Delivers what is committed, in order, and answers those who wait for it here.
+    /// Delivers the entries up to `upto` in order, and answers the writes and syncs that were waiting for them.
     pub(super) fn deliver(&mut self, upto: Index) {
         while self.server.delivered < upto.min(self.last()) {
             self.server.delivered = self.server.delivered.next();
@@ -233,7 +226,7 @@ impl Step<'_, '_> {
         self.ctx.send(client, Msg::Reply { serial, answer, seen });
     }
 
-    /// The leader that it is in touch with; it may be itself.
+    /// Returns the leader to which requests can go, which may be this server.
     fn leader(&self) -> Option<NodeId> {
         match &self.server.role {
             Role::Following { leader, is_synced: true, .. } => Some(*leader),
@@ -244,7 +237,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Reads are answered here. All else goes through the leader.
+    /// Answers reads locally. Writes and `sync` go through the leader.
     pub(super) fn request(&mut self, client: NodeId, serial: Serial, ask: &ClientRequest, seen: Index) {
         let is_behind = seen > self.server.delivered && !self.zab.is(Variant::GoBack);
         let Some(leader) = self.leader().filter(|_| !is_behind) else {
@@ -274,13 +267,13 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A client may read here as soon as all up to a place is delivered.
+    /// Answers a client's `sync` as soon as this server has delivered up to `upto`.
     pub(super) fn synced(&mut self, syncing: Syncing, upto: Index) {
         self.server.syncs.insert(syncing, upto);
         self.deliver(Index(0));
     }
 
-    /// A server passes on what a client wants written. Only a leader can do something about it.
+    /// Proposes a write forwarded by a follower. Drops it unless this server is a leader in phase 3.
     pub(super) fn forward(&mut self, request: &Arc<Request>) {
         if matches!(&self.server.role, Role::Leading(leading) if leading.is_serving(false)) {
             self.propose_request(request);

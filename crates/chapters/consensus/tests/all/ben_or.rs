@@ -1,4 +1,4 @@
-//! Tests of Ben-Or's consensus: given these inputs and this trouble, this is decided.
+//! Tests of Ben-Or's consensus.
 
 use lightcone_consensus::ben_or::BenOr;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -17,7 +17,6 @@ fn processes(inputs: &str) -> Scenario {
     with(scenario, "inputs", inputs)
 }
 
-/// What each process has decided at the end.
 fn decisions(story: &Story, processes: u16) -> Vec<String> {
     (0..processes).map(|place| story.field(NodeId::server(place), END, "decision").join(" ")).collect()
 }
@@ -69,10 +68,10 @@ fn fewer_than_half_may_crash_and_the_others_decide() {
     let script = [crash(5, NodeId::server(3)), crash(5, NodeId::server(4))];
     let story = play::<BenOr>(with_script(processes("11111"), script));
     assert_eq!(decisions(&story, 3), ["1", "1", "1"]);
-    // One more, and the others wait for ever, and decide nothing.
+    // With a third crash, the remaining processes wait forever.
     let script = (2..5).map(|place| crash(5, NodeId::server(place)));
     let mut scenario = processes("11111");
-    // None of what the three said at their start arrives.
+    // Also drop the first reports of the three crashing processes.
     for place in 2..5 {
         let others = (0..2).map(NodeId::server).collect();
         let groups = vec![vec![NodeId::server(place)], others];
@@ -92,7 +91,7 @@ fn whoever_crashes_stays_out() {
 
 #[test]
 fn who_gives_up_after_some_rounds_decides_no_more() {
-    // Two that differ decide nothing in the first round, and there is no second.
+    // Two processes with different inputs cannot decide in the only round.
     let story = play::<BenOr>(with(processes("01"), "rounds", 1));
     assert_eq!(decisions(&story, 2), ["not yet", "not yet"]);
     assert_eq!([A, B].map(|node| story.role(node, END)), [Some("out"), Some("out")]);
@@ -100,7 +99,7 @@ fn who_gives_up_after_some_rounds_decides_no_more() {
 
 #[test]
 fn without_chance_two_that_swap_their_values_never_decide() {
-    // Each goes on with what the other reported: 01 becomes 10, and 10 becomes 01.
+    // Each process adopts the other's value: 01 becomes 10, and 10 becomes 01.
     let scenario = with(with(processes("01"), "coin", "other"), "rounds", 20);
     let story = play::<BenOr>(scenario);
     assert_eq!(decisions(&story, 2), ["not yet", "not yet"]);
@@ -124,8 +123,9 @@ fn inputs_that_make_no_sense_are_refused_in_a_sentence() {
     assert!(refused("0011").contains("there are 4 inputs for 3 processes"));
 }
 
-/// An adversary who sees all values and chooses which messages come first. Everybody hears somebody who differs, as long as there is
-/// one: then nobody can propose anything. No message is lost. Returns the round in which all decide, and the run so far.
+/// Plays an adversary that sees all values and orders the messages, but loses none. If possible, each process first
+/// receives a value that differs from its own, so that it cannot propose. Returns the round in which all decide, if
+/// any, and the scenario so far.
 fn adversary(seed: u64, coin: &str, rounds: u64) -> (Option<u64>, Scenario) {
     let mut scenario = Scenario { seed, ..with(processes("001"), "coin", coin) };
     scenario.push(Ns::ZERO, Action::HoldAll { on: true });
@@ -142,7 +142,7 @@ fn adversary(seed: u64, coin: &str, rounds: u64) -> (Option<u64>, Scenario) {
             let others = [(place + 2) % 3, (place + 1) % 3];
             others.into_iter().find(|&other| values[other] != values[place]).unwrap_or(others[0])
         });
-        // Of each process, the message of this half of the round that is for another one.
+        // The id of the message from `from` to `to` in phase `half` of this round.
         let message = |half: u64, from: usize, to: usize| {
             let place = to - usize::from(to > from);
             MsgId::new(NodeId::server(from as u16), (4 * (round - 1) + 2 * half) as u32 + place as u32 + 1)
@@ -165,7 +165,7 @@ fn an_adversary_who_sees_everything_loses_to_the_coin_as_soon_as_all_coins_agree
     assert_eq!(never, None, "without a coin it always wins");
     let runs = 400;
     let rounds: Vec<u64> = (0..runs).map(|seed| adversary(seed, "flip", 60).0.expect("it loses")).collect();
-    // All three coins agree in one round of 2^(n - 1) = 4, and the first round has no coins.
+    // All three coins agree with probability 1/4. The first round uses the inputs, not coins.
     let lab = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/labs/agree/ben-or.md");
     let lab = std::fs::read_to_string(lab).expect("the lab is there");
     for round in 2..=10 {

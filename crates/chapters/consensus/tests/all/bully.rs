@@ -8,9 +8,9 @@ use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
 const D: NodeId = NodeId::server(3);
-/// So many random runs must all be right.
+/// The number of random runs that must all pass.
 const SEEDS: u64 = 1_000;
-/// So many are given to a variant to show that it is wrong.
+/// The maximum number of random runs in which to catch a broken variant.
 const TRIES: u64 = 10_000;
 
 fn at(ms: u64, action: Action) -> (Ns, Action) {
@@ -23,7 +23,7 @@ fn roles(story: &Story, ms: u64) -> Vec<&'static str> {
     nodes.map(|node| story.role(NodeId::server(node), Ns::ms(ms)).unwrap_or("-")).collect()
 }
 
-/// Whom each server follows, A first.
+/// Returns each server's coordinator, A first.
 fn follows(story: &Story, ms: u64) -> String {
     let nodes = 0..story.session().scenario().nodes;
     let names = nodes.flat_map(|node| story.field(NodeId::server(node), Ns::ms(ms), "coordinator"));
@@ -35,12 +35,13 @@ fn calm() -> Scenario {
     Scenario { script: Vec::new(), ..Bully::scenario(None) }
 }
 
-/// Nodes crash and start again until 3 s, but every message arrives in time: all that the paper assumes.
+/// Random crashes and restarts until 3 s. Every message arrives in time, as the paper assumes.
 fn as_assumed(seed: u64) -> Scenario {
     let mut dice = Dice::new(seed);
     let mut scenario = Bully::scenario(Some(3 + dice.roll(3) as u16));
     (scenario.seed, scenario.until) = (seed, Ns::s(5));
-    // A call and its answer take less than T, which is 40 ms. Some links are slow, and what goes by others overtakes them.
+    // A round trip takes less than T (40 ms). Latencies differ by link, so messages on different links can overtake
+    // each other.
     let nodes = || (0..scenario.nodes).map(NodeId::server);
     let links = nodes().flat_map(|from| nodes().map(move |to| (from, to)));
     for (from, to) in links.filter(|(from, to)| from != to) {
@@ -115,7 +116,7 @@ fn a_cut_makes_two_coordinators_and_they_stay_when_it_heals() {
     let story = play::<Bully>(with_script(calm(), [at(1_000, cut)]));
     assert_eq!(follows(&story, 1_900), "B B D D");
     assert_eq!(story.broken(), ["one coordinator", "one task"]);
-    // Each asks the others whether they are normal. They are.
+    // The split outlasts the partition: both coordinators' checks find all nodes normal.
     assert_eq!(follows(&story, 3_000), "B B D D");
 }
 

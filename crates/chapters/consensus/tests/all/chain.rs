@@ -1,4 +1,4 @@
-//! Chain replication and CRAQ, in stories.
+//! Tests of chain replication and CRAQ.
 
 use lightcone_consensus::chain::Chain;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -15,12 +15,11 @@ fn crash(ms: u64, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Crash { node })
 }
 
-/// The role of each server of the chain at a moment.
 fn roles(story: &Story, at: Ns) -> [Option<&'static str>; 3] {
     [A, B, C].map(|node| story.role(node, at))
 }
 
-/// When a client's call was answered, by the call's place among all.
+/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;

@@ -1,4 +1,4 @@
-//! Paxos Commit: as many messages and delays as published, and nobody waits for one that has failed.
+//! Tests of Paxos Commit: message counts and delays match the paper, and one crash does not block a transaction.
 
 use lightcone_consensus::commit::Commit;
 use lightcone_sim::ids::NodeId;
@@ -12,7 +12,7 @@ fn run(op: &str) -> Action {
     Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(A) }
 }
 
-/// One transaction of so many managers, with messages of 10 ms.
+/// Runs one transaction with a message latency of 10 ms.
 fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Story {
     let others = if apart { 3 * faults + 2 } else { 0 };
     let mut scenario = Scenario { nodes: managers + others, until: Ns::s(1), ..quiet::<Commit>() };
@@ -23,7 +23,8 @@ fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Story {
     play::<Commit>(with_script(with(scenario, "faults", faults), [(Ns::ms(100), run("run"))]))
 }
 
-/// Messages among servers, and delays from the first manager's step to the last decision.
+/// Returns the number of messages between servers, and the number of message delays from the first manager's vote to
+/// the last decision.
 fn cost(story: &Story, managers: u16) -> (u64, u64) {
     assert_eq!(story.findings(), Vec::<&str>::new());
     assert_eq!(story.answers(), [Some("committed c1/t1".to_owned())]);
@@ -57,7 +58,8 @@ fn messages_and_delays_are_those_of_the_papers_table() {
     assert_eq!(cost(&one(5, 1, false, false), 5), (17, 4));
     assert_eq!(cost(&one(5, 1, false, true), 5), (20, 3));
     for apart in [false, true] {
-        // Two-phase commit on machines of its own would save a message by having the first manager say two things at once.
+        // Skip F = 0 with `apart`: two-phase commit would save a message there by combining the first manager's two
+        // messages.
         for (faster, faults) in [(false, 0..=0), (false, 1..=2), (true, 1..=2)].into_iter().skip(apart.into())
         {
             for (faults, managers) in faults.flat_map(|faults| (5..8).map(move |managers| (faults, managers)))

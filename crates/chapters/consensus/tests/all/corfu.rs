@@ -1,4 +1,4 @@
-//! CORFU, in stories: positions, holes, and projections.
+//! Tests of CORFU and Humming Consensus.
 
 use lightcone_consensus::corfu::Corfu;
 use lightcone_consensus::humming::Humming;
@@ -19,14 +19,13 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-/// When a client's call was answered, by the call's place among all.
+/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;
     Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())
 }
 
-/// The entries that a server stores.
 fn entries(story: &Story, node: NodeId) -> Vec<String> {
     let end = Key::end_of(story.session().scenario().until);
     let log = story.session().node(node, end).unwrap().view.unwrap().log;
@@ -47,7 +46,7 @@ fn a_client_gets_a_position_and_writes_there_itself() {
 
 #[test]
 fn a_hole_is_filled_and_who_comes_late_needs_another_position() {
-    // c1 is given position 1. Then it crashes, or stands still for a while.
+    // c1 reserves position 1, and then crashes or pauses.
     let script = [op(500, C1, "put x 1"), op(600, C2, "put x 2")];
     let crash = (Ns::ms(515), Action::Crash { node: C1 });
     let story = play::<Corfu>(with_script(quiet::<Corfu>(), script.clone().into_iter().chain([crash])));
@@ -88,7 +87,7 @@ fn whoever_crashes_a_client_seals_the_rest_and_makes_a_new_projection() {
 
 #[test]
 fn a_sequencer_that_was_replaced_misleads_who_only_asks_it() {
-    // A and c1 are cut off with the last copy, and c2 makes a projection without them.
+    // A, c1 and the last storage node D are partitioned off, and c2 creates a projection without A and D.
     let script = [
         op(300, C1, "put x 1"),
         cut(500, [&[A, D, C1], &[B, C, E, C2]], 9_000),
@@ -117,7 +116,7 @@ fn without_sealing_a_write_through_the_old_sequencer_is_missed() {
     assert_eq!(answers(&play::<Corfu>(with(scenario, "variant", "ignore-seal"))), ["0", "0", "ok", "ok"]);
 }
 
-/// Who asks which server for its chain, and what it hears.
+/// Asks for the chain before, during and after a partition. Returns the answers and the violated invariants.
 fn chains(mode: &str, until: u64) -> (Vec<String>, Vec<&'static str>) {
     let ask =
         |ms: u64, node| (Ns::ms(ms), Action::Op { client: C1, op: "chain".to_owned(), node: Some(node) });
@@ -145,7 +144,7 @@ fn humming_servers_agree_on_a_chain_and_a_minority_has_none() {
 fn humming_comes_to_one_chain() {
     for seed in 0..seeds(10) {
         let mut scenario = with_late_recoveries(trouble(seed, Humming::scenario(None), Ns::s(9)));
-        // If answers are lost, or come after their server has looked, somebody seems to be down at the end.
+        // Use a fast, lossless network: a lost or late answer would make a server appear down.
         scenario.network.loss_ppm = 0;
         scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(20) };
         let story = play::<Humming>(scenario);

@@ -1,4 +1,4 @@
-//! Fast Paxos: two message delays, collisions, and what larger quorums are for.
+//! Tests of Fast Paxos: latency, collisions, and the need for larger quorums.
 
 use lightcone_consensus::fast::Fast;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -12,7 +12,7 @@ fn propose(client: u16, value: &str) -> Action {
     Action::Op { client: NodeId::client(client), op: format!("propose {value}"), node: None }
 }
 
-/// How many message delays of 10 ms each call took; `None`: no answer.
+/// Returns each call's duration in message delays of 10 ms, or `None` if it got no answer.
 fn delays(story: &Story) -> Vec<Option<u64>> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();
@@ -39,7 +39,7 @@ fn after_a_collision_the_coordinator_needs_two_delays_and_the_acceptors_one() {
     for (title, needed) in [("Two proposals collide", 2), ("The acceptors recover by themselves", 1)] {
         let story = play::<Fast>(example::<Fast>(title));
         assert_eq!(story.findings(), Vec::<&str>::new(), "{title}");
-        // The slower half of the proposals takes two delays, and so do the votes that follow it.
+        // The collided fast round takes two delays, and recovery takes `needed` more.
         assert_eq!(delays(&story), vec![Some(2 + needed); 2], "{title}");
         assert_eq!(story.answers()[0], story.answers()[1], "{title}");
     }

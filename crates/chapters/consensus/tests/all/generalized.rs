@@ -9,7 +9,7 @@ use lightcone_story::{A, Story, example, play, with};
 const TWO_KEYS: &str = "Two keys: nothing collides";
 const ONE_KEY: &str = "One key: two writes collide";
 
-/// How long each call took.
+/// Returns each call's duration, or `None` if it got no answer.
 fn waits(story: &Story) -> Vec<Option<Ns>> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();
@@ -22,7 +22,7 @@ fn waits(story: &Story) -> Vec<Option<Ns>> {
 fn writes_to_two_keys_take_two_delays_whatever_their_order() {
     let story = play::<Generalized>(example::<Generalized>(TWO_KEYS));
     assert_eq!(story.findings(), Vec::<&str>::new());
-    // The third answer has a longer way.
+    // The third acceptor of the quorum is 2 ms further away.
     assert_eq!(waits(&story), [Some(Ns::ms(22)); 2]);
     assert_eq!(story.labels_of("prepare"), []);
 }
@@ -35,7 +35,7 @@ fn writes_to_one_key_collide_and_so_do_all_where_nothing_commutes() {
         let story = play::<Generalized>(scenario);
         assert_eq!(story.findings(), Vec::<&str>::new());
         assert!(story.noted(A, "they collide"));
-        // Once the leader has heard all: prepare, promise, start, and the answers.
+        // Two delays to detect the collision, then one each for prepare, promise, start and accepted.
         assert_eq!(waits(&story), [Some(Ns::ms(60)); 2]);
     }
 }

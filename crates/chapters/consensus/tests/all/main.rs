@@ -1,4 +1,4 @@
-//! All stories of this chapter, in one program.
+//! The integration tests of this chapter, in one binary.
 
 #![allow(clippy::unwrap_used)]
 
@@ -26,7 +26,7 @@ fn entry(protocol: &str) -> ProtocolEntry {
     lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry
 }
 
-/// Runs a scenario of a protocol of this chapter to its end, or says what is wrong with it.
+/// Runs a scenario to its end. Returns an error if the scenario is invalid.
 fn open(scenario: Scenario) -> Result<lightcone_story::Story, String> {
     lightcone_story::open_with(&entry(&scenario.protocol), scenario)
 }

@@ -13,7 +13,6 @@ fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
 }
 
-/// The server that leads at a moment.
 fn leader(story: &Story, at: Ns) -> Option<NodeId> {
     (0..5).map(NodeId::server).find(|&node| story.role(node, at) == Some("leader"))
 }
@@ -40,7 +39,7 @@ fn a_new_leader_finishes_what_the_old_one_began_and_fills_gaps() {
     let first = leader(&before, Ns::ms(800)).unwrap();
     let others: Vec<NodeId> = (0..5).map(NodeId::server).filter(|&node| node != first).collect();
     let cut = |to, until| Action::Cut { from: first, to, until: Some(until) };
-    // Slot 1 reaches nobody, slot 2 one server. Then the leader is gone.
+    // The proposal for slot 1 is lost, and the one for slot 2 reaches one server. Then the leader crashes.
     let mut script: Vec<_> = others.iter().map(|&to| (Ns::ms(805), cut(to, Ns::ms(815)))).collect();
     script.extend(others[1..].iter().map(|&to| (Ns::ms(816), cut(to, Ns::ms(900)))));
     script.push((Ns::ms(800), op(0, "put x 1", first)));
@@ -52,7 +51,7 @@ fn a_new_leader_finishes_what_the_old_one_began_and_fills_gaps() {
     assert_eq!(story.broken(), Vec::<&str>::new());
     let log = story.session().node(others[1], Key::end_of(Ns::s(3))).unwrap().view.unwrap().log;
     let log: Vec<String> = log.into_iter().map(|item| item.text).collect();
-    // Clients ask again, and what is executed already is not executed twice.
+    // The new leader fills slot 1 with a no-op and finishes slot 2. The first write succeeds on retry.
     assert_eq!(log[..2], ["no-op", "y=2"], "{log:?}");
     assert_eq!(story.field(others[1], Ns::s(3), "state machine"), ["x=1 y=2"]);
 }
@@ -65,14 +64,14 @@ fn quorums_that_need_not_meet_are_refused() {
     assert!(open(with(small, "prepare_quorum", 4)).is_ok());
 }
 
-/// Whether a client can write after so many servers have crashed, the leader among them or not.
+/// Whether a client can write after `crashes` servers have crashed, including the leader if `with_leader`.
 fn can_write([servers, prepare, accept]: [u64; 3], crashes: usize, with_leader: bool) -> bool {
     let mut scenario = Scenario { nodes: servers as u16, until: Ns::s(4), ..quiet::<Multi>() };
     scenario = with(with(scenario, "prepare_quorum", prepare), "accept_quorum", accept);
     let begun = play::<Multi>(Scenario { until: Ns::s(1), ..scenario.clone() });
     let all = || (0..servers as u16).map(NodeId::server);
     let leads = |node: &NodeId| begun.role(*node, Ns::ms(900)) == Some("leader");
-    // The leader first or last.
+    // Crash the leader first if `with_leader`, and last otherwise.
     let mut order: Vec<NodeId> = all().filter(leads).chain(all().filter(|node| !leads(node))).collect();
     if !with_leader {
         order.reverse();
@@ -111,7 +110,7 @@ fn in_a_grid_a_row_makes_a_leader_and_a_column_chooses() {
         play::<Multi>(with_script(with_script(grid.clone(), crashes), [write.clone()])).answers()
             == [Some("ok".to_owned())]
     };
-    // A B C and one of D E F are a row and a column. Without a whole row, nobody leads.
+    // A write needs a whole row (A B C or D E F) to elect a leader, and a whole column to choose.
     assert!(answered(&[]) && answered(&[4, 5]) && answered(&[0, 1]));
     assert!(!answered(&[3, 4, 5]), "no column is whole");
     assert!(!answered(&[0, 4]), "no row is whole");
@@ -123,7 +122,7 @@ fn in_a_grid_a_row_makes_a_leader_and_a_column_chooses() {
     );
 }
 
-/// With a lease, the leader answers a read without asking anybody, and it is never old: not while clocks run at one speed.
+/// With a lease, the leader answers a read without sending `Accept` messages.
 #[test]
 fn a_lease_saves_the_round_trip_of_a_read() {
     let reads = |lease: u64| {

@@ -1,4 +1,4 @@
-//! Single-decree Paxos tests: given this scenario, this happens.
+//! Tests of single-decree Paxos.
 
 use std::collections::BTreeSet;
 
@@ -55,14 +55,14 @@ fn a_server_that_has_learned_names_no_ballot() {
     }
 }
 
-/// A person with everything on hold: has one message arrive, or one timer fire, at a time.
+/// Steps through a held run by hand, one message or timer at a time.
 struct ManualScheduler {
     scenario: Scenario,
     now: Ns,
 }
 
 impl ManualScheduler {
-    /// What waits: its label, and what has it happen.
+    /// Returns each pending message or timer, with its label and the action that releases it.
     fn waiting(&self) -> Vec<(String, Action)> {
         let story = play::<Paxos>(Scenario { until: self.now, ..self.scenario.clone() });
         let pending = story.session().pending(Key::end_of(self.now));
@@ -185,7 +185,7 @@ fn what_cannot_be_is_refused_with_a_reason() {
     assert!(refused(with(usual, "variant", "wrong")).contains("variant"));
 }
 
-/// Trouble for three to five servers, now and then with fewer in each role.
+/// Random faults on three to five servers. Every fourth seed limits the number of servers per role.
 fn troubled(seed: u64) -> Scenario {
     let nodes = 3 + (seed % 3) as u16;
     let mut scenario = trouble(seed, Paxos::scenario(Some(nodes)), Ns::s(16));

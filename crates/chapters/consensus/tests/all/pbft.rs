@@ -24,14 +24,13 @@ fn lies(ms: u64, node: NodeId, to: Option<NodeId>, field: &str, value: i64) -> (
     (Ns::ms(ms), Action::Byzantine { node, how, to, field, value, until: None })
 }
 
-/// When a client's call was answered, by the call's place among all.
+/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;
     Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())
 }
 
-/// What a replica has executed.
 fn executed(story: &Story, node: NodeId) -> Vec<String> {
     let end = lightcone_sim::order::Key::end_of(story.session().scenario().until);
     let log = story.session().node(node, end).unwrap().view.unwrap().log;
@@ -93,7 +92,7 @@ fn four_replicas_bear_one_that_lies_and_three_do_not() {
 fn a_client_believes_what_two_replicas_say_and_not_what_one_says() {
     let script = [lies(100, D, None, "result", 7), op(500, C1, "put x 1", A), op(600, C1, "get x", A)];
     let mut scenario = with_script(calm(4), script);
-    // D's words come first.
+    // Make D's reply arrive first.
     scenario.network.links = vec![lightcone_sim::scenario::LinkSpec {
         latency: Some(lightcone_sim::scenario::Latency::Constant(Ns::ms(1))),
         ..lightcone_sim::scenario::LinkSpec::usual(D, C1)
@@ -102,7 +101,7 @@ fn a_client_believes_what_two_replicas_say_and_not_what_one_says() {
     assert_eq!(answers(&play::<Pbft>(with(scenario, "variant", "first-reply"))), ["ok", "7"]);
 }
 
-/// Three clients without a pause, in all trouble; and one replica that lies at random, to the end.
+/// Three busy clients, random faults, and one replica that lies at random throughout the run.
 fn troubled(seed: u64) -> Scenario {
     let mut usual = Pbft::scenario(Some(4));
     usual.workload.clients = 3;
@@ -128,11 +127,12 @@ fn troubled(seed: u64) -> Scenario {
     scenario
 }
 
-/// A hunt asks for service only when the lies are over. These runs are served while they go on.
+/// A hunt only checks liveness after the lies stop. This test checks it while they continue.
 #[test]
 fn whatever_one_replica_says_the_others_agree_and_clients_see_one_store() {
-    // In runs 554 and 360 one replica wants another view, and the others need what it has said in this one. In run 1222 a primary
-    // crashes when nobody else knows yet that its view has begun. In the others only one honest replica has executed what others need.
+    // Regression seeds. In 360 and 554, a replica leaves the view while others still need its messages. In 1222, a
+    // primary crashes before any replica learns of its new view. In the rest, only one honest replica has executed a
+    // request that others need.
     for seed in (0..seeds(0)).chain([360, 554, 1222, 1683, 2042, 3073]) {
         let story = play::<Pbft>(troubled(seed));
         assert_eq!(story.findings(), [""; 0], "seed {seed}");
@@ -141,7 +141,7 @@ fn whatever_one_replica_says_the_others_agree_and_clients_see_one_store() {
     }
 }
 
-/// The same trouble, with a replica that says of no request that it was taken over, and gives low numbers.
+/// Like `troubled`, but the Byzantine replica omits all requests from its `NewView` and forges low sequence numbers.
 fn with_a_forgetful_primary(seed: u64) -> Scenario {
     let mut scenario = with(troubled(seed), "variant", "trust-new-primary");
     scenario.script.retain(|entry| !matches!(entry.action, Action::Byzantine { .. }));

@@ -1,4 +1,4 @@
-//! What the protocols give the diagram to draw.
+//! Tests of the pictures that protocols provide for the diagram.
 
 use lightcone_consensus::multi::Multi;
 use lightcone_consensus::paxos::Paxos;
@@ -21,7 +21,7 @@ fn form(story: &Story, node: NodeId, ms: u64, name: &str) -> Option<Form> {
     pictures.into_iter().find(|picture| picture.name == name).map(|picture| picture.form)
 }
 
-/// The one of five servers that leads at 800 ms, and the others.
+/// Returns the leader at 800 ms, and the other four servers.
 fn leader(story: &Story) -> (NodeId, Vec<NodeId>) {
     let leads = |&node: &NodeId| story.role(node, Ns::ms(800)) == Some("leader");
     let (leaders, others): (Vec<_>, Vec<_>) = (0..5).map(NodeId::server).partition(leads);

@@ -1,4 +1,4 @@
-//! Tests of one vote: given this scenario, this is chosen, or nothing is for ever.
+//! Tests of the one-vote protocol.
 
 use lightcone_consensus::vote::Vote;
 use lightcone_sim::ids::NodeId;
@@ -16,7 +16,7 @@ fn proposes(at: u64, client: u16, value: &str) -> (Ns, Action) {
     (Ns::ms(at), Action::Op { client: NodeId::client(client), op, node: None })
 }
 
-/// So many acceptors and clients, messages that take 10 ms each, and this script.
+/// A scripted scenario with a message latency of 10 ms.
 fn vote(acceptors: u16, clients: u16, script: impl IntoIterator<Item = (Ns, Action)>) -> Scenario {
     let mut scenario = Scenario { nodes: acceptors, ..quiet::<Vote>() };
     scenario.workload.clients = clients;
@@ -31,7 +31,7 @@ fn recover(at: u64, client: u16) -> (Ns, Action) {
     (Ns::ms(at), Action::Op { client: NodeId::client(client), op: "recover".to_owned(), node: None })
 }
 
-/// A client and an acceptor hear nothing of each other until then.
+/// Partitions a client from an acceptor until `until` ms.
 fn cut_until(client: u16, acceptor: NodeId, until: u64) -> (Ns, Action) {
     let groups = vec![vec![NodeId::client(client)], vec![acceptor]];
     (Ns::ms(1), Action::Partition { groups, until: Some(Ns::ms(until)), one_way: false })
@@ -57,7 +57,7 @@ fn two_of_three_choose_though_the_third_is_down() {
     let script = [crash(50, C), proposes(100, 0, "milk")];
     let story = play::<Vote>(vote(3, 1, script.clone()));
     assert_eq!(story.answers(), some(&["chosen milk"]));
-    // Where all three must vote, one that is down is one too many; nothing wrong is learned.
+    // With a quorum of three, one crash blocks the vote, but breaks no invariant.
     let story = play::<Vote>(with(vote(3, 1, script), "quorum", 3));
     assert_eq!(story.answers(), [None]);
     assert_eq!(story.broken(), [""; 0]);
@@ -66,7 +66,7 @@ fn two_of_three_choose_though_the_third_is_down() {
 #[test]
 fn a_vote_that_splits_chooses_nothing_for_ever() {
     let script = [
-        // Each hears its own client alone in time.
+        // Each acceptor receives only one client's proposal.
         cut_until(1, A, 150),
         cut_until(0, B, 150),
         proposes(100, 0, "tea"),
@@ -80,7 +80,7 @@ fn a_vote_that_splits_chooses_nothing_for_ever() {
 
 #[test]
 fn a_vote_is_on_disk_and_is_said_again_after_a_crash() {
-    // The votes are lost on their way; A and B crash, and remember.
+    // The vote messages are lost. A and B crash, and resend their votes from disk if they restart.
     let lost = |acceptor| {
         let groups = vec![vec![acceptor], vec![NodeId::client(0)]];
         (Ns::ms(105), Action::Partition { groups, until: Some(Ns::ms(200)), one_way: true })
@@ -97,23 +97,23 @@ fn a_vote_is_on_disk_and_is_said_again_after_a_crash() {
 
 #[test]
 fn whoever_recovers_learns_what_was_chosen_and_nothing_else_can_be_afterwards() {
-    // All voted for tea, but the third client hears no votes: it asks.
+    // All acceptors vote for tea. The third client is not a learner, and finds out by recovery.
     let usual = || with(with(vote(3, 3, []), "recovery", true), "learners", 1);
     let story = play::<Vote>(with_script(usual(), [proposes(100, 0, "tea"), recover(300, 2)]));
     assert_eq!(story.answers(), some(&["chosen tea", "chosen tea"]));
     assert_eq!(story.broken(), [""; 0]);
-    // Where it comes first, nobody votes any more.
+    // After a recovery, acceptors refuse to vote.
     let story = play::<Vote>(with_script(usual(), [recover(100, 2), proposes(300, 0, "tea")]));
     assert_eq!(story.answers(), [None, Some("nothing was voted for".to_owned())]);
     assert!(story.noted(A, "it has promised to vote no more"));
-    // Where it was not agreed on beforehand, it is refused.
+    // With `recovery` off, the operation is refused.
     let refused = with(with_script(usual(), [recover(100, 2)]), "recovery", false);
     assert_eq!(play::<Vote>(refused).answers(), some(&["here nobody may recover"]));
 }
 
 #[test]
 fn an_acceptor_that_votes_for_all_has_two_learners_disagree() {
-    // A hears tea alone in time, B coffee alone, and C, which lies, both. Each learner is cut off from one of the votes.
+    // A receives only tea, B only coffee, and the Byzantine C both. Each learner misses one honest vote.
     let script =
         [cut_until(1, A, 500), cut_until(0, B, 500), proposes(100, 0, "tea"), proposes(100, 1, "coffee")];
     let split = play::<Vote>(vote(3, 2, script.clone()));

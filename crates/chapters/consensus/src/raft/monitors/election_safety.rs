@@ -8,7 +8,6 @@ use lightcone_sim::sorted::Map;
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers who led each term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ElectionSafety {
     /// The term in which each server was last seen leading.

@@ -1,4 +1,4 @@
-//! What clients' sessions are for (§8): a request that is sent again is not executed again.
+//! Checks that a retried request is not executed again (§8).
 
 use lightcone_kit::replicated::Serial;
 use lightcone_sim::ids::NodeId;
@@ -7,7 +7,7 @@ use lightcone_sim::sorted::Set;
 
 use crate::raft::Raft;
 
-/// Remembers which requests were told to have been executed twice.
+/// Remembers the duplicate executions already reported.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExecutedOnce {
     told: Set<(NodeId, Serial)>,

@@ -8,7 +8,6 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers where each log ended.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderAppendOnly {
     ends: PerServer<End>,
@@ -18,7 +17,7 @@ pub(super) struct LeaderAppendOnly {
 struct End {
     index: Index,
     digest: Digest,
-    /// The event at which the log came to be so.
+    /// The event that last changed the log.
     since: Option<EventId>,
 }
 

@@ -11,10 +11,10 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers what was committed in which term, and each leader's log at its election.
+/// Tracks the committed entries with their commit terms, and each leader's log at its election.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderCompleteness {
-    /// Entry 1 first.
+    /// The committed entries, starting at index 1.
     committed: Stack<Committed>,
     elected: Map<(Term, NodeId), Elected>,
     /// The term in which each server was last seen leading.
@@ -26,7 +26,7 @@ pub(super) struct LeaderCompleteness {
 struct Committed {
     digest: Digest,
     entry: Entry,
-    /// The term in which it was first known to be committed.
+    /// The term in which the entry was first seen committed.
     term: Term,
     event: EventId,
 }
@@ -42,7 +42,7 @@ impl LeaderCompleteness {
     fn elected(&mut self, seen: &Seen<'_, Raft>, report: &mut Report<'_>) {
         let (node, term) = (seen.event.node, seen.stable.current_term);
         let log = &seen.stable.log;
-        // All before the last entry that was committed earlier stands in its digest.
+        // Check only the last entry committed in an earlier term. Its digest covers all entries before it.
         let below = |&place: &usize| self.committed.get(place).is_some_and(|committed| committed.term < term);
         if let Some(place) = (0..self.committed.height()).rev().find(below)
             && let Some(committed) = self.committed.get(place)
@@ -61,7 +61,7 @@ impl LeaderCompleteness {
             let index = Index(self.committed.height() as u64 + 1);
             let (Some(entry), Some(digest)) = (log.get(index), log.digest_at(index)) else { return };
             let committed = Committed { digest, entry: entry.clone(), term, event: seen.event };
-            // Leaders of higher terms may be in office before this term's leader knows.
+            // Leaders of later terms may have been elected before this commit was observed, so check their logs too.
             for (&(later, leader), elected) in self.elected.range((term.next(), NodeId::server(0))..) {
                 if elected.log.differs_at(index, digest) && self.told.insert((later, leader)) {
                     report.violated(sentence(leader, later, index, &committed), [elected.event]);

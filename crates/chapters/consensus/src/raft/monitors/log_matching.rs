@@ -11,16 +11,16 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers what the log up to each (index, term) looked like where it was first seen.
+/// Records the log digest with which each (index, term) pair was first seen.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogMatching {
     /// Each server's log as last seen: a copy that shares its entries with the server's own.
     logs: PerServer<Log>,
-    /// By index, entry 1 first: what was seen there before anything else.
+    /// The first entry seen at each index, starting at index 1.
     first: Stack<FirstEntry>,
-    /// What was first seen of other terms.
+    /// Entries whose term differs from the one in `first` at the same index.
     later: Map<(Index, Term), FirstEntry>,
-    /// Pairs of servers whose logs were told to differ.
+    /// The pairs of servers already reported.
     told: Set<(NodeId, NodeId)>,
 }
 
@@ -33,7 +33,7 @@ struct FirstEntry {
 }
 
 impl LogMatching {
-    /// What was first seen at this index in this term: this, if nothing was.
+    /// Returns the first record for this index and term, storing `seen` if there is none.
     fn first(&mut self, index: Index, seen: FirstEntry) -> FirstEntry {
         match self.first.get(index.prev().0 as usize) {
             Some(&first) if first.term == seen.term => first,
@@ -61,13 +61,13 @@ impl Monitor<Raft> for LogMatching {
         if known.last_index() == log.last_index() && known.last_digest() == log.last_digest() {
             return;
         }
-        // What is no longer in the log was forgotten; equal digests mean that all before is equal too.
+        // Find the prefix that is unchanged since the last observation. Equal digests imply equal prefixes.
         let mut same = known.last_index();
         while known.digest_at(same) != log.digest_at(same) {
             same = same.prev();
         }
         *known = log.clone();
-        // What stands in a snapshot was seen where it was committed.
+        // Skip entries covered by a snapshot: they were checked on the server that committed them.
         for index in same.max(log.discarded()).0 + 1..=log.last_index().0 {
             let index = Index(index);
             let (Some(term), Some(digest)) = (log.term_at(index), log.digest_at(index)) else { return };

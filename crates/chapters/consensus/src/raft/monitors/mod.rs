@@ -1,10 +1,9 @@
-//! The five properties of Figure 3, each watched through the whole run: "Raft guarantees that each of these properties is true
-//! at all times." And what clients' sessions (§8) and extensions are for.
+//! Monitors for the five properties of Figure 3: "Raft guarantees that each of these properties is true at all times."
+//! Further monitors cover client sessions (§8) and the extensions.
 //!
-//! A monitor is shown one server after each event and looks at what changed. Logs are compared by their digests, so
-//! that a step costs the same however long they are; what a monitor remembers grows with logs and terms and not with
-//! the number of events; what grows with logs is a stack, which is copied for nothing. Each tells a broken property once,
-//! not again at every event that follows from it.
+//! After each event, a monitor inspects the changes at one node. Logs are compared by digest, so the cost of a step
+//! does not depend on their length. A monitor's state grows with logs and terms, not with events, and per-entry state
+//! is kept in a `Stack`, which is cheap to clone. Each violation is reported once.
 
 mod election_safety;
 mod executed_once;
@@ -23,8 +22,8 @@ use lightcone_sim::monitor::{Monitor, Seen};
 use super::Raft;
 use super::state::{Role, Server, State};
 
-/// Fresh monitors for one run: the five in the order of Figure 3, one on clients' requests, one on changes of members, and
-/// those of extensions that are on.
+/// Creates the monitors for one run: the five of Figure 3, those for sessions and membership, and those of the enabled
+/// extensions.
 pub(super) fn all(raft: &Raft) -> Vec<Box<dyn Monitor<Raft>>> {
     let mut monitors: Vec<Box<dyn Monitor<Raft>>> = vec![
         Box::<election_safety::ElectionSafety>::default(),
@@ -47,7 +46,7 @@ pub(super) fn all(raft: &Raft) -> Vec<Box<dyn Monitor<Raft>>> {
     monitors
 }
 
-/// The server that is seen, if it is one and is up.
+/// Returns the observed node's state if it is a live server.
 fn server<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     match seen.state {
         Some(State::Server(server)) => Some(server),
@@ -55,12 +54,12 @@ fn server<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     }
 }
 
-/// The server that is seen, if it leads.
+/// Returns the observed node's state if it is a leader.
 fn leader<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     server(seen).filter(|server| matches!(server.role, Role::Leader { .. }))
 }
 
-/// Something remembered of each server.
+/// One value per server, indexed by node number.
 #[derive(Clone, Debug)]
 struct PerServer<T>(Vec<T>);
 
@@ -71,7 +70,8 @@ impl<T> Default for PerServer<T> {
 }
 
 impl<T: Default> PerServer<T> {
-    /// What is remembered of this one; clients have numbers of their own and must not be asked for.
+    /// Returns the value for `node`, creating it if needed. Client and server numbers overlap, so one instance must not
+    /// hold both.
     fn of(&mut self, node: NodeId) -> &mut T {
         let place = usize::from(node.number());
         if place >= self.0.len() {

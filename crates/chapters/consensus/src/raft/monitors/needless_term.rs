@@ -1,5 +1,4 @@
-//! What PreVote is for (dissertation, §9.6): no server enters a term unless a candidate has begun it, and a candidate begins one
-//! only if a majority would vote for it.
+//! Checks that, with PreVote, a server only enters terms that a candidate has started (dissertation, §9.6).
 
 use lightcone_kit::replicated::Term;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -8,7 +7,6 @@ use lightcone_sim::sorted::Set;
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers which terms a candidate has begun.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NeedlessTerm {
     begun: Set<Term>,
@@ -29,7 +27,8 @@ impl Monitor<Raft> for NeedlessTerm {
         }
         let term = seen.stable.current_term;
         let before = self.terms.of(node).replace(term);
-        // What a server's disk held at the beginning, nobody in this run has begun. A term falls only with a lost disk.
+        // Skip the initial term, which no candidate of this run started, and any term that did not grow. A term only
+        // falls when a disk is lost.
         if before.is_none_or(|before| before >= term) {
             return;
         }

@@ -1,5 +1,5 @@
-//! What changes of members must keep (dissertation, §4.1): a majority that may decide next has a member in common with every
-//! majority that may have decided before.
+//! Checks that membership changes keep quorums overlapping (dissertation, §4.1): every majority of a leader's
+//! configuration must intersect every majority of the last committed one.
 
 use std::sync::Arc;
 
@@ -12,16 +12,16 @@ use lightcone_sim::sorted::Set;
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers the last configuration that is known to be committed, and which ones leaders had.
+/// Tracks the last committed configuration and each leader's current one.
 #[derive(Clone, Debug)]
 pub(super) struct QuorumsMeet {
     raft: Raft,
     committed: Committed,
-    /// Each server's last change of members, and the term of that entry.
+    /// The index and term of each server's latest configuration entry.
     stored: PerServer<(Index, Term)>,
-    /// Each server's last change of members when it was last looked at as a leader, and its term.
+    /// Each server's term and configuration index when it was last checked as a leader.
     looked: PerServer<(Term, Index)>,
-    /// The latest term in which anybody led.
+    /// The latest term that had a leader.
     latest: Term,
     told: Set<Term>,
 }
@@ -29,7 +29,7 @@ pub(super) struct QuorumsMeet {
 #[derive(Clone, Debug, Default)]
 struct Committed {
     index: Index,
-    /// `None`: the cluster is as it began.
+    /// `None` for the initial configuration.
     members: Option<Arc<Members>>,
     since: Option<EventId>,
 }
@@ -48,7 +48,8 @@ impl QuorumsMeet {
 }
 
 impl QuorumsMeet {
-    /// What a majority stores is committed while its leader's term is the latest (§5.4.2). The leader may crash before it can say so.
+    /// Records that `node` stores a configuration entry. An entry of the latest leader's term is committed once a
+    /// majority stores it (§5.4.2), even if the leader crashes before it advances its commit index.
     fn store(&mut self, node: NodeId, change: (Index, Term), members: &Arc<Members>, event: EventId) {
         *self.stored.of(node) = change;
         let (index, term) = change;

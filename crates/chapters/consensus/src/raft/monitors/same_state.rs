@@ -1,5 +1,5 @@
-//! What a snapshot must be (§7): as good as the log that it replaces. Two servers that have executed the same log hold the same
-//! keys and values, whether they have executed all of its entries or begun with a snapshot.
+//! Checks that a snapshot is equivalent to the log that it replaces (§7). Two servers that have applied the same log
+//! must hold the same keys and values, whether or not they started from a snapshot.
 
 use lightcone_kit::digest::Digest;
 use lightcone_kit::replicated::{Index, Machine};
@@ -10,10 +10,10 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers the first state that was seen after each log.
+/// Records the first state machine seen for each applied log prefix.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SameState {
-    /// By the log's end and digest. Copies of a state machine share what they have in common.
+    /// Keyed by the last applied index and the log digest. Clones of a `Machine` share structure.
     first: Map<(Index, Digest), (Machine, NodeId, EventId)>,
     last_applied: PerServer<Index>,
     told: Set<NodeId>,

@@ -1,5 +1,5 @@
-//! What a read that goes past the log must not do (dissertation, §6.4): answer from a log that lacks what was done before the
-//! read began.
+//! Checks that a read that bypasses the log sees every operation that completed before the read began (dissertation,
+//! §6.4).
 
 use lightcone_kit::replicated::{Command, Index, Serial};
 use lightcone_sim::ids::NodeId;
@@ -10,17 +10,16 @@ use super::PerServer;
 use crate::raft::Raft;
 use crate::raft::state::State;
 
-/// Remembers how far the log was known to be executed when each request began.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StaleRead {
-    /// How far the log has been looked at, and where requests stand in it.
+    /// The last log index scanned into `stands`, which maps each request to its log index.
     looked: Index,
     stands: Map<(NodeId, Serial), Index>,
-    /// The last entry of all that clients have been answered for.
+    /// The highest log index of any request whose client has received its reply.
     done: Index,
     /// The request that each client waits for.
     waits: PerServer<Option<Serial>>,
-    /// By request: what was done when it began.
+    /// The value of `done` when each request began.
     since: Map<(NodeId, Serial), Index>,
     told: Set<(NodeId, Serial)>,
 }

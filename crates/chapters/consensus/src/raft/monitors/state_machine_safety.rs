@@ -10,14 +10,13 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Remembers what was first applied at each index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StateMachineSafety {
-    /// Entry 1 first.
+    /// The first entry applied at each index, starting at index 1.
     applied: Stack<Applied>,
-    /// How far each server had come when last seen.
+    /// Each server's `last_applied` when it was last observed.
     last_applied: PerServer<Index>,
-    /// Servers that were told to have parted ways with the others.
+    /// Whether a violation was already reported for each server.
     told: PerServer<bool>,
 }
 
@@ -39,7 +38,7 @@ impl Monitor<Raft> for StateMachineSafety {
         if node.is_client() {
             return;
         }
-        // A server that starts again executes its log from the beginning.
+        // `last_applied` drops on a restart, since the server applies its log again.
         let now = super::server(&seen).map_or(Index(0), |server| server.last_applied);
         let before = std::mem::replace(self.last_applied.of(node), now).min(now);
         if before == now {
@@ -47,7 +46,7 @@ impl Monitor<Raft> for StateMachineSafety {
         }
         let log = &seen.stable.log;
         let first = |index: u64| self.applied.get(usize::try_from(index.checked_sub(1)?).ok()?);
-        // Logs of one digest are equal all the way up: a server that executes its whole log again is known at one look.
+        // Fast path: a matching digest at `now` means that all earlier entries match too.
         if first(now.0).is_some_and(|first| Some(first.digest) == log.digest_at(now)) {
             return;
         }

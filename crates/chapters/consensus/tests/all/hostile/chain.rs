@@ -21,7 +21,7 @@ fn a_head_that_has_lost_its_disk_is_removed_and_joins_as_the_tail() {
     assert_eq!(story.role(A, Ns::s(3)), Some("tail"));
 }
 
-/// B's history for the returning C is lost, and B restarts. No client writes after that.
+/// The history that B sends to the rejoining C is lost, and B restarts. No client writes after that.
 #[test]
 fn a_server_that_restarts_goes_on_copying_to_a_new_tail() {
     let mut script = chain();
@@ -66,7 +66,7 @@ fn a_new_tail_is_complete_only_with_its_history() {
         };
         let event = trace.order().iter().copied().find(is_copying).unwrap();
         script.act(801, Action::CrashInside { event, after });
-        // Only C's own disk can answer.
+        // Cut B off from C, so that C must answer from its own disk.
         script.cut(860, B, C, 9_000);
         script.act(870, Action::Recover { node: C });
         script.op(900, C2, "get x", C);

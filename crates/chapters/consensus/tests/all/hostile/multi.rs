@@ -1,9 +1,9 @@
-//! Multi-Paxos.
+//! Multi-Paxos under hostile schedules.
 
 use super::*;
 
-/// A asks what is chosen, and the question is held. A leads ballot 2 and proposes x=1 for slot 2, which only B accepts. C leads
-/// ballot 3 and chooses x=2 there. Then C answers the old question.
+/// A's `Ask` to C is delayed. A leads ballot 2 and proposes x=1 for slot 2, which only B accepts. C leads ballot 3 and
+/// chooses x=2 for that slot. Then C answers the old `Ask`.
 fn overruled_leader(variant: &str) -> Story {
     let mut script = script("multi_paxos", 5).set("variant", variant).set("client_timeout", Ns::s(10).0);
     script.fire(50, C, "no leader heard");

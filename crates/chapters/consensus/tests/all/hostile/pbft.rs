@@ -1,9 +1,9 @@
-//! PBFT.
+//! PBFT under hostile schedules.
 
 use super::*;
 
-/// B executes the request with D's commit, which A does not get. D is gone, and C has asked for a view change alone. B waits for
-/// nothing, so only the primary can be the second to ask.
+/// B executes the request using D's commit, which never reaches A. D crashes, and only C has requested a view change. B
+/// has no pending request and never times out, so the second vote must come from the primary A.
 #[test]
 fn a_primary_that_lacks_a_commit_joins_the_view_change() {
     let mut script = script("pbft", 4);

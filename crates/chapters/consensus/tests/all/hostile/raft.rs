@@ -1,8 +1,9 @@
-//! Raft.
+//! Raft under hostile schedules.
 
 use super::*;
 
-/// A leads term 1 and asks B to confirm a read. B gets the question when A leads term 3. Then A is cut off and replaced.
+/// A leads term 1 and sends B a heartbeat to confirm a read. The heartbeat arrives when A leads term 3. Then A is cut
+/// off and replaced.
 fn late_heartbeat(variant: &str) -> Story {
     let mut script = script("raft", 3).set("variant", variant).set("read_index", true);
     script.fire(50, A, "election");

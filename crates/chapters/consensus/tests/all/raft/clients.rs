@@ -1,4 +1,4 @@
-//! Clients look for the leader, ask again, and are served once (§8).
+//! Clients find the leader and retry, and each request is executed once (§8).
 
 use lightcone_consensus::raft::Raft;
 use lightcone_kit::chapter::Registered;
@@ -61,7 +61,7 @@ fn a_client_whose_leader_dies_asks_another_server() {
     assert!(stage.notes().contains("c1: No answer from C: the same request goes to D."), "{}", stage.notes());
 }
 
-/// The leader has executed the request and dies before it can say so: its successor finds it in the log.
+/// The leader executes the request, but its reply is lost and it crashes. Its successor has the request in its log.
 #[test]
 fn a_request_that_survives_its_leader_is_not_executed_twice() {
     let mut scenario = quiet(5);
@@ -74,7 +74,7 @@ fn a_request_that_survives_its_leader_is_not_executed_twice() {
     assert_eq!(answers(&stage), ["ok", "1"]);
 }
 
-/// All servers start again and execute the whole log, but nobody has asked them for any of it (§8).
+/// All servers restart and replay their logs. The replay must not send replies to clients (§8).
 #[test]
 fn only_the_server_that_accepted_a_request_answers_it() {
     let mut scenario = quiet(5);

@@ -1,4 +1,4 @@
-//! Who calls the next election when a leader is gone: chance decides, and a fast clock outruns it.
+//! After a leader crashes, the first candidate is random, but a fast clock favours its server.
 
 use lightcone_consensus::raft::Raft;
 use lightcone_sim::ids::NodeId;
@@ -8,8 +8,8 @@ use lightcone_sim::time::Ns;
 
 use super::stage::*;
 
-/// In how many of these seeds a follower of the leader at 1 s is the first to call an election after the leader's
-/// crash at 2 s, if its clock runs so much too fast from 1 s on.
+/// Counts the seeds in which a given follower is the first candidate after the leader crashes at 2 s. That follower's
+/// clock drifts by `drift_ppm` from 1 s on.
 fn calls_first(seeds: std::ops::Range<u64>, drift_ppm: i64, usual: &Scenario) -> usize {
     let crash = Ns::s(2);
     seeds

@@ -35,7 +35,7 @@ fn a_server_that_is_added_gets_the_log_and_counts() {
     let mut scenario = three_of_five(|_| ());
     scenario.push(Ns::ms(800), op("put x 1", C));
     scenario.push(Ns::s(1), op("add-server D", C));
-    // Of four servers three are a majority, and these are three.
+    // After A crashes, B, C and D are still a majority of four.
     scenario.push(Ns::ms(1_500), Action::Crash { node: A });
     scenario.push(Ns::ms(1_600), op("put x 2", C));
     scenario.push(Ns::ms(2_000), Action::Crash { node: B });
@@ -128,7 +128,7 @@ fn what_cannot_be_done_is_answered_and_changes_nothing() {
     assert_eq!(stage.field(B, "servers", Ns::s(3)), "A B C");
 }
 
-/// A leader that has discarded the log tells of its members in its snapshot.
+/// A new server learns the membership from the snapshot if the leader has compacted its log.
 #[test]
 fn a_snapshot_knows_the_members() {
     let mut scenario = three_of_five(|params| params.snapshot_after = 3);
@@ -144,7 +144,8 @@ fn a_snapshot_knows_the_members() {
     assert_eq!(stage.field(E, "state machine", Ns::s(3)), "x=16");
 }
 
-/// §4.2.3: a server that is removed hears nobody, and begins one term after another, unless the others keep to their leader.
+/// §4.2.3: a removed server gets no heartbeats and keeps starting elections. This deposes the leader unless
+/// `check_quorum` is on.
 #[test]
 fn a_removed_server_disturbs_unless_the_others_keep_to_their_leader() {
     let terms = |check_quorum| {

@@ -1,4 +1,4 @@
-//! Raft tests: given this scenario, this happens. And a hunt finds what each rule is for.
+//! Raft tests: scripted scenarios, and random hunts that catch each broken variant.
 
 mod clients;
 mod elections;

@@ -58,7 +58,8 @@ fn a_leader_that_no_majority_answers_steps_down() {
     assert!(stage.notes().contains("C leads term 1, but in an election timeout"), "{}", stage.notes());
 }
 
-/// Its heartbeats still arrive, so the others keep to it, and it commits nothing: only the leader itself can end this.
+/// The leader can send but not receive. It commits nothing, yet its heartbeats prevent elections, so it must step down
+/// by itself.
 #[test]
 fn a_leader_that_is_heard_and_hears_nobody_is_replaced() {
     let mut scenario = Scenario { until: Ns::s(5), ..usual(5) };

@@ -1,10 +1,10 @@
-//! How long a cluster is without a leader, as the paper has measured it (§9.3, Figure 16), from runs.
+//! Reproduces the paper's measurement of the time without a leader after a crash (§9.3, Figure 16).
 //!
-//! There, a leader of five servers sends a heartbeat to all and crashes within the next heartbeat interval, which is half of the
-//! shortest election timeout. Two of the four others lack an entry, so that they cannot be elected.
+//! In the paper, the leader of five servers broadcasts a heartbeat and crashes within the next heartbeat interval,
+//! which is half the minimum election timeout. Two of the four followers lack an entry, so they cannot be elected.
 //!
-//! Here, a run begins when that heartbeat arrives: all election timers start at once. The paper does not say how long a message
-//! takes one way. [`WAY`] is chosen so that one of its figures comes out, the median at 150 to 155 ms; the others follow.
+//! Here a run starts when that heartbeat arrives, so all election timers start at once. The paper gives no one-way
+//! latency. `WAY` is fitted to the published median for timeouts of 150 to 155 ms, and the other figures follow.
 
 use lightcone_consensus::raft::Raft;
 use lightcone_kit::chapter::Registered;
@@ -15,10 +15,10 @@ use lightcone_story::{Dice, seeds};
 
 use super::stage::*;
 
-/// How long a message takes one way, on average.
+/// The mean one-way latency.
 const WAY: Ns = Ns::us(2_750);
 
-/// For how long nobody led after the crash, in ms; `None`: for longer than 10 s.
+/// Returns the time without a leader after the crash, in ms, or `None` if it exceeds 10 s.
 fn downtime(seed: u64, (min, max): (u64, u64)) -> Option<f64> {
     let mut scenario = Scenario { seed, until: Ns::s(10), ..quiet(5) };
     scenario.workload.clients = 0;
@@ -42,14 +42,15 @@ fn downtime(seed: u64, (min, max): (u64, u64)) -> Option<f64> {
         let elected = events.find(|(node, event)| {
             trace.status(*node, event.key).is_some_and(|status| status.role == "leader")
         });
-        // The crash was so long after the heartbeat was sent, which arrived at 0.
+        // The crash time in ns: a random point in the interval after the heartbeat was sent, which was `WAY` before
+        // time 0.
         let crash = Dice::new(seed).roll(min * 500_000) as f64 - WAY.0 as f64;
         return elected.map(|(_, event)| (event.at().0 as f64 - crash) / 1e6);
     }
     None
 }
 
-/// Mean, median and worst of so many trials.
+/// Returns the mean, median and maximum downtime, in ms.
 fn downtimes(timeouts: (u64, u64), trials: u64) -> [f64; 3] {
     let mut all: Vec<f64> = (0..trials).filter_map(|seed| downtime(seed, timeouts)).collect();
     assert_eq!(all.len() as u64, trials, "{timeouts:?}");
@@ -73,7 +74,7 @@ fn without_a_leader_as_long_as_the_paper_says() {
     assert!(is_near(median, 287.0, 20.0));
     let [mean, _, worst] = downtimes((12, 24), trials);
     assert!(is_near(mean, 35.0, 20.0) && worst < 152.0);
-    // The longest of 1,000 trials there.
+    // The paper's worst case in 1,000 trials is 513 ms.
     let [_, _, worst] = downtimes((150, 200), trials);
     assert!(worst < 1.2 * 513.0, "{worst}");
 }

@@ -1,4 +1,5 @@
-//! Reads in three ways (dissertation, §6.4): what each costs, and what a leader answers that was deposed and does not know it.
+//! Reads through the log, by ReadIndex and by lease (dissertation, §6.4): their cost, and their behaviour at a deposed
+//! leader.
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_consensus::raft::{Params, Variant};
@@ -12,7 +13,7 @@ use super::stage::*;
 
 const C2: NodeId = NodeId::client(1);
 
-/// Whether what clients were told is linearizable; `None`: it takes too long to find out.
+/// Whether the client history is linearizable, or `None` if the check exceeds its budget.
 fn is_linearizable(stage: &Stage) -> Option<bool> {
     let told = runs::history_of(&stage.run, Key::end_of(stage.run.scenario().until));
     let budget = Budget { steps: 200_000, ..Budget::default() };
@@ -29,8 +30,8 @@ fn one_read() -> Scenario {
     scenario
 }
 
-/// The leader is cut off with the first client; another one is elected, and the second client writes there before the first
-/// reads.
+/// The leader and the first client are partitioned off. The second client writes through a new leader, and then the
+/// first client reads.
 fn deposed() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..one_read() };
     let groups = vec![vec![C, C1], vec![A, B, D, E, C2]];
@@ -47,7 +48,7 @@ fn last_read(stage: &Stage) -> Option<String> {
 
 #[test]
 fn a_read_costs_entries_or_a_round_of_messages_or_nothing() {
-    // By way of reading: entries in the log, heartbeats that ask, and whether 50 ms are enough.
+    // Returns the log length, the number of confirmation heartbeats, and whether the read took at most 50 ms.
     let cost = |change: fn(&mut Params)| {
         let stage = play(with(one_read(), change));
         assert_eq!(last_read(&stage).as_deref(), Some("1"));
@@ -85,6 +86,6 @@ fn a_slow_clock_makes_a_lease_last_too_long() {
     let stage = play(scenario.clone());
     assert_eq!(last_read(&stage).as_deref(), Some("1"));
     assert_eq!(is_linearizable(&stage), Some(false));
-    // The same clock does no harm where a majority is asked.
+    // The slow clock is harmless with ReadIndex, which asks a majority.
     play(with(scenario, |params| params.read_index = true)).assert_safe();
 }

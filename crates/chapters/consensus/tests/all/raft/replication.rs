@@ -1,4 +1,4 @@
-//! Logs, disks and what is committed.
+//! Tests of log replication, persistence and commitment.
 
 use lightcone_consensus::raft::Raft;
 use lightcone_kit::replicated::{Index, Term};
@@ -65,11 +65,11 @@ fn a_server_without_its_disk_is_given_the_log_again() {
     let stage = play(scenario);
     assert_eq!(stage.log(A, Ns::ms(1_100)), [""; 0]);
     assert_eq!(stage.log(A, Ns::ms(1_500)), ["no-op", "x=1"]);
-    // A had told C that it stores entry 2; from C's side nothing has changed, and its word is no longer true.
+    // C's matchIndex for A is still 2, although A has lost that entry.
     assert_eq!(stage.field(C, "matchIndex", Ns::ms(1_100)), "A:2 B:2 D:2 E:2");
 }
 
-/// A crash may fall between any two effects: here between the vote on disk and the vote's sending.
+/// Crashes a voter after it persists its vote, but before it sends the reply.
 #[test]
 fn a_vote_is_on_disk_before_it_is_sent() {
     let mut scenario = quiet(3);
@@ -79,7 +79,7 @@ fn a_vote_is_on_disk_before_it_is_sent() {
         let record = stage.run.trace().message(vote).copied().expect("it was sent");
         EventId { node: vote.node, index: record.event }
     };
-    // Its effects: the new term to disk, the vote to disk, the timer, the answer.
+    // The event has four effects: persist the term, persist the vote, set the timer, send the reply.
     scenario.push(Ns::ZERO, Action::CrashInside { event, after: 2 });
     scenario.until = Ns::ms(300);
     let stage = play(scenario);
@@ -107,13 +107,13 @@ fn a_follower_far_behind_is_brought_up_in_batches() {
     assert!(stage.messages("AppendEntries", |label| label.ends_with(" +4")).is_empty());
 }
 
-/// §5.4.2: what an earlier leader left behind is committed only together with an entry of the current term.
+/// §5.4.2: entries of an earlier leader commit only together with an entry of the current term.
 #[test]
 fn entries_of_earlier_terms_wait_for_one_of_the_current_term() {
     let scenario = |noop| {
         let mut scenario = with(quiet(3), |params| params.noop = noop);
         let leader = play(scenario.clone()).leader(Ns::ms(450));
-        // The leader's word that the entry is committed reaches nobody.
+        // Crash the leader before any follower learns that the entry is committed.
         scenario.push(Ns::ms(500), op("put x 1", leader));
         let answered = play(scenario.clone());
         let op = answered.run.trace().ops().next().copied().expect("one was called");

@@ -1,11 +1,11 @@
-//! Reads the scripts of etcd's Raft: commands, and what they print.
+//! Parses the test scripts of etcd's Raft: commands and their expected output.
 
 use lightcone_sim::ids::NodeId;
 
-/// A command and what it printed.
+/// A command and its expected output.
 pub struct Command<'a> {
     pub words: Vec<&'a str>,
-    /// What stands in further lines of the command.
+    /// The command's second line, if any: membership changes such as `v2 r1`.
     pub changes: &'a str,
     pub printed: Vec<&'a str>,
 }
@@ -27,11 +27,11 @@ pub fn server(number: &str) -> NodeId {
     NodeId::server(number.parse::<u16>().expect("servers have numbers") - 1)
 }
 
-/// What a line of etcd's log says that a server does, if it is about the protocol.
+/// Parses a line of etcd's log into a server and its role change or vote. Returns `None` for other lines.
 pub fn deed(line: &str) -> Option<(NodeId, String)> {
     let line = line.strip_prefix("INFO ")?;
     let (who, rest) = line.split_once(' ')?;
-    // `[logterm: 1, index: 12, vote: 1] cast MsgVote for 2 […]`
+    // Strip the prefix of lines like `[logterm: 1, index: 12, vote: 1] cast MsgVote for 2 […]`.
     let rest = rest.split_once("] ").filter(|_| rest.starts_with("[log")).map_or(rest, |(_, rest)| rest);
     let words: Vec<&str> = rest.split(' ').collect();
     let text = match words.as_slice() {
@@ -51,7 +51,7 @@ pub fn numbers(list: &str) -> impl Iterator<Item = &str> {
     list.trim_matches(['(', ')']).split(',')
 }
 
-/// `v2 r1` in our words.
+/// Translates etcd's `v2 r1` to `add-server B remove-server A`.
 pub fn change_in_words(changes: &str) -> String {
     let one = |word: &str| {
         let (what, number) = word.split_at(1);
@@ -65,7 +65,7 @@ pub fn change_in_words(changes: &str) -> String {
     changes.split(' ').map(one).collect::<Vec<_>>().join(" ")
 }
 
-/// Lines such as `1/12 EntryNormal "prop_1_12"`, by the server in whose log they stand: index, term, and what they say.
+/// Parses stored entries such as `1/12 EntryNormal "prop_1_12"` into (server, index, term, text).
 pub fn entries<'a>(command: &Command<'a>) -> Vec<(NodeId, u64, u64, &'a str)> {
     let mut who = match command.words.as_slice() {
         ["process-ready" | "raft-log", who] => Some(server(who)),

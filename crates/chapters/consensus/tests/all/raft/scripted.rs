@@ -1,17 +1,18 @@
-//! The scripted scenarios of etcd's Raft (github.com/etcd-io/raft, `testdata`): who leads, who votes for whom, what each log holds,
-//! what followers are known to store, and which servers belong to the cluster.
+//! Replays the test scripts of etcd's Raft (github.com/etcd-io/raft, `testdata`), and compares leaders, votes, logs,
+//! replication progress and membership.
 //!
-//! A script is commands and what they print. Here each command is done to our Raft, while everything else waits, and then the
-//! servers must be as the script says. Left out is what it says of etcd's interface:
+//! A script lists commands and their output. Each command is applied to our Raft while all other messages and timers
+//! are held, and our servers must then match the output. These parts of etcd's interface are not compared:
 //!
-//! - `Ready`, which hands the caller what to store and to send, and when. Our servers do it themselves, at once.
-//! - Flow control: `StateProbe`, `StateReplicate`, `paused`, `inflight`, and how `ReportUnreachable` and `MsgSnapStatus` change them
-//!   (all of `snapshot_succeed_via_app_resp`, most of `replicate_pause` and `heartbeat_resp_recovers_from_probing`). What
-//!   followers store in the last two is compared.
-//! - Where etcd cannot do without a snapshot, because its logs begin at an index above 1. Ours are sent whole.
+//! - `Ready`, which tells the caller what to store and send. Our servers do both immediately.
+//! - Flow control: `StateProbe`, `StateReplicate`, `paused`, `inflight`, and the effects of `ReportUnreachable` and
+//!   `MsgSnapStatus`. This excludes all of `snapshot_succeed_via_app_resp`. In `replicate_pause` and
+//!   `heartbeat_resp_recovers_from_probing`, only the followers' stored entries are compared.
+//! - Snapshots that etcd only needs because its logs start at an index above 1. We send the whole log.
 //!
-//! And etcd has a server use a configuration when it is committed; the dissertation, and we, when it is in the log (§4.1). So a
-//! server that is removed here hears no more of its removal. Scripts end, or servers are left out, where that shows.
+//! etcd uses a configuration once it is committed. We follow the dissertation and use it once it is in the log (§4.1),
+//! so a removed server never learns of its removal. Where that matters, the script is cut short or the server is
+//! skipped.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -29,26 +30,26 @@ use super::script::{Command, change_in_words, commands, deed, entries, numbers, 
 use super::stage::*;
 use super::tables::in_etcd_words;
 
-/// What each server does, in order: `leader 2`, `votes for 1`.
+/// Each server's actions in order, such as `leader 2` or `votes for A`.
 type ActionsByServer = BTreeMap<NodeId, Vec<String>>;
 
-/// Our servers, of which nobody does anything by itself.
+/// Our servers, with all messages and timers held until the script releases them.
 struct Cluster {
     scenario: Scenario,
     now: Ns,
     run: Run<Raft>,
-    /// How many events have been told.
+    /// The number of events that `deeds` has already reported.
     told: usize,
-    /// How many servers there are by now. The others get no messages yet.
+    /// The number of servers that the script has added so far. The others get no messages yet.
     present: u16,
-    /// Who is about to hear that it is to lead.
+    /// The target of a pending leadership transfer.
     takes_over: Option<NodeId>,
-    /// How many clients have asked for something. Each asks once, so that none has to wait for an answer.
+    /// The number of clients used. Each request uses a new client, so that none waits for an earlier reply.
     asked: u16,
 }
 
 impl Cluster {
-    /// All servers that a script adds. At first only those belong to the cluster that it begins with.
+    /// Creates all servers that the script will add. Only its initial voters start as members.
     fn new(commands: &[Command<'_>], change: impl FnOnce(&mut Params)) -> Cluster {
         let added = commands.iter().filter(|command| command.words[0] == "add-nodes");
         let count: Vec<u16> = added.map(|command| command.words[1].parse().expect("a number")).collect();
@@ -91,7 +92,7 @@ impl Cluster {
         messages.into_iter().for_each(|message| self.act(Action::Deliver { message }));
     }
 
-    /// Delivers what is sent to these servers, until nothing is.
+    /// Delivers messages to `servers` until none is left.
     fn stabilize(&mut self, servers: &[NodeId]) {
         loop {
             let waiting = self.waiting(servers);
@@ -102,7 +103,7 @@ impl Cluster {
         }
     }
 
-    /// The next client asks a server, which hears it at once.
+    /// Sends a request from a new client to server `who`, and delivers it immediately.
     fn ask(&mut self, who: &str, text: &str) {
         let client = NodeId::client(self.asked);
         self.asked += 1;
@@ -115,12 +116,12 @@ impl Cluster {
         let all: Vec<NodeId> = (0..self.present).map(NodeId::server).collect();
         match command.words.as_slice() {
             ["campaign", who] => self.fire(server(who), Timer::Election),
-            // Time enough for heartbeats, and then an election timeout.
+            // A heartbeat fires before the election timeout does.
             ["tick-election", who] => {
                 self.fire(server(who), Timer::Heartbeat);
                 self.fire(server(who), Timer::Election);
             }
-            // Our leader repeats what has had no answer with the second heartbeat.
+            // Fire twice: our leader resends unacknowledged entries on the second heartbeat.
             ["tick-heartbeat", who] => {
                 self.fire(server(who), Timer::Heartbeat);
                 self.fire(server(who), Timer::Heartbeat);
@@ -131,7 +132,7 @@ impl Cluster {
                 let joint = if how.contains(&"transition=explicit") { "joint " } else { "" };
                 self.ask(who, &format!("{joint}{}", change_in_words(command.changes)));
             }
-            // The server that is told to take over does what it does when its election timer fires (§3.10).
+            // The next `stabilize` fires the target's election timer, which has the effect of TimeoutNow (§3.10).
             ["transfer-leadership", _, to] => {
                 self.takes_over = Some(server(to.strip_prefix("to=").expect("somebody")));
             }
@@ -152,10 +153,10 @@ impl Cluster {
             ["stabilize", some @ ..] => {
                 self.stabilize(&some.iter().map(|number| server(number)).collect::<Vec<_>>());
             }
-            // Our server discards all that it has executed.
+            // Ignore the index: our server always discards all applied entries.
             ["compact", who, _] => self.fire(server(who), Timer::Snapshot),
             ["add-nodes", count, ..] => self.present += count.parse::<u16>().expect("a number"),
-            // What a server sends is under way at once here.
+            // No action needed: our servers store and send immediately, and have no flow control.
             [
                 "process-ready" | "raft-log" | "raft-state" | "status" | "log-level" | "report-unreachable",
                 ..,
@@ -164,7 +165,7 @@ impl Cluster {
         }
     }
 
-    /// What servers have done since this was last asked.
+    /// Returns the servers' actions since the last call.
     fn deeds(&mut self) -> ActionsByServer {
         let mut deeds = ActionsByServer::new();
         let order = self.run.trace().order();
@@ -209,15 +210,15 @@ impl Cluster {
     }
 }
 
-/// What a script says, held against our servers.
+/// Compares a script's expected output with our servers.
 struct Follower {
     cluster: Cluster,
-    /// etcd's logs begin with so many entries that were never there.
+    /// The index after which etcd's logs start. Subtracted to get our indexes.
     offset: u64,
-    /// How much has been compared.
+    /// The number of facts compared.
     compared: usize,
-    /// Entries that were not there yet. A joint configuration already counts here when etcd has yet to commit it, so that a majority
-    /// may need more answers.
+    /// Expected entries that our servers did not have yet, checked again at the end. We use a joint configuration
+    /// earlier than etcd, so a commit may need more replies.
     later: Vec<(NodeId, u64, u64, String)>,
 }
 
@@ -226,7 +227,7 @@ impl Follower {
         play(self.cluster.scenario.clone())
     }
 
-    /// The members of the cluster as the latest leader sees them.
+    /// Whether `who` is a member according to the latest leader.
     fn is_member(&self, stage: &Stage, who: NodeId) -> bool {
         let at = self.cluster.scenario.until;
         let leader = stage.leaders(at).into_iter().max_by_key(|&(_, term)| term);
@@ -247,7 +248,7 @@ impl Follower {
             };
             let fits = match (&entry.command, text) {
                 (Entered::NoOp, "Normal \"\"") => true,
-                // A change that cannot be made is an entry that does nothing.
+                // etcd logs a rejected membership change as an empty entry.
                 (Entered::Client(request), "Normal \"\"") => !request.op.to_string().starts_with("put"),
                 (Entered::Client(request), text) => {
                     format!("Normal \"{}\"", request.op.to_string().replace("put x ", "")) == text
@@ -290,8 +291,8 @@ impl Follower {
     }
 }
 
-/// Does what a script says, up to a command if one is given, and tells how much was compared: actions by command, or in the
-/// whole script where a server alone does several things at once.
+/// Replays script `name`, stopping before the last command `end` if that is not empty. Returns the number of facts
+/// compared, or `None` if the test data is missing.
 fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
     let file = lightcone_test_data::find(&format!("etcd-raft/testdata/{name}.txt"))?;
     let script = fs::read_to_string(file).expect("a script is text");
@@ -322,7 +323,7 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
             said.entry(who).or_default().push(deed);
         }
         deeds.into_iter().for_each(|(who, deeds)| done.entry(who).or_default().extend(deeds));
-        // A lone server wins its election in the step in which it calls it.
+        // A single server wins its election in one step, so its actions are only compared at the end.
         if follower.cluster.scenario.params["members"] != 1 {
             assert_eq!(done, said, "{name}: {}", command.words.join(" "));
         }
@@ -352,7 +353,7 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
             .collect();
     }
     assert_eq!(done, said, "{name}");
-    // Who stays in the cluster goes through all of its configurations.
+    // Each remaining member must have gone through the same configurations as in etcd.
     let (stage, at) = (follower.stage(), follower.cluster.scenario.until);
     configs.retain(|&who, _| follower.is_member(&stage, who));
     for (who, config) in configs {
@@ -363,7 +364,7 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
                 _ => None,
             });
         let ours: Vec<String> = ours.collect();
-        // A server that joins is sent a snapshot by etcd, and begins with its configuration.
+        // Compare only the suffix: in etcd, a joining server starts from a snapshot and skips earlier configurations.
         assert!(ours.ends_with(&config), "{name}: {who} has gone through {ours:?}, not {config:?}");
         follower.compared += config.len();
     }
@@ -391,7 +392,7 @@ fn a_leader_without_a_majority_steps_down_as_in_etcd() {
     assert!(follow("checkquorum", |params| params.check_quorum = true).is_none_or(|compared| compared >= 11));
 }
 
-/// Figure 7: seven logs, and a leader that makes them one.
+/// Figure 7: a leader reconciles seven diverging logs.
 #[test]
 fn logs_part_and_come_together_as_in_etcd() {
     assert!(follow("probe_and_replicate", |_| ()).is_none_or(|compared| compared >= 80));
@@ -412,10 +413,10 @@ fn servers_come_and_go_as_in_etcd() {
         ("confchange_v1_add_single", ""),
         ("confchange_v2_add_single_explicit", ""),
         ("confchange_v2_add_double_auto", ""),
-        // Then etcd's leader goes on leading a cluster to which it does not belong, which the script calls an issue. Ours steps
-        // down.
+        // After this command, etcd's removed leader keeps leading, which the script calls an issue. Ours steps down.
         ("confchange_v1_remove_leader", "stabilize 1"),
-        // Then etcd's server 1 knows that it is removed. Ours does not, and others have to keep it from disturbing (§4.2.3).
+        // From this command on, etcd's server 1 knows that it was removed. Ours does not, and the others must ignore it
+        // (§4.2.3).
         ("confchange_v2_replace_leader", "campaign 1"),
     ];
     for (name, end) in scripts {

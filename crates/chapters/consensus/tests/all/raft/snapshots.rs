@@ -1,4 +1,4 @@
-//! Servers replace what they have executed by a snapshot (§7).
+//! Tests of log compaction (§7).
 
 use lightcone_kit::replicated::Index;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -6,7 +6,7 @@ use lightcone_sim::time::Ns;
 
 use super::stage::*;
 
-/// A client that writes without pause, and logs that are cut after every tenth entry.
+/// A busy client, and a snapshot after every ten entries.
 fn busy() -> Scenario {
     let mut scenario = usual(5);
     scenario.workload.every = Ns::ms(20);

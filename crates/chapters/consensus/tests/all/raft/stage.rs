@@ -1,4 +1,4 @@
-//! Shared test helpers: a run, and questions to it.
+//! Test helpers that run a scenario and query the result.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,6 @@ pub struct Stage {
     pub run: Run<Raft>,
 }
 
-/// Plays a scenario to its end.
 pub fn play(scenario: Scenario) -> Stage {
     let until = scenario.until;
     let mut run = Run::start(scenario).unwrap_or_else(|bad| panic!("{bad}"));
@@ -34,19 +33,19 @@ pub fn play(scenario: Scenario) -> Stage {
     Stage { run }
 }
 
-/// The usual scenario without a client that does something unasked. C wins its first election, at 202 ms.
+/// The default scenario without a workload. C wins the first election, at 202 ms.
 pub fn quiet(nodes: u16) -> Scenario {
     let mut scenario = Raft::scenario(Some(nodes));
     scenario.workload.ops.clear();
     scenario
 }
 
-/// The scenario that opens by itself: C leads from 202 ms on, and a client writes and reads.
+/// The default scenario: C leads from 202 ms on, and a client writes and reads.
 pub fn usual(nodes: u16) -> Scenario {
     Raft::scenario(Some(nodes))
 }
 
-/// A scenario with other parameters.
+/// Replaces the scenario's parameters with the defaults, modified by `change`.
 pub fn with(mut scenario: Scenario, change: impl FnOnce(&mut Params)) -> Scenario {
     let mut params = Params::default();
     change(&mut params);
@@ -57,19 +56,18 @@ pub fn with(mut scenario: Scenario, change: impl FnOnce(&mut Params)) -> Scenari
     scenario
 }
 
-/// The example of this title.
 pub fn example(title: &str) -> Scenario {
     let found = Raft::examples().into_iter().find(|(name, _)| *name == title);
     found.unwrap_or_else(|| panic!("no example is called {title}")).1
 }
 
-/// The first client is asked for an operation.
+/// An action in which the first client sends an operation to `node`.
 pub fn op(text: &str, node: NodeId) -> Action {
     Action::Op { client: C1, op: text.to_owned(), node: Some(node) }
 }
 
 impl Stage {
-    /// A server at a moment: its volatile state, unless it is down, and its disk.
+    /// Returns a server's volatile state (`None` if it is down) and its disk at time `at`.
     pub fn server(&self, node: NodeId, at: Ns) -> (Option<Server>, Stable) {
         let mut cursor = Cursor::new(&self.run);
         cursor.seek(&self.run, Key::end_of(at));
@@ -80,14 +78,12 @@ impl Stage {
         }
     }
 
-    /// What a server's log says at a moment.
     pub fn log(&self, node: NodeId, at: Ns) -> Vec<String> {
         let view = self.run.node(node, Key::end_of(at)).and_then(|node| node.view).unwrap_or_default();
         assert_eq!(view.log_before, 0, "the log is shown whole");
         view.log.into_iter().map(|item| item.text).collect()
     }
 
-    /// One field of a node in the inspector.
     pub fn field(&self, node: NodeId, name: &str, at: Ns) -> String {
         let view = self.run.node(node, Key::end_of(at)).and_then(|node| node.view).unwrap_or_default();
         let field = view.fields.into_iter().find(|field| field.name == name);
@@ -101,7 +97,6 @@ impl Stage {
         trace.nodes().iter().filter_map(|node| Some((node, status(node)?.epoch?))).collect()
     }
 
-    /// The one leader at a moment.
     pub fn leader(&self, at: Ns) -> NodeId {
         match self.leaders(at).as_slice() {
             &[(leader, _)] => leader,
@@ -109,24 +104,22 @@ impl Stage {
         }
     }
 
-    /// Every operation as text, with what it was told.
+    /// Returns each operation as text, with its result if it has one.
     pub fn answers(&self) -> Vec<(String, Option<String>)> {
         self.run.trace().ops().filter_map(|op| self.run.op(op.id)).collect()
     }
 
-    /// How many operations have had their answer.
     pub fn answered(&self) -> usize {
         self.run.trace().ops().filter(|op| op.returned.is_some()).count()
     }
 
-    /// How many operations have had their answer after a moment.
     pub fn answered_after(&self, moment: Ns) -> usize {
         let trace = self.run.trace();
         let returned = trace.ops().filter_map(|op| Some(EventId { node: op.id.client, index: op.returned? }));
         returned.filter(|&id| trace.event(id).is_some_and(|event| event.at() > moment)).count()
     }
 
-    /// Messages of this kind whose label fits, in order of their senders.
+    /// Returns the messages of this kind whose label matches, ordered by sender.
     pub fn messages(&self, kind: &str, label: impl Fn(&str) -> bool) -> Vec<MsgId> {
         let view = |id| self.run.message(id).filter(|view| view.kind == kind && label(&view.label));
         self.run.trace().messages().map(|(id, _)| id).filter(|&id| view(id).is_some()).collect()
@@ -144,7 +137,7 @@ impl Stage {
         trace.order().iter().copied().find(calls).map(|id| id.node)
     }
 
-    /// All that the nodes noted, one note a line, with the node in front.
+    /// Returns all notes of the run, one per line, each prefixed with its node.
     pub fn notes(&self) -> String {
         let order = self.run.trace().order().iter();
         let notes = order.filter_map(|&id| Some((id.node, self.run.explain(id)?.notes)));
@@ -153,7 +146,7 @@ impl Stage {
             .collect()
     }
 
-    /// The answers that a server sent to requests that had not reached it since it last started: `C answers c1's request 3`.
+    /// Lists replies to requests that the server had not received since its last start, as `C answers c1's request 3`.
     pub fn unasked_answers(&self) -> Vec<String> {
         let trace = self.run.trace();
         let (mut requests, mut unasked) = (BTreeSet::new(), Vec::new());
@@ -179,7 +172,7 @@ impl Stage {
         unasked
     }
 
-    /// No property was broken.
+    /// Asserts that no monitor reported a violation.
     pub fn assert_safe(&self) {
         assert_eq!(self.run.trace().violations(), []);
     }

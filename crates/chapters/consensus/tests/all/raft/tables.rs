@@ -1,8 +1,8 @@
-//! The tables of etcd's Raft (github.com/etcd-io/raft, `quorum` and `confchange`): what is committed, who has won, and which
-//! configuration may follow on which.
+//! Runs the table tests of etcd's Raft (github.com/etcd-io/raft, `quorum` and `confchange`): commit indexes, vote
+//! results and configuration changes.
 //!
-//! Of what a table prints, two things are about etcd's own tables and are left out: the bars that it draws for each index, and the
-//! word `StateProbe`.
+//! Two parts of the output are specific to etcd and are not checked: the bars drawn for each index, and the word
+//! `StateProbe`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,7 +12,7 @@ use lightcone_kit::replicated::{Change, Config, Refused};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-/// A command: its lines, and what it prints.
+/// A command's input lines and expected output lines.
 type Case = (Vec<String>, Vec<String>);
 
 fn cases(file: &str) -> Option<Vec<Case>> {
@@ -40,14 +40,14 @@ fn server(number: &str) -> NodeId {
     NodeId::server(number.parse::<u16>().expect("servers have numbers") - 1)
 }
 
-/// What stands between the brackets of `name=(…)`.
+/// Returns the comma-separated items of `name=(…)`.
 fn list(asked: &str, name: &str) -> Vec<String> {
     let Some((_, rest)) = asked.split_once(&format!("{name}=(")) else { return Vec::new() };
     let inside = rest.split(')').next().expect("there is a first part");
     inside.split(',').map(|word| word.trim().to_owned()).filter(|word| !word.is_empty()).collect()
 }
 
-/// What each voter has answered: `_` is nothing.
+/// Pairs each voter with its item in the list `name`. `_` means no answer.
 fn answers(asked: &str, name: &str) -> BTreeMap<NodeId, String> {
     let said = list(asked, "cfg")
         .iter()
@@ -91,7 +91,8 @@ fn a_vote_is_won_lost_or_pending_as_in_etcd() {
     }
 }
 
-/// `v2 r1 l3`. Server 0 does not exist in etcd and is ignored there; `u2` updates what etcd keeps beside the configuration.
+/// Parses changes such as `v2 r1 l3`. Skips server 0, which etcd ignores, and updates (`u2`), which do not affect the
+/// configuration.
 fn changes(text: &str) -> Vec<Change> {
     let change = |word: &str| match word.split_at(1) {
         (_, "0") | ("u", _) => None,
@@ -112,7 +113,7 @@ fn refused(why: Refused) -> &'static str {
     }
 }
 
-/// A configuration in etcd's words: `voters=(1 2 3)&&(1) autoleave`.
+/// Formats a configuration as etcd does: `voters=(1 2 3)&&(1) autoleave`.
 pub fn in_etcd_words(config: &Config) -> String {
     let numbers = |group: &Set<NodeId>| {
         group.iter().map(|server| (server.number() + 1).to_string()).collect::<Vec<_>>().join(" ")
@@ -132,7 +133,8 @@ pub fn in_etcd_words(config: &Config) -> String {
     words
 }
 
-/// The same, and a line for each member: where the leader begins to send it the log. That is where the log ended when it became one.
+/// Formats a configuration as etcd does, followed by a progress line per member. `next` holds the last log index at the
+/// time each member joined.
 fn printed(config: &Config, next: &BTreeMap<NodeId, usize>) -> Vec<String> {
     let line = |server: NodeId| {
         let learner = if config.learners.contains(&server) { " learner" } else { "" };

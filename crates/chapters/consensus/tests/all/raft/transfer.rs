@@ -13,7 +13,7 @@ fn maintenance() -> Scenario {
     scenario
 }
 
-/// For how long nobody leads around the moment at which C is switched off.
+/// Returns the time without a leader between 1.3 s and 2 s, around C's shutdown.
 fn idle(stage: &Stage) -> Ns {
     let led = |&ms: &u64| !stage.leaders(Ns::ms(ms)).is_empty();
     let idle = (1_300..2_000).filter(|ms| !led(ms)).count();
@@ -33,7 +33,7 @@ fn who_hands_over_leaves_the_others_without_a_leader_for_two_round_trips_at_most
 #[test]
 fn the_target_is_brought_up_to_date_first() {
     let mut scenario = quiet(3);
-    // Neither of the others has heard of this when the time has come.
+    // Neither follower has this entry when the transfer starts.
     scenario.push(Ns::ms(1_360), op("put x 1", C));
     scenario.push(Ns::ms(1_365), Action::Cut { from: C, to: A, until: Some(Ns::ms(1_450)) });
     scenario.push(Ns::ms(1_365), Action::Cut { from: C, to: B, until: Some(Ns::ms(1_450)) });
@@ -62,7 +62,7 @@ fn a_target_that_does_not_take_over_is_not_waited_for_longer_than_an_election_ti
     assert_eq!(stage.answered(), 1);
 }
 
-/// Others keep to a leader that they hear; but this one has told them not to.
+/// CheckQuorum normally makes servers ignore vote requests, but not those of a leadership transfer.
 #[test]
 fn check_quorum_does_not_stand_in_the_way() {
     let stage = play(with(maintenance(), |params| {

@@ -1,4 +1,4 @@
-//! Every property can break, and random runs find it out: for each there is a rule without which it does.
+//! Checks that random runs catch each broken variant violating the property that its missing rule protects.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 
 use super::stage::*;
 
-/// The first run of a hunt in which a variant breaks this promise. The hunt keeps these parameters, and draws the others.
+/// Returns the first scenario of a hunt in which `variant` breaks `guarantee`. `params` are fixed, and the other
+/// parameters are random.
 fn hunt(variant: Variant, guarantee: Guarantee, params: &[(&str, Value)]) -> Scenario {
     let mut scenario = lightcone_story::with(usual(5), "variant", json!(variant));
     scenario.params.extend(params.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
@@ -32,7 +33,8 @@ fn breaks_with(variant: Variant, property: &'static str, params: &[(&str, Value)
     breaks_in(variant, property, 1, |_| found.clone());
 }
 
-/// One of these runs breaks this property, and each violation is told once, after its evidence.
+/// Asserts that some seed violates `property`, and that each violation is reported once, with evidence that precedes
+/// it.
 fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64) -> Scenario) {
     for seed in 1..=seeds {
         let stage = play(scenario(seed));
@@ -89,7 +91,8 @@ fn entering_the_term_of_a_pre_vote_deposes_leaders_for_a_question() {
     breaks(Variant::PreVoteBeginsTerm, "no needless term");
 }
 
-/// §8: "The state machine tracks the latest serial number processed for each client." Without that, copies and repetitions count.
+/// §8: "The state machine tracks the latest serial number processed for each client." Without that, duplicates and
+/// retries are executed again.
 #[test]
 fn without_sessions_a_request_that_is_sent_again_is_executed_again() {
     breaks(Variant::NoSessions, "executed once");
@@ -120,13 +123,13 @@ fn a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
 #[test]
 fn heavy_without_one_of_their_rules_changes_of_members_lose_what_is_committed() {
     breaks_with(Variant::SeveralChangesAtOnce, "quorums meet", &[("members", json!(3))]);
-    // A hunt takes thousands of runs for this one.
+    // A general hunt needs thousands of runs for this variant, so use a targeted scenario.
     let variant = Variant::RemovedLeaderCounts;
     breaks_in(variant, "leader completeness", 3_000, |seed| cut_apart(seed, variant));
 }
 
-/// Four servers that are cut apart again and again, and nothing to do but changes: so new leaders have committed nothing when they
-/// are asked for one.
+/// Four servers with repeated partitions, and only membership changes as requests. New leaders thus get a change before
+/// they have committed any entry.
 fn cut_apart(seed: u64, variant: Variant) -> Scenario {
     let mut scenario = with(quiet(4), |params| {
         (params.variant, params.noop) = (variant, variant != Variant::ChangeBeforeCommit);
@@ -148,7 +151,7 @@ fn cut_apart(seed: u64, variant: Variant) -> Scenario {
     scenario
 }
 
-/// Ongaro's message of 2015.
+/// The membership bug that Ongaro reported on raft-dev in 2015.
 #[test]
 fn a_leader_that_changes_members_before_it_has_committed_anything_loses_what_is_committed() {
     let variant = Variant::ChangeBeforeCommit;

@@ -7,15 +7,14 @@ use lightcone_story::{A, B, C, shared_log, with};
 
 type Stage = shared_log::Stage<Vr>;
 
-/// A span in milliseconds.
 fn span(start: u64, end: u64) -> (Ns, Ns) {
     (Ns::ms(start), Ns::ms(end))
 }
 
-/// The story loses the write without the rule, and keeps it with the rule.
+/// Asserts that the scripted run loses a write with `variant`, but not with the correct protocol.
 fn loses_a_write_without_the_rule(variant: &str, tell: fn(&mut Stage)) {
     let mut stage = Stage::new(variant, 3);
-    // All time-outs are equal, so that it is known who wants what when.
+    // Use equal timeouts, so that the timing of view changes is predictable.
     for name in ["primary_timeout_min", "primary_timeout_max"] {
         stage.scenario = with(stage.scenario, name, Ns::ms(200).0);
     }
@@ -51,27 +50,29 @@ fn a_replica_that_has_forgotten_everything_must_not_vote() {
     });
 }
 
-/// C recovers twice. What A and B have answered first comes the second time, when C knew x and has forgotten it again.
+/// C recovers twice, and acknowledges x in between. The responses to its first recovery, which lack x, arrive during
+/// the second.
 #[test]
 fn an_answer_may_belong_to_an_earlier_crash() {
     loses_a_write_without_the_rule("no-nonce", |stage| {
         stage.restart(C, Ns::ms(900));
         stage.late("RecoveryResponse", (A, C), Ns::ms(900), Ns::ms(1_115));
         stage.late("RecoveryResponse", (B, C), Ns::ms(900), Ns::ms(1_116));
-        // C asks again, and is back. B has no part in x, and A is gone when C believes that there is none.
+        // C retries and recovers. B never receives x, and A is cut off once C has recovered without x.
         stage.cut(A, B, span(1_050, 1_130)).ask(Ns::ms(1_060), 0, "put x 1", A);
         stage.restart(C, Ns::ms(1_110)).cut_off(A, span(1_120, 2_500));
     });
 }
 
-/// B and C each want view 1, crash, and recover in view 0. Then C gets to know x. What they said before is still on its way.
+/// B and C each request view 1, crash, and recover in view 0. Then C acknowledges x, while its old view change messages
+/// are still in flight.
 #[test]
 fn what_was_said_before_a_crash_may_come_after_it() {
     loses_a_write_without_the_rule("count-old-messages", |stage| {
-        // B hears nothing of A, and wants view 1. C hears of that when B is back in view 0.
+        // B loses contact with A and requests view 1. The request reaches C after B has recovered in view 0.
         stage.cut(A, B, span(800, 1_030)).cut(B, A, span(800, 1_030));
         stage.late("StartViewChange", (B, C), Ns::ms(900), Ns::ms(1_200)).restart(B, Ns::ms(1_035));
-        // So C wants it, too, and tells B that it has no operations. Then it forgets both.
+        // C joins the view change and sends B an empty log. Then C restarts and forgets both messages.
         stage.cut(C, A, span(1_195, 1_211));
         stage.late("DoViewChange", (C, B), Ns::ms(1_199), Ns::ms(1_441));
         stage.late("StartViewChange", (C, B), Ns::ms(1_199), Ns::ms(1_440)).restart(C, Ns::ms(1_206));
@@ -79,7 +80,7 @@ fn what_was_said_before_a_crash_may_come_after_it() {
     });
 }
 
-/// A and C have x. B begins view 1 with C's log, and C misses that. Then B is gone, and A is back.
+/// A and C have x. B starts view 1 with C's log, but C misses the STARTVIEW. Then B crashes, and A reconnects.
 #[test]
 fn nobody_may_discard_what_others_may_need() {
     loses_a_write_without_the_rule("truncate-first", |stage| {

@@ -7,12 +7,11 @@ use lightcone_story::{A, B, C, Story, shared_log};
 
 type Stage = shared_log::Stage<Zab>;
 
-/// A span in milliseconds.
 fn span(start: u64, end: u64) -> (Ns, Ns) {
     (Ns::ms(start), Ns::ms(end))
 }
 
-/// The story breaks a promise without the rule, and keeps all with the rule.
+/// Asserts that the scripted run violates `promise` with `variant`, and no invariant with the correct protocol.
 fn breaks_without_the_rule(variant: &str, promise: &str, tell: fn(&mut Stage)) {
     let mut stage = Stage::new(variant, 3);
     tell(&mut stage);
@@ -53,7 +52,7 @@ fn a_follower_takes_over_the_history_and_nothing_else() {
     breaks_without_the_rule("keep-tail", "one order", c_has_an_old_tail);
 }
 
-/// A has promised B epoch 2 and told its history. Then a write of epoch 1 comes from C.
+/// A has promised epoch 2 to B and reported its history. Then a proposal of epoch 1 arrives from C.
 #[test]
 fn a_promise_ends_the_old_epoch() {
     breaks_without_the_rule("ignore-promise", "nothing executed is lost", |stage| {
@@ -65,7 +64,7 @@ fn a_promise_ends_the_old_epoch() {
     });
 }
 
-/// B has seen that there is x, and takes a write before it has delivered it.
+/// B has adopted a history that contains x, and accepts a new write before it has delivered x.
 #[test]
 fn a_primary_first_delivers_what_was_before() {
     breaks_without_the_rule("broadcast-early", "primary order", |stage| {
@@ -79,7 +78,7 @@ fn last_answer(story: &Story) -> Option<String> {
     story.answers().pop().flatten()
 }
 
-/// The others have another leader, and x is written there. C does not know that, and its client says `sync` before it reads.
+/// A and B elect a new leader and write x. The old leader C does not know, and its client calls `sync` and then reads.
 #[test]
 fn a_leader_must_ask_whether_it_still_leads() {
     let mut stage = Stage::new("correct", 2);
