@@ -1,12 +1,12 @@
-//! Measures availability: how servers handled requested operations, and the outcome for each client.
+//! Measures availability: how servers handled the operations that clients requested.
 //!
-//! Whether a design is available is a question about partitions, and is asked of each server that runs (Gilbert and Lynch,
-//! *Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services*, 2002, §2.3: every
-//! request that a node receives which has not failed must result in a response). A run cannot show that somebody would wait for
-//! ever, so there is a patience: an answer later than that is none. [`Level`] says how available, after Bailis et al.,
+//! Availability is judged during partitions, for each running server (Gilbert and Lynch, *Brewer's Conjecture and the
+//! Feasibility of Consistent, Available, Partition-Tolerant Web Services*, 2002, §2.3: every request received by a
+//! non-failing node must result in a response). A finite run cannot show that a client would wait forever, so a
+//! response later than a timeout (`patience`) counts as none. [`Level`] classifies the result, after Bailis et al.,
 //! *Highly Available Transactions: Virtues and Limitations*, 2014, §4.
 //!
-//! How good a service is to those who use it is another question, and servers do not matter for it: see [`service`].
+//! For the quality of service as clients see it, regardless of the server, see [`service`].
 
 pub mod service;
 
@@ -28,63 +28,58 @@ use address::Addresses;
 use conditions::Conditions;
 use service::{Answer, calls};
 
-/// What became of an operation at the server that was asked first.
+/// The outcome of an operation at the first server that the client contacted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fate {
-    /// It was done, and its client heard of it in time.
+    /// The operation completed, and the client got the response in time.
     Answered,
-    /// The server said no in time.
+    /// The server rejected the operation in time.
     Refused,
-    /// There was no answer in time; or there was one, but from a server that this one could not talk with: the client had gone
-    /// to the other side of a partition for it.
+    /// No response came in time, or the response came from a server on the other side of a partition.
     TooLate,
 }
 
 #[doc(hidden)]
 pub use crate::compat::availability::*;
 
-/// An operation, and the server that was asked first.
+/// An operation, and the first server that its client contacted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// The operation, as a place in the run's history.
+    /// An index into the operations of the run's history.
     pub operation: u32,
-    /// The server.
     pub server: NodeId,
-    /// What became of it.
     pub fate: Fate,
-    /// Whether the client had asked this server first for all that it wanted before.
+    /// Whether the client also sent all its earlier operations to this server first.
     pub is_loyal: bool,
-    /// Whether more than half of the servers could talk with each other all the while, this one among them.
+    /// Whether this server was connected to a majority of the servers throughout the request.
     pub in_majority: bool,
 }
 
-/// What a server did with operations of a kind.
+/// The counts of outcomes for one server and one kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// How many it was asked for first.
+    /// Requests that went to this server first: the sum of the other three counts.
     pub asked: u32,
-    /// Of these: done, and answered in time.
+    /// Requests completed in time.
     pub answered: u32,
-    /// Refused in time.
+    /// Requests rejected in time.
     pub refused: u32,
-    /// The rest.
     pub too_late: u32,
 }
 
-/// What each server did with each kind of operation: `read`, `write`, `txn`, …
+/// A tally per server and kind of operation (`read`, `write`, `txn`, …).
 pub type Tallies = BTreeMap<(NodeId, EcoString), Tally>;
 
-/// How available something is while the network is partitioned. What comes later is more.
+/// Availability during a network partition, ordered from least to most available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// None of the others.
+    /// None of the higher levels is met.
     Unavailable,
-    /// Servers answer that can talk with more than half of all; others need not.
+    /// Servers that are connected to a majority respond. Others need not.
     Majority,
-    /// A client that stays with one server is answered (*sticky* availability), whichever side that is on; one that changes
-    /// need not be.
+    /// *Sticky* availability: a client that stays with one server gets responses, on either side of the partition.
     Sticky,
-    /// Every server that runs answers everybody (*high*, or *total* availability).
+    /// *High* or *total* availability: every running server responds to every client.
     Total,
 }
 
@@ -99,25 +94,24 @@ impl fmt::Display for Level {
     }
 }
 
-/// What servers did with all that they were asked for in a window of a run.
+/// The requests made during a time window of a run, with their outcomes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Availability {
-    /// The run's history.
     pub told: RunHistory,
-    /// Operations that a server was asked for which ran until it had answered, or until the patience was over. Those whose
-    /// patience outlasts the run are left out, and so is what never came to a server.
+    /// The requests whose server stayed up until the response or the timeout. Excludes operations that were never sent
+    /// to a server, and those that had neither a response nor a timeout when the run ended.
     pub asked: Vec<Request>,
 }
 
 impl Availability {
-    /// Looks at the operations that were begun in a window of true time.
+    /// Examines the operations that began in `window` (true time). `patience` is the timeout for a response.
     pub fn new(session: &dyn Session, window: Range<Ns>, patience: Ns) -> Availability {
         let history = history_of(session, Key::end_of(session.trace().reached()));
         let mut conditions = Conditions::new(session.trace());
         let mut addresses = Addresses::default();
         let mut requests = Vec::new();
         for call in calls(session, &history, Ns::ZERO..window.end) {
-            // Those before the window tell where a client has been.
+            // Calls before the window are needed too: they show which servers the client has used.
             let Some(address) = addresses.next(session.trace(), history.ids[call.operation as usize]) else {
                 continue;
             };
@@ -138,7 +132,6 @@ impl Availability {
         Availability { told: history, asked: requests }
     }
 
-    /// What each server did with each kind of operation.
     pub fn tallies(&self) -> Tallies {
         let mut tallies = Tallies::new();
         for request in &self.asked {
@@ -153,13 +146,14 @@ impl Availability {
         tallies
     }
 
-    /// How available operations of a kind were, or all of them; `None`: no server was asked for any.
+    /// Returns the availability of one kind of operation, or of all if `kind` is `None`. Returns `None` if there were
+    /// no such requests.
     ///
-    /// A run shows only what it has: that clients which change their server are answered too is known only where some do.
+    /// The run can tell total from sticky availability only if some clients switch servers.
     pub fn level(&self, kind: Option<&str>) -> Option<Level> {
         let of_kind =
             || self.asked.iter().filter(|request| kind.is_none_or(|kind| self.kind(request) == kind));
-        // Whether there are such, and all are answered.
+        // Whether at least one request matches, and all matching requests were answered.
         let all = |counts: &dyn Fn(&Request) -> bool| {
             let mut such = of_kind().filter(|request| counts(request)).peekable();
             such.peek().is_some() && such.all(|request| request.fate == Fate::Answered)
@@ -168,7 +162,7 @@ impl Availability {
         let is_split = of_kind().any(|request| !request.in_majority);
         Some(match () {
             () if all(&|_| true) => Level::Total,
-            // Where there is a smaller side, that is where it shows.
+            // If there is a minority side, sticky clients must have been answered there too.
             () if all(&|request| request.is_loyal)
                 && (!is_split || all(&|request| request.is_loyal && !request.in_majority)) =>
             {

@@ -6,41 +6,42 @@ use serde_json::Value;
 #[doc(hidden)]
 pub use crate::compat::history::*;
 
-/// What a `read` asks for that must see all that was done before it, in a system where others need not: Maelstrom's `:final? true`.
+/// The argument that marks a final `read`, which must see all earlier writes even if other reads may be stale
+/// (Maelstrom's `:final? true`).
 pub const FINAL: &str = "final";
 
-/// What became of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum OpStatus {
-    /// It took effect, and its client was told what it returned.
+    /// The operation took effect, and the client received its result.
     Ok,
-    /// It did not take effect.
+    /// The operation did not take effect.
     Fail,
-    /// Nobody knows: it may take effect at any time after it began, or never.
+    /// The operation may take effect at any time after it began, or never.
     Unknown,
 }
 
-/// One operation of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Operation {
-    /// The `index` of the line with which it began, as the file has it: what people are told it by.
+    /// The `index` of the invocation in the source file. Messages identify the operation by this number.
     pub index: u64,
-    /// Which client, as a place in [`History::processes`]. A client has one open operation at most.
+    /// The client, as an index into [`History::processes`]. A client has at most one open operation.
     pub process: u32,
-    /// What is done: `read`, `write`, `cas`, `get`, `put`, `append`, `txn`, …
+    /// The function: `read`, `write`, `cas`, `get`, `put`, `append`, `txn`, …
     pub f: EcoString,
-    /// What it is done to, where there are several such.
+    /// The key of the target object, if the history has several objects.
     pub key: Option<EcoString>,
     /// The argument.
     pub asked: Value,
-    /// What was returned; null where nobody knows. Of what failed: the error that was told, if one was. A `cas` was not done
-    /// then, where one that only failed may have compared and found something else.
+    /// The result, or null if it is unknown. For a failed operation, the error, if one was reported.
+    ///
+    /// A `cas` that failed with an error was not executed. One that failed without an error may have found a different
+    /// value.
     pub told: Value,
-    /// What became of it.
     pub outcome: OpStatus,
-    /// When it began, as a place in the order in which beginnings and ends were observed.
+    /// The position of the invocation in the observed order of all invocations and responses.
     pub began: u32,
-    /// When its client heard that it had ended, in the same order; `None`: never ([`OpStatus::Unknown`]).
+    /// The position of the response in the observed order of all invocations and responses. `None` if there was none
+    /// ([`Outcome::Unknown`]).
     pub ended: Option<u32>,
 }
 
@@ -51,20 +52,19 @@ impl Operation {
     }
 }
 
-/// A history: operations in the order in which they began.
+/// The operations of all clients, in the order in which they began.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
-    /// The operations.
     pub operations: Vec<Operation>,
     /// The clients' names.
     pub processes: Vec<EcoString>,
-    /// Each beginning and end in the order in which it was observed, with its time in ns where that is known. What
-    /// [`Operation::began`] and [`Operation::ended`] count.
+    /// The time in ns, if known, of each invocation and response, in observed order. Indexed by [`Operation::began`]
+    /// and [`Operation::ended`].
     pub times: Vec<Option<u64>>,
 }
 
 impl History {
-    /// Whose an operation is, as it stands in a sentence: a client's name, and if that is a number, a word before it.
+    /// Returns the name of an operation's client, for use in a sentence. A numeric name becomes `client 3`.
     pub fn client(&self, operation: &Operation) -> EcoString {
         match self.processes.get(operation.process as usize) {
             Some(name) if !name.chars().all(|c| c.is_ascii_digit()) => name.clone(),

@@ -9,53 +9,49 @@ use crate::model::{Data, Model};
 use crate::verdict::Verdict;
 use crate::{objects, transactions, workloads};
 
-/// How much may be spent on one model. A checker that has spent it answers [`Verdict::Unknown`].
+/// The resource limits for checking one model. A checker that exceeds them returns [`Verdict::Unknown`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
-    /// Steps of a search: states that it meets.
+    /// The maximum number of search steps (visited states).
     pub steps: u64,
-    /// Bytes that it may hold, about.
+    /// The approximate memory limit.
     pub bytes: u64,
 }
 
 impl Default for Budget {
-    /// Some seconds, and 1 GB.
+    /// A few seconds of search, and 1 GB.
     fn default() -> Budget {
         Budget { steps: 20_000_000, bytes: 1 << 30 }
     }
 }
 
-/// What is asked of a history.
+/// The options of a check: the history's data type, the models to check, and the budget for each model.
 #[derive(Clone, Debug)]
 pub struct Question {
-    /// What it is about.
     pub data: Data,
-    /// What it is held to.
     pub models: Vec<Model>,
-    /// What there was at the beginning; `None`: what is usual for the data.
+    /// The initial state, or `None` for the data type's default.
     pub initial: Option<Value>,
-    /// What each model may cost.
     pub budget: Budget,
 }
 
 impl Question {
-    /// Holds a history to all models that are defined for its data.
+    /// Selects all models that are defined for a data type, with the default budget.
     pub fn all(data: Data) -> Question {
         Question { data, models: data.models().to_vec(), initial: None, budget: Budget::default() }
     }
 }
 
-/// What there is to say of a history.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
-    /// A verdict for each model that was asked for, in that order.
+    /// One verdict per requested model, in the order requested.
     pub verdicts: Vec<(Model, Verdict)>,
-    /// Phenomena that were met, by their names in the literature, each once.
+    /// The anomalies found, by their names in the literature, without duplicates.
     pub anomalies: Vec<&'static str>,
 }
 
 impl Report {
-    /// Takes back that models hold if no operation succeeded: a test in which nothing worked has shown nothing.
+    /// If no operation succeeded, changes every verdict except violations to `Unknown`: such a test proves nothing.
     pub fn doubt_if_unanswered(&mut self, history: &History) {
         let has = |outcome| history.operations.iter().any(|operation| operation.outcome == outcome);
         if has(OpStatus::Ok) {
@@ -68,12 +64,11 @@ impl Report {
     }
 }
 
-/// Why a history cannot be judged: an operation that its data does not have, a value of the wrong form.
+/// An error for a history that cannot be checked, for example because of an unsupported operation or a malformed value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadHistory {
-    /// The `index` of the operation, if it is about one.
+    /// The `index` of the offending operation, if any.
     pub index: Option<u64>,
-    /// What is wrong and what would be right.
     pub text: String,
 }
 
@@ -88,7 +83,7 @@ impl fmt::Display for BadHistory {
 
 impl std::error::Error for BadHistory {}
 
-/// Holds a history to models. A verdict that follows from another is not searched for.
+/// Checks a history against the models in `question`. Skips the search for any verdict that another verdict implies.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     if let Some(model) = question.models.iter().find(|model| !question.data.models().contains(model)) {
         let known: Vec<&str> = question.data.models().iter().map(|model| model.name()).collect();

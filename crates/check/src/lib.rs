@@ -1,15 +1,35 @@
-//! Consistency checkers: find one or more orders that explain a client history, or show why none exists.
+//! Consistency checkers: find an order that explains a client history, or show why none exists.
 //!
-//! A [`History`] is what clients asked and were told; [`runs`] takes it from a simulated run, [`read`] from files. A [`Model`]
-//! says which histories may be; [`judge`] holds a history to models and answers with a [`Verdict`] each: it holds, perhaps with
-//! an order that shows it; it is violated, with the operations that show that; or nobody knows within the [`Budget`].
+//! A [`History`] records the invocations and responses of clients. [`runs`] extracts one from a simulated run, and
+//! [`read`] parses one from a file. [`judge()`] checks it against each requested [`Model`] and returns a [`Verdict`]:
+//! the model holds, it is violated (with the operations that show it), or the [`Budget`] ran out. Read `history.rs`
+//! first, then `judge.rs`.
 //!
-//! | module | what it judges |
+//! ```
+//! use lightcone_check::{Data, Model, Question, judge, read};
+//!
+//! // Client 1 reads the initial value after client 0's write has completed.
+//! let text = "
+//!     {:process 0, :type :invoke, :f :write, :value 1}
+//!     {:process 0, :type :ok, :f :write, :value 1}
+//!     {:process 1, :type :invoke, :f :read, :value nil}
+//!     {:process 1, :type :ok, :f :read, :value nil}";
+//! let history = read::history(text.as_bytes(), None)?;
+//! let models = vec![Model::Linearizable, Model::Sequential];
+//! let report = judge(&history, &Question { models, ..Question::all(Data::Register) })?;
+//!
+//! // The stale read is not linearizable, but it is sequentially consistent.
+//! assert_eq!(report.verdicts[0].1.holds(), Some(false));
+//! assert_eq!(report.verdicts[1].1.holds(), Some(true));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! | module | checks |
 //! |---|---|
-//! | [`linear`] | one object, one order: linearizable and sequential, for any sequential type |
-//! | [`memory`] | registers, an order for each process: causal models, PRAM, session guarantees |
-//! | [`transactions`] | list-append and read-write registers: isolation levels, by Adya's phenomena |
-//! | [`workloads`] | a few histories that are valid or not by a rule of their own |
+//! | [`linear`] | linearizability and sequential consistency, for any sequential type |
+//! | [`memory`] | causal models, PRAM and session guarantees, for registers |
+//! | [`transactions`] | isolation levels by Adya's phenomena, for list-append and read-write registers |
+//! | [`workloads`] | workloads with their own validity rule, such as counters, banks and sets |
 
 pub mod availability;
 pub mod history;

@@ -1,12 +1,13 @@
 //! The consistency map: which model implies which, what each forbids, and which stay available during a partition.
 //!
-//! Models and arrows are those of the map at jepsen.io/consistency, after Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica, *Highly
-//! Available Transactions: Virtues and Limitations* (VLDB 2014), figure 2, and Viotti and Vukolić, *Consistency in Non-Transactional
-//! Distributed Storage Systems* (2016). What can be had in a partition, and what stands in the way, is table 3 of the former.
+//! Models and arrows follow the map at jepsen.io/consistency, after Bailis, Davidson, Fekete, Ghodsi, Hellerstein and
+//! Stoica, *Highly Available Transactions: Virtues and Limitations* (VLDB 2014), figure 2, and Viotti and Vukolić,
+//! *Consistency in Non-Transactional Distributed Storage Systems* (2016). Availability and its obstacles follow table 3
+//! of Bailis et al.
 //!
-//! [`colours`] puts a report on the map. Not everything is judged of every history; what is known of one model says something of others,
-//! along the arrows: what implies them and holds makes them hold, what they imply and is violated makes them violated. `Causal` on the map
-//! is causal memory (CM): of the three causal models it alone implies PRAM.
+//! [`colours`] projects a report onto the map. Verdicts propagate to unchecked models: a model holds if a stronger one
+//! holds, and is violated if a weaker one is violated. `Causal` on the map is causal memory (CM), the only one of the
+//! three causal models that implies PRAM.
 
 use std::collections::BTreeSet;
 
@@ -17,75 +18,67 @@ use crate::verdict::Verdict;
 #[doc(hidden)]
 pub use crate::compat::map::*;
 
-/// What a model is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Family {
     /// Transactions, each of several operations on several objects.
     Transactions,
     /// Single operations on single objects.
     Objects,
-    /// Both at once.
     Both,
 }
 
-/// Whether a system can keep a model and still answer while its network is cut.
+/// Whether a system can guarantee a model and still respond during a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Availability {
-    /// Every server that a client can reach can answer it.
+    /// Every reachable server can respond.
     Total,
-    /// Every server can, as long as its clients stay with it.
+    /// Every server can respond, as long as clients do not switch servers.
     Sticky,
     /// Some servers must refuse or wait.
     Unavailable,
 }
 
-/// What a model asks for that cannot be had during a partition: the marks in table 3 of Bailis et al. 2014.
+/// A guarantee that is unachievable during a partition (the marks in table 3 of Bailis et al. 2014).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Obstacle {
-    /// No update may be lost. Two sides that update the same thing do not know of each other.
+    /// Preventing lost updates: both sides of a partition may update the same item without noticing.
     LostUpdate,
-    /// No write skew. Two sides that each read what the other changes do not know of each other.
+    /// Preventing write skew: each side of a partition may change an item that the other side reads.
     WriteSkew,
-    /// Reads must be recent. A side that is cut off does not know whether what it has is still the newest.
+    /// Recent reads: an isolated side cannot know whether its data is still current.
     Recency,
 }
 
-/// A model on the map.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Node {
-    /// Which it is.
     pub model: Model,
-    /// Its name, as people write it.
+    /// The display name.
     pub name: &'static str,
-    /// What it is about.
     pub family: Family,
-    /// What it implies directly: whatever is as this model allows is as these allow.
+    /// The weaker models that this one directly implies.
     pub implies: &'static [Model],
-    /// What may not happen, in a sentence.
+    /// A sentence that says what the model forbids.
     pub forbids: &'static str,
-    /// The names in the literature of what it forbids and those that it implies need not. Transactions: Adya 1999 and Bailis et al. 2014;
-    /// clients' sessions: the latter; causal: Bouajjani et al. 2017.
+    /// The anomalies that this model forbids and weaker ones may allow. The names are from Adya 1999 (transactions),
+    /// Bailis et al. 2014 (transactions and sessions) and Bouajjani et al. 2017 (causal models).
     pub phenomena: &'static [&'static str],
-    /// Whether it can be had during a partition.
     pub availability: Availability,
-    /// What stands in the way, if it cannot.
     pub obstacles: &'static [Obstacle],
-    /// Why it can or cannot, in a sentence.
+    /// A sentence that explains `availability`.
     pub why: &'static str,
-    /// Where its middle is on the map: from the left, where models side by side are 2 apart, from 1 to [`WIDTH`] - 1, and from the top, where
-    /// the strongest is in row 0 and the last row is [`HEIGHT`] - 1.
+    /// The (column, row) of the node's centre. Columns run from 1 to [`WIDTH`] - 1, with neighbours 2 apart. Rows run
+    /// from 0 (the strongest model) to [`HEIGHT`] - 1.
     pub at: (u8, u8),
 }
 
-/// How wide the map is, in halves of a model's place.
+/// The width of the map in columns. A model occupies two columns.
 pub const WIDTH: u8 = 14;
-/// How many rows the map has.
 pub const HEIGHT: u8 = 6;
 
 use Availability::{Sticky, Total, Unavailable};
 use Obstacle::{LostUpdate, Recency, WriteSkew};
 
-/// The map, the strongest model first: each stands before those that it implies.
+/// The models on the map, strongest first: each precedes the models that it implies.
 pub const MAP: &[Node] = &[
     Node {
         model: Model::StrictSerializable,
@@ -288,9 +281,11 @@ pub const MAP: &[Node] = &[
     },
 ];
 
-/// What else follows from the definitions that histories are judged by, of models that are not on the map. The one order of writes that
-/// explains a history under CCv keeps all four session guarantees for everybody. Transactions: what each level forbids (Adya 1999, and
-/// [`crate::transactions`]), and more of time is a stronger level.
+/// The (stronger, weaker) implications that involve models not on the map.
+///
+/// CCv implies all four session guarantees, because its single write order satisfies them for every client. Isolation
+/// levels are ordered by the phenomena that they forbid (Adya 1999, and [`crate::transactions`]); adding session or
+/// real-time order strengthens a level.
 const BESIDE: &[(Model, Model)] = &[
     (Model::Sequential, Model::CausalConvergence),
     (Model::CausalMemory, Model::Causal),
@@ -319,35 +314,29 @@ const BESIDE: &[(Model, Model)] = &[
     (Model::ConsistentView, Model::CursorStability),
 ];
 
-/// Every direct implication that is known, on the map and beside it.
+/// Returns every direct implication as (stronger, weaker), including models that are not on the map.
 pub fn implications() -> impl Iterator<Item = (Model, Model)> {
     let on_map = MAP.iter().flat_map(|node| node.implies.iter().map(|&weaker| (node.model, weaker)));
     on_map.chain(BESIDE.iter().copied())
 }
 
-/// What is known of a model on the map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Colour {
-    /// Green: the history is as it allows.
     Holds,
-    /// Red: it is not.
     Violated,
-    /// Neither was found, nor follows from what was.
+    /// The report neither contains nor implies a verdict.
     Unknown,
 }
 
-/// A model on the map with what a report says of it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ColouredNode {
-    /// The model.
     pub node: &'static Node,
-    /// What is known of it.
     pub colour: Colour,
-    /// Whose verdict says so: its own, or that of another from which it follows.
+    /// The model whose verdict determines the colour: this model, or one related by implication.
     pub because: Option<Model>,
 }
 
-/// Puts a report on the map, in the order of [`MAP`].
+/// Returns the status of each model according to a report, in the order of [`MAP`].
 pub fn colours(report: &Report) -> Vec<ColouredNode> {
     let judged = |model: Model, wanted: bool| {
         let verdict = |verdict: &Verdict| verdict.holds() == Some(wanted);
@@ -367,12 +356,13 @@ pub fn colours(report: &Report) -> Vec<ColouredNode> {
     MAP.iter().map(of).collect()
 }
 
-/// Whether every history that one model allows is allowed by another.
+/// Returns whether `weak` allows every history that `strong` allows.
 pub(crate) fn implies(strong: Model, weak: Model) -> bool {
     strong == weak || implications().any(|(from, to)| from == strong && implies(to, weak))
 }
 
-/// A model, and all that implications lead to from it, the nearest first.
+/// Returns `model` and all models reachable from it by implications, nearest first. `way` sets the direction of each
+/// edge.
 fn reached(model: Model, way: impl Fn((Model, Model)) -> (Model, Model)) -> Vec<Model> {
     let mut found = vec![model];
     let mut met = BTreeSet::from([model]);

@@ -1,20 +1,20 @@
-//! The models' names, and what they are defined for.
+//! The consistency models and data types, and their names.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// What a history is about: the type of the object or objects that its operations are done to.
+/// The type of the objects that a history operates on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Data {
     /// `read` and `write` of one register.
     Register,
-    /// `read`, `write` and `cas` (compare and set) of one register, or of one a key.
+    /// `read`, `write` and `cas` (compare and set) on one register, or on one per key.
     CasRegister,
-    /// `read` and `write` of registers, one a key.
+    /// `read` and `write` on one register per key.
     RegisterMap,
-    /// `txn` over registers, all at once: `[["read"|"write", key, value], …]`.
+    /// An atomic `txn` over several registers: `[["read"|"write", key, value], …]`.
     MultiRegister,
-    /// `get`, `put`, `append` and `cas` of texts by key.
+    /// `get`, `put`, `append` and `cas` on one string per key.
     Kv,
     /// `enqueue` and `dequeue`, first in, first out.
     Queue,
@@ -22,38 +22,38 @@ pub enum Data {
     Stack,
     /// `acquire` and `release`.
     Mutex,
-    /// `propose` of values, each told which was chosen: the first that took effect.
+    /// Each `propose` returns the chosen value: the first proposal that took effect.
     Consensus,
-    /// `add` of elements, `read` of all of them.
+    /// `add` inserts an element, and `read` returns all elements.
     Set,
     /// Transactions that append to lists and read them: `[["r"|"append", key, value], …]`.
     ListAppend,
     /// Transactions that read and write registers: `[["r"|"w", key, value], …]`.
     RwRegister,
-    /// `add` of numbers, `read` of their sum.
+    /// `add` adds a number, and `read` returns the sum.
     Counter,
-    /// `transfer` between accounts, `read` of all: their sum stays the same.
+    /// `transfer` moves money between accounts, and `read` returns all balances. The total must stay constant.
     Bank,
     /// Single writes, and reads of several keys, which must agree on the order of the writes.
     LongFork,
-    /// `echo` of a value, which must come back.
+    /// `echo` must return its argument.
     Echo,
-    /// `generate` of ids, which must differ.
+    /// `generate` must return a different id each time.
     UniqueIds,
-    /// `send` of messages to logs by key, and `poll` of them in order.
+    /// `send` appends a message to a key's log, and `poll` reads the messages in order.
     Kafka,
 }
 
-/// What a history can be held to. The names are those of the literature; each module that judges cites its definitions.
+/// A consistency model or isolation level. Names follow the literature; each checker module cites its definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Model {
     Linearizable,
     Sequential,
     /// CC of Bouajjani et al. 2017.
     Causal,
-    /// CM.
+    /// CM of Bouajjani et al. 2017.
     CausalMemory,
-    /// CCv.
+    /// CCv of Bouajjani et al. 2017.
     CausalConvergence,
     Pram,
     MonotonicReads,
@@ -68,7 +68,7 @@ pub enum Model {
     ReadCommitted,
     MonotonicAtomicView,
     CursorStability,
-    /// PL-2+.
+    /// Adya's PL-2+.
     ConsistentView,
     RepeatableRead,
     SnapshotIsolation,
@@ -84,7 +84,7 @@ pub enum Model {
     SessionReadAtomic,
     TransactionalCausal,
     SessionPrefix,
-    /// Whatever the workload's own rule is.
+    /// The workload's own validity rule.
     Valid,
 }
 
@@ -149,9 +149,8 @@ const MODELS: &[(Model, &str)] = &[
     (M::Valid, "valid"),
 ];
 
-/// Those of a single object, and the one that a single order explains.
 const LINEAR: &[Model] = &[M::Linearizable, M::Sequential];
-/// Registers can be held to more: an order for each process.
+/// The models that are defined for plain registers.
 const MEMORY: &[Model] = &[
     M::Linearizable,
     M::Sequential,
@@ -191,17 +190,16 @@ const TRANSACTIONS: &[Model] = &[
 ];
 
 impl Data {
-    /// All of them.
     pub fn all() -> impl Iterator<Item = Data> {
         DATA.iter().map(|&(data, _)| data)
     }
 
-    /// Its name in files and on the command line.
+    /// Returns the name used in files and on the command line.
     pub fn name(self) -> &'static str {
         DATA.iter().find(|&&(data, _)| data == self).map_or("", |&(_, name)| name)
     }
 
-    /// The models that are defined for it, each after those that it implies least.
+    /// Returns the models that are defined for this data type.
     pub fn models(self) -> &'static [Model] {
         match self {
             D::Register | D::RegisterMap => MEMORY,
@@ -216,12 +214,11 @@ impl Data {
 }
 
 impl Model {
-    /// All of them.
     pub fn all() -> impl Iterator<Item = Model> {
         MODELS.iter().map(|&(model, _)| model)
     }
 
-    /// Its name in files and on the command line.
+    /// Returns the name used in files and on the command line.
     pub fn name(self) -> &'static str {
         MODELS.iter().find(|&&(model, _)| model == self).map_or("", |&(_, name)| name)
     }
@@ -239,7 +236,6 @@ impl fmt::Display for Model {
     }
 }
 
-/// A name that stands for nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownName(String);
 

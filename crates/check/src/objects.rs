@@ -1,7 +1,8 @@
-//! Judges a history of single operations by several models, and uses what implies what before it searches long.
+//! Checks a history of single operations against several models, using implications between them to avoid long
+//! searches.
 //!
-//! A model holds if a stronger one does, and is violated if a weaker one is. Which of them is quick to decide depends on the
-//! history. So every model first gets a short search, and only what does not follow from these gets the whole budget.
+//! A model holds if a stronger one does, and is violated if a weaker one is. The cheapest model to decide varies with
+//! the history. So every model first gets a short search, and only those still undecided get the whole budget.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use crate::model::{Data, Model};
 use crate::verdict::{Point, Verdict};
 use crate::{linear, map, memory, workloads};
 
-/// The steps of a short search: so many, and [`STEPS_PER_OPERATION`].
+/// The base budget of a short search. Each operation adds `STEPS_PER_OPERATION`.
 const SHORT_STEPS: u64 = 200_000;
 const STEPS_PER_OPERATION: u64 = 20;
 
@@ -21,7 +22,7 @@ pub(crate) fn judge(history: &History, question: &Question) -> Result<Report, Ba
     let steps = SHORT_STEPS + STEPS_PER_OPERATION * history.operations.len() as u64;
     let short = Budget { steps: steps.min(question.budget.steps), ..question.budget };
     for model in asked() {
-        // A violation is searched for even if it follows: the model's own evidence says more.
+        // Search even if a violation is implied: the model's own evidence is more informative.
         if !judge.infer(model, true) {
             judge.search(model, short)?;
         }
@@ -39,9 +40,9 @@ pub(crate) fn judge(history: &History, question: &Question) -> Result<Report, Ba
 struct Judge<'a> {
     history: &'a History,
     question: &'a Question,
-    /// Prepared when it is first needed.
+    /// Built on first use.
     registers: Option<memory::Checker<'a>>,
-    /// Also of models that were only consulted.
+    /// Includes models that were not requested, but checked to decide others.
     verdicts: BTreeMap<Model, Verdict>,
 }
 
@@ -54,12 +55,13 @@ impl<'a> Judge<'a> {
         if weak != Model::Valid {
             return map::implies(strong, weak);
         }
-        // The rules of sets and counters take operations with and without a key for those of one object.
+        // Linearizability implies validity only if all operations have a key or none has: the set and counter rules
+        // treat a mix as one object.
         let mut keys = self.history.operations.iter().map(|operation| operation.key.is_some());
         strong == Model::Linearizable && keys.next().is_none_or(|first| keys.all(|other| other == first))
     }
 
-    /// Whether it is known, or follows now, that a model holds; or that it is violated.
+    /// Returns whether the verdict on `model` is known or implied to equal `holds`. Records an implied verdict.
     fn infer(&mut self, model: Model, holds: bool) -> bool {
         if let Some(known) = self.holds(model) {
             return known == holds;
@@ -74,7 +76,7 @@ impl<'a> Judge<'a> {
         });
         let verdict = match reason {
             None => return false,
-            // An order that keeps real time keeps that of each process.
+            // An order that respects real time also respects each process's order.
             Some((_, Verdict::Holds(points))) if model == Model::Sequential => {
                 Verdict::Holds((0..).zip(points).map(|(after, point)| Point { after, ..*point }).collect())
             }
@@ -85,7 +87,7 @@ impl<'a> Judge<'a> {
         true
     }
 
-    /// Tries to settle a model by short searches for others, even if nobody asked for them.
+    /// Tries to decide a model by short searches on related models, even unrequested ones.
     fn consult_others(&mut self, model: Model, short: Budget) {
         let others = [
             Model::Linearizable,
@@ -100,7 +102,7 @@ impl<'a> Judge<'a> {
             }
             let is_related = self.implies(other, model) || self.implies(model, other);
             if is_related && !self.verdicts.contains_key(&other) {
-                // A history that another model cannot judge is no worse for this one.
+                // Ignore errors: a history that is malformed for `other` may be fine for `model`.
                 let _ = self.search(other, short);
             }
         }

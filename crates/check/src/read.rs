@@ -1,18 +1,20 @@
 //! Parses untrusted history files into a [`History`] or a one-sentence error.
 //!
-//! | format | what a line is |
+//! | format | example line |
 //! |---|---|
 //! | [`Format::Jsonl`] | `{"process":0,"type":"invoke","f":"write","key":"x","value":1}`: our own, see `lightcone schema history` |
-//! | [`Format::Edn`] | `{:process 0, :type :invoke, :f :write, :value 1}`: Jepsen's `history.edn`, and Porcupine's histories of kv stores |
-//! | [`Format::Etcd`] | `INFO  jepsen.util - 0 :invoke :write 1`: Jepsen's log, as Porcupine has it of etcd |
+//! | [`Format::Edn`] | `{:process 0, :type :invoke, :f :write, :value 1}`: Jepsen's `history.edn`, and Porcupine's kv histories |
+//! | [`Format::Etcd`] | `INFO  jepsen.util - 0 :invoke :write 1`: Jepsen's log, as in Porcupine's etcd histories |
 //!
-//! JSON's objects may stand in one array as well, however that is laid out. Each is read as it is when packed with gzip, and in any
-//! encoding. A process has one open operation at most. One that ends with `info`, or never, is
-//! [`OpStatus::Unknown`](crate::OpStatus::Unknown): it may take effect at any later time. After `info`, its process may go on.
+//! JSON events may also form a single array. Gzip compression and the text encoding are detected automatically.
 //!
-//! A name in the place of a process's number is a client too, if that begins something and hears what became of it. A nemesis does
-//! not: what it did to the system is among the [`Source::faults`]. Lines of a log that hold no operation are passed over, and
-//! [`Source::notes`] says how many there were. So is a last record that is cut short.
+//! A process has at most one open operation. An operation that ends with `info`, or never ends, is
+//! [`Outcome::Unknown`](crate::Outcome::Unknown): it may take effect at any later time. A process may continue after
+//! `info`.
+//!
+//! A process with a name instead of a number is a client too, unless it is the nemesis or has only `info` events. The
+//! events of such non-clients become [`Source::faults`]. Log lines without an operation and a truncated last record are
+//! skipped, and reported in [`Source::notes`].
 
 mod atoms;
 mod builder;
@@ -33,26 +35,25 @@ use builder::HistoryBuilder;
 pub(crate) use event::is_transaction;
 pub use faults::Fault;
 
-/// The most text that is read, once unpacked, in bytes.
+/// The maximum size of a file after decompression.
 pub const MAX_BYTES: usize = 128 << 20;
-/// The most values that a file may have, about: lists of lists take many times the room of their text.
+/// The approximate limit on the values in a file. Nested lists take far more memory than their text.
 const MAX_VALUES: usize = 1 << 24;
-/// How many values an object or a map counts for beside its own: that is the room it takes with one entry.
+/// The extra cost of a map against `MAX_VALUES`: the memory that a one-entry map takes, in values.
 const MAP_VALUES: usize = 20;
 
-/// How a history is written down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// One JSON object a line, or all in one array.
+    /// One JSON object per line, or all in one array.
     Jsonl,
-    /// One EDN map an event, one after another or all in one vector.
+    /// One EDN map per event, in sequence or all in one vector.
     Edn,
     /// Lines of a Jepsen log.
     Etcd,
 }
 
 impl Format {
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Format::Jsonl => "jsonl",
@@ -62,33 +63,28 @@ impl Format {
     }
 }
 
-/// What was in a file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct File {
-    /// The history.
     pub history: History,
-    /// The line on which each of its operations begins, from 1.
+    /// The 1-based line on which each operation begins.
     pub lines: Vec<u32>,
 }
 
-/// The contents of a file, with notes for its reader.
+/// A parsed file, with its injected faults and the parser's warnings.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Source {
-    /// The history, with its lines.
     pub file: File,
-    /// What was done to the system from outside, in the order in which it began.
+    /// The injected faults, ordered by their start.
     pub faults: Vec<Fault>,
-    /// What was guessed or left out, one sentence each without a full stop.
+    /// Warnings about guesses and skipped input. Each is one sentence without a full stop.
     pub notes: Vec<String>,
 }
 
-/// Why a file cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadFile {
-    /// The line, from 1, if it is about one.
+    /// The 1-based line of the error, if it concerns a single line.
     pub line: Option<u32>,
-    /// What is wrong there, and what would be right.
     pub text: String,
 }
 
@@ -113,17 +109,17 @@ impl fmt::Display for BadFile {
 
 impl std::error::Error for BadFile {}
 
-/// The history in a file, whose format is found out if it is not given.
+/// Parses a history. Detects the format if `format` is `None`.
 pub fn history(bytes: &[u8], format: Option<Format>) -> Result<History, BadFile> {
     file(bytes, format).map(|file| file.history)
 }
 
-/// The same, with the lines on which it stands.
+/// Parses a history, and also returns the line of each operation.
 pub fn file(bytes: &[u8], format: Option<Format>) -> Result<File, BadFile> {
     open(bytes, format).map(|source| source.file)
 }
 
-/// The same, with what was done to the system meanwhile, and what was guessed or left out.
+/// Parses a history, and also returns line numbers, injected faults and warnings.
 pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     let unpacked = gzip::unpack(bytes)?;
     if unpacked.len() > MAX_BYTES {
@@ -146,13 +142,13 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     Ok(Source { file, faults, notes })
 }
 
-/// Whether a text is a history in one of the formats that are read here, by how it begins, or by a line of a log.
+/// Returns whether a text looks like a history in a supported format.
 pub fn is_history(text: &str) -> bool {
-    /// So many bytes of a value at the beginning tell whether it is an event.
+    /// The number of leading bytes that are searched for an event.
     const HEAD: usize = 4_096;
     let begin = text.trim_start_matches(|c: char| c == '\u{feff}' || c.is_whitespace());
     if !begin.starts_with(['{', '[', '(', '#', ';']) {
-        // Of a whole log, the first operation may come late.
+        // Search the whole text: a full log's first operation may come late.
         return etcd::has_operation(text) || text.contains("[jepsen test runner]");
     }
     let head =
@@ -162,16 +158,16 @@ pub fn is_history(text: &str) -> bool {
     has(&[":process", "\"process\""]) && has_type || etcd::has_operation(head)
 }
 
-/// The format of a text, from how it begins.
+/// Detects the format of a text.
 fn guess(text: &str) -> Result<Format, BadFile> {
     let line = 1 + newlines(&text.as_bytes()[..text.len() - text.trim_start().len()]);
     let first = text.trim_start().lines().next().unwrap_or_default();
     let inner = text.trim_start_matches(|c: char| c == '[' || c.is_whitespace());
     match first.chars().next() {
-        // Nobody did anything: a history all the same.
+        // An empty file is an empty history.
         None => Ok(Format::Jsonl),
         _ if inner.starts_with('{') && inner[1..].trim_start().starts_with('"') => Ok(Format::Jsonl),
-        // `[worker 0] INFO …` begins a line of a log.
+        // A log line can start with a bracket too: `[worker 0] INFO …`.
         Some('{' | '[' | '(' | '#' | ';') if !etcd::has_operation(first) => Ok(Format::Edn),
         _ if etcd::has_operation(text) => Ok(Format::Etcd),
         _ => Err(BadFile::at(
@@ -184,27 +180,27 @@ fn guess(text: &str) -> Result<Format, BadFile> {
     }
 }
 
-/// Whether the rest of a text has one event at most. An unclosed bracket or quote further up would swallow several.
+/// Returns whether `rest` holds at most one event. This tells a truncated last record from an unclosed bracket or quote
+/// that swallows several.
 fn is_one_record(rest: &str) -> bool {
     rest.matches(":process ").chain(rest.matches("process\"")).nth(1).is_none()
 }
 
-/// The warning of a file that ends within its last record, as that of a test that was killed does.
+/// Returns the warning for a file that ends inside a record, as happens when a test is killed.
 fn cut_note(line: u32) -> String {
     format!("line {line}: the last record is cut short, and was left out")
 }
 
-/// The warning of a file that ends between two records, but within their list.
+/// Returns the warning for a file whose list of records is never closed.
 fn open_note(bracket: u8, line: u32) -> String {
     format!("the `{}` of line {line} is never closed: the history may be cut short", char::from(bracket))
 }
 
-/// How many lines end in it.
 fn newlines(bytes: &[u8]) -> u32 {
     bytes.iter().filter(|&&byte| byte == b'\n').count() as u32
 }
 
-/// A text from a file as it can stand in a sentence.
+/// Prepares untrusted text for a message: removes control characters and truncates it.
 fn shown(text: &str) -> String {
     let mut shown: String = text.chars().filter(|c| !c.is_control()).take(40).collect();
     if text.chars().nth(40).is_some() {

@@ -1,25 +1,25 @@
 //! Extracts the client history from a simulated run.
 //!
-//! Operations and answers are text in scripts and on the diagram, and their words are those of history files, so that every
-//! protocol with clients has a history:
+//! Scripts and diagrams show operations and responses as text. All protocols share this vocabulary, so every protocol
+//! with clients has a history:
 //!
-//! | an operation | in a history |
+//! | operation | in the history |
 //! |---|---|
-//! | `get x`, `put x 1`, `append x 1` | `read`, `write`, `append` of the key `x` |
-//! | `read x`, `write x 1`, in a sketch | the same |
-//! | `get` | `read`, of no key |
-//! | `cas x 1 2` | `cas` of `x`, from 1 to 2 |
-//! | `txn r x, w y 2, append z 3` | a transaction of these; steps that touch no item are left out |
-//! | `propose v` | `propose` of v, which returns what was chosen (`chosen v`) |
-//! | `VERB WORDS` | `VERB`, of no key |
-//! | `add-server D`, `add-learner D`, `remove-server A`, `leave-joint` | left out: they are about the servers, not about the data |
+//! | `get x`, `put x 1`, `append x 1` | `read`, `write`, `append` on the key `x` |
+//! | `read x`, `write x 1`, in a sketch | `read`, `write` on the key `x` |
+//! | `get` | `read` without a key |
+//! | `cas x 1 2` | `cas` on `x`, from 1 to 2 |
+//! | `txn r x, w y 2, append z 3` | a transaction; steps that touch no item are omitted |
+//! | `propose v` | `propose`, which returns the chosen value (`chosen v`) |
+//! | `VERB WORDS` | `VERB` without a key |
+//! | `add-server D`, `add-learner D`, `remove-server A`, `leave-joint` | omitted: membership changes touch no data |
 //!
-//! | an answer | what became of the operation |
+//! | response | outcome |
 //! |---|---|
-//! | `ok`, `nil`, `1` | it took effect, and returned nothing, the initial value, 1 |
-//! | `r x 1, w y 2, r z [1 2 3]` | a transaction committed and read this (of a list: its elements; of a predicate: `r t* [t1=4]`) |
-//! | `failed`, `refused`, `aborted`, alone or with `: ` and a reason | it did not take effect |
-//! | `no answer`, in the same way; or none | nobody knows |
+//! | `ok`, `nil`, `1` | success, returning nothing, the initial value, or 1 |
+//! | `r x 1, w y 2, r z [1 2 3]` | a committed transaction with its results (a predicate read is `r t* [t1=4]`) |
+//! | `failed`, `refused`, `aborted`, optionally with `: REASON` | failure, with no effect |
+//! | `no answer`, optionally with `: REASON`, or no response | unknown |
 
 use std::collections::BTreeMap;
 
@@ -39,30 +39,29 @@ mod transactions;
 #[doc(hidden)]
 pub use crate::compat::runs::*;
 
-/// A run's history, and which operation of the run each of its operations is.
+/// A run's history, with each operation mapped back to the run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RunHistory {
-    /// The history.
     pub history: History,
-    /// By place in the history.
+    /// The id in the run of each operation in `history`.
     pub ids: Vec<OpId>,
-    /// When its client was asked for it, which may be before it began.
+    /// The time at which each operation was submitted to its client. This may be before the operation began.
     pub asked: Vec<Ns>,
 }
 
-/// What clients have asked and heard up to a moment.
+/// Returns the client history of a run up to `now`.
 ///
-/// A client does one thing after another: what it is asked for meanwhile waits, and has not begun. So an operation begins here
-/// when it was asked for, or when the one before it had ended.
+/// A client runs one operation at a time and queues the rest. So an operation begins when it is submitted or when the
+/// previous one ends, whichever is later.
 pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     let mut calls = calls(session, now);
-    // By client: when the last of its operations so far had ended.
+    // The time at which each client's latest operation ended.
     let mut free: BTreeMap<NodeId, Key> = BTreeMap::new();
     let mut ends = Vec::new();
     for (place, call) in calls.iter().enumerate() {
         let free = free.entry(call.id.client).or_insert(call.invoked);
         let began = match call.ended {
-            // One that was answered before the one before it did not wait for that.
+            // A call that returned before its predecessor did was not queued.
             Some(ended) if ended < *free => call.invoked,
             _ => call.invoked.max(*free),
         };
@@ -70,7 +69,7 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
         if is_about_servers(&call.op) {
             continue;
         }
-        // At one moment a call can begin and end, and its end makes room for the next.
+        // At equal times, sort a call's start before its end, and its end before the next call's start.
         ends.push((began, place, Side::Begins));
         ends.extend(call.ended.map(|key| (key, place, Side::Ends)));
     }
@@ -96,14 +95,12 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     run
 }
 
-/// Which end of a call.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Side {
     Begins,
     Ends,
 }
 
-/// An operation that was invoked on a client.
 struct Call {
     id: OpId,
     invoked: Key,
@@ -132,13 +129,13 @@ fn calls(session: &dyn Session, now: Key) -> Vec<Call> {
     trace.ops().filter_map(call).collect()
 }
 
-/// Whether an operation changes who serves the data, and not the data.
+/// Returns whether an operation is a membership change.
 fn is_about_servers(op: &str) -> bool {
     let verb = op.split_whitespace().find(|&word| word != "joint");
     matches!(verb, Some("add-server" | "add-learner" | "remove-server" | "leave-joint"))
 }
 
-/// The place of a client among those met so far.
+/// Returns the index of `name` in `known`, adding it if it is new.
 fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
     let place = known.iter().position(|other| other == name).unwrap_or_else(|| {
         known.push(name.into());
@@ -147,7 +144,7 @@ fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
     place as u32
 }
 
-/// An operation and its answer, from their texts.
+/// Parses an operation from the text of its request and response.
 fn operation(at: u32, process: u32, op: &str, ret: Option<&str>) -> Operation {
     let (verb, rest) = op.split_once(' ').unwrap_or((op, ""));
     let words: Vec<&str> = rest.split_whitespace().collect();
@@ -173,7 +170,7 @@ fn operation(at: u32, process: u32, op: &str, ret: Option<&str>) -> Operation {
     Operation { index, process, f: f.into(), key, asked, told, outcome, began: at, ended: None }
 }
 
-/// What an answer says of an operation.
+/// Classifies the text of a response. `None` means that there was no response.
 pub fn outcome(ret: Option<&str>) -> OpStatus {
     let word = ret.map(|text| text.split_once(':').map_or(text, |(word, _)| word));
     match word {
@@ -183,12 +180,12 @@ pub fn outcome(ret: Option<&str>) -> OpStatus {
     }
 }
 
-/// A value: `nil` is the one from the beginning.
+/// Parses a value. `nil`, the initial value, becomes null.
 fn value_of(text: &str) -> Value {
     if text == "nil" { Value::Null } else { text.into() }
 }
 
-/// What a history is about, as far as its operations tell.
+/// Infers a history's data type from its operations.
 pub fn data(history: &History) -> Option<Data> {
     let has = |f: &str| history.operations.iter().any(|operation| operation.f == f);
     let has_step = |name: &str| {
@@ -199,7 +196,7 @@ pub fn data(history: &History) -> Option<Data> {
     let has_steps = |operation: &Operation| crate::read::is_transaction(&operation.asked);
     let reads = || history.operations.iter().filter(|read| read.f == "read" && read.outcome == OpStatus::Ok);
     let is_set = |read: &Operation| crate::value::elements(&read.told).is_some();
-    // Nothing was written, so a register would return nil.
+    // Without writes a register would return nil, so other results reveal another type.
     let has_only_reads = reads().next().is_some() && history.operations.iter().all(|read| read.f == "read");
     let is_sum = |read: &Operation| read.told == 0 || read.told.is_i64() && read.asked == FINAL;
     // Other systems have operations called `send` and `poll`, without Jepsen's steps.

@@ -1,9 +1,9 @@
 //! Measures the staleness of reads.
 //!
-//! A read is stale if another write of its key had begun after the write that it returned had ended, and had itself ended before
-//! the read began: everybody could have known the newer value (Lamport, *On Interprocess Communication*, 1986: a regular
-//! register never does this; Bailis et al., *Probabilistically Bounded Staleness for Practical Partial Quorums*, 2012, §2, call
-//! how many such writes there are the read's staleness k in versions).
+//! A read is stale if another write to its key lies entirely between the write that it returned and the read itself. A
+//! regular register never allows this (Lamport, *On Interprocess Communication*, 1986). The number of such writes is
+//! the read's staleness k, in versions (Bailis et al., *Probabilistically Bounded Staleness for Practical Partial
+//! Quorums*, 2012, §2).
 
 use std::collections::BTreeMap;
 
@@ -15,19 +15,20 @@ use crate::history::{History, OpStatus, Operation};
 #[doc(hidden)]
 pub use crate::compat::staleness::*;
 
-/// A read that was answered, and how old its answer was.
+/// The staleness of a successful read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAge {
-    /// The read, as a place in [`History::operations`].
+    /// An index into [`History::operations`].
     pub read: u32,
-    /// How many newer writes of the key had ended when it began. 0: it was fresh.
+    /// The number of newer writes to the key that ended before the read began. 0 means fresh.
     pub versions: u32,
-    /// How long the last write of the key had ended when it began, in ns of true time, if there was one and times are known.
+    /// The true time in ns from the end of the key's last write to the start of the read. `None` if there is no such
+    /// write, or times are unknown.
     pub after: Option<u64>,
 }
 
-/// The age of every answered read of a history of registers in which no value is written to a key twice. A read of a value that
-/// nobody wrote is left out.
+/// Returns the staleness of every successful read. Assumes that no value is written to a key twice. Skips reads of
+/// values that were never written.
 pub fn ages(history: &History) -> Vec<ReadAge> {
     let mut writes: BTreeMap<Option<&EcoString>, Vec<&Operation>> = BTreeMap::new();
     for operation in &history.operations {
@@ -56,19 +57,19 @@ pub fn ages(history: &History) -> Vec<ReadAge> {
     ages
 }
 
-/// Reads that began about as long after the last write of their key had ended.
+/// A histogram bucket of reads, by the time since the last write to their key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
-    /// From how long after on, in ns.
+    /// The bucket's lower bound, in ns.
     pub from: u64,
-    /// How many reads.
     pub reads: u32,
-    /// How many of them were stale.
     pub stale: u32,
 }
 
-/// Reads by how long after the last write they began, in windows of equal width in ns, those without any left out. The share of stale ones in
-/// a window is what is left to 1 of t-visibility (Bailis et al. 2012, §2.2): how likely a read that begins t after a write does not see it.
+/// Groups reads by the time since the last write, into buckets of `width` ns. Omits empty buckets.
+///
+/// A bucket's stale fraction is 1 minus t-visibility (Bailis et al. 2012, §2.2): the probability that a read misses a
+/// write that ended t earlier.
 pub fn windows(ages: &[ReadAge], width: u64) -> Vec<Window> {
     let width = width.max(1);
     let mut windows: BTreeMap<u64, Window> = BTreeMap::new();

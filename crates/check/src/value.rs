@@ -1,17 +1,17 @@
-//! Values in histories: when two are equal, and how they are shown.
+//! Equality and formatting of the values in histories.
 //!
-//! A value is a JSON value, and two are the same if they are equal as such: `5`, `5.0` and `"5"` are three. The reader of EDN
-//! translates its values so that this is EDN's equality (`read/atoms.rs`).
+//! Values are compared as JSON, so `5`, `5.0` and `"5"` all differ. The EDN parser translates values so that this
+//! matches EDN's equality (`read/atoms.rs`).
 
 use ecow::EcoString;
 use serde_json::Value;
 
 use crate::history::History;
 
-/// The one key of an object that stands for an EDN set, where a list of the same elements must differ from it.
+/// The key of the wrapper object that distinguishes an EDN set from a list with the same elements.
 pub(crate) const SET: &str = "#set";
 
-/// A text that equal values have in common, and no others.
+/// Returns a string that uniquely identifies a value.
 pub(crate) fn identity(value: &Value) -> EcoString {
     value.to_string().into()
 }
@@ -21,15 +21,15 @@ pub(crate) fn elements(value: &Value) -> Option<&[Value]> {
     value.get(SET).unwrap_or(value).as_array().map(Vec::as_slice)
 }
 
-/// How a history writes its numbers. In simulated runs all values are texts, numbers too.
+/// Whether a history writes numbers as JSON numbers or as strings. Simulated runs use strings.
 #[derive(Clone, Copy)]
 pub(crate) struct Numerals {
-    /// Whether they are texts; `None`: no client wrote one.
+    /// `None` if no argument contains a number.
     are_texts: Option<bool>,
 }
 
 impl Numerals {
-    /// As clients wrote the arguments of this operation: the amounts, if they are transfers.
+    /// Infers the style from the arguments of the operations named `f`, or from their `amount` field.
     pub fn of(history: &History, f: &str) -> Numerals {
         let operations = history.operations.iter().filter(|operation| operation.f == f);
         let amounts = operations.map(|operation| operation.asked.get("amount").unwrap_or(&operation.asked));
@@ -37,17 +37,17 @@ impl Numerals {
         Numerals { are_texts: amounts.map(Value::is_string).reduce(|one, other| one && other) }
     }
 
-    /// Whether a text came back for a number, or a number for a text.
+    /// Returns whether `answer` is a string although clients sent numbers, or vice versa.
     pub fn differ_from(self, answer: &Value) -> bool {
         self.are_texts
             .is_some_and(|are_texts| if are_texts { answer.is_number() } else { answer.is_string() })
     }
 }
 
-/// How values stand in sentences about one history.
+/// Formats the values of one history for use in sentences.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Notation {
-    /// Whether texts have quotes. They need none where all values are texts.
+    /// Whether to quote strings. Quotes are unnecessary if all values are strings.
     has_quotes: bool,
 }
 
@@ -57,7 +57,7 @@ impl Notation {
         Notation { has_quotes: values.any(has_other_than_text) }
     }
 
-    /// A value, cut if it is long.
+    /// Formats a value, truncated to 60 characters.
     pub fn short(self, value: &Value) -> String {
         let text = self.show(value);
         match text.char_indices().nth(60) {
@@ -66,7 +66,6 @@ impl Notation {
         }
     }
 
-    /// A value in full.
     pub fn show(self, value: &Value) -> String {
         match value {
             Value::String(text) if is_edn_atom(text) || !self.has_quotes && is_plain(text) => text.clone(),
@@ -78,12 +77,12 @@ impl Notation {
     }
 }
 
-/// Whether a text without its quotes cannot be taken for another value.
+/// Returns whether a string is unambiguous without quotes.
 fn is_plain(text: &str) -> bool {
     !matches!(text, "" | "nil" | "null") && text.trim() == text
 }
 
-/// Whether a text is spelled as the reader spells a keyword, character, symbol or tagged text that must differ from a text.
+/// Returns whether a string is the EDN parser's spelling of a keyword, character, symbol or tagged string.
 fn is_edn_atom(text: &str) -> bool {
     text.starts_with([':', '\\', '\'', '#'])
 }

@@ -2,19 +2,18 @@
 
 use ecow::EcoString;
 
-/// Whether a history is as a model allows.
+/// The result of checking a history against a model.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verdict {
-    /// It is. Where one order of all operations shows it, the moment of each.
+    /// The model holds. Lists the operations in a valid total order if the model requires one, and is empty otherwise.
     Holds(Vec<Point>),
-    /// It is not, and this is why.
     Violated(Evidence),
-    /// Nobody knows: the reason, in a clause (`it takes more than 1,000,000 steps to find out`).
+    /// The check is inconclusive. Holds the reason as a clause: `it takes more than 1,000,000 steps to find out`.
     Unknown(String),
 }
 
 impl Verdict {
-    /// True, false, or `None` for unknown.
+    /// Returns whether the model holds, or `None` if that is unknown.
     pub fn holds(&self) -> Option<bool> {
         match self {
             Verdict::Holds(_) => Some(true),
@@ -32,64 +31,60 @@ impl Verdict {
     }
 }
 
-/// When an operation takes effect, in an order that explains what everybody saw.
+/// The point at which an operation takes effect, in an order that explains the history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Point {
-    /// After this beginning or end of an operation (see [`crate::Operation::began`]) and before the next. Where several stand in
-    /// one gap, their order in the list counts. In a model that does not speak of real time it is only a place in the order.
+    /// The position of the invocation or response that this point directly follows (see [`crate::Operation::began`]).
+    /// Points with equal positions are in list order. In a model without real time, this only gives the order.
     pub after: u32,
-    /// Which operation, as a place in [`crate::History::operations`].
+    /// An index into [`crate::History::operations`].
     pub operation: u32,
 }
 
-/// Why a history is not as a model allows.
+/// The explanation of a violation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Evidence {
     /// The phenomenon, where the literature has a name for it: `G-single`, `lost-update`, `CyclicCF`.
     pub anomaly: Option<&'static str>,
-    /// What is wrong, in one or two sentences that a student understands.
+    /// A description of the violation, in one or two sentences that a student can follow.
     pub text: String,
-    /// The operations that show it, as places in [`crate::History::operations`]: as few as can be. Without a cycle, what is
-    /// left when nothing more can be taken away.
+    /// The operations that show the violation, as indices into [`crate::History::operations`]. The checker keeps this
+    /// set as small as it can.
     pub operations: Vec<u32>,
-    /// Where they contradict each other in a circle, each step of it, in order.
+    /// The edges of the cycle in order, or empty if the violation is not shown as a cycle.
     pub cycle: Vec<Edge>,
 }
 
-/// One operation must come before another.
+/// The constraint that one operation precedes another.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Edge {
-    /// The earlier, as a place in [`crate::History::operations`].
+    /// The earlier operation, as an index into [`crate::History::operations`].
     pub from: u32,
-    /// The later.
     pub to: u32,
-    /// Why.
     pub relation: Relation,
-    /// The key that it is about, if it is about one.
     pub key: Option<EcoString>,
-    /// The same in a sentence that names what both did: `T2 read x before T3 overwrote it with 4`.
+    /// The constraint as a sentence: `T2 read x before T3 overwrote it with 4`.
     pub text: String,
 }
 
-/// Why one operation must come before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Relation {
-    /// The second overwrote what the first had written (Adya's write dependency).
+    /// The second operation overwrote the first one's write (Adya's write dependency).
     WriteWrite,
-    /// The second read what the first had written (read dependency).
+    /// The second operation read the first one's write (read dependency).
     WriteRead,
-    /// The second overwrote what the first had read (anti-dependency).
+    /// The second operation overwrote the value that the first had read (anti-dependency).
     ReadWrite,
-    /// One client did both, in this order.
+    /// One client issued both operations, in this order.
     Session,
-    /// The first had ended before the second began.
+    /// The first operation ended before the second began.
     RealTime,
-    /// It follows from the others.
+    /// The order is derived from other constraints.
     Causal,
 }
 
 impl Relation {
-    /// Its name in files: those of dependencies are Adya's.
+    /// Returns the name used in files. `ww`, `wr` and `rw` follow Adya.
     pub const fn name(self) -> &'static str {
         match self {
             Relation::WriteWrite => "ww",

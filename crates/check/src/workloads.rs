@@ -1,8 +1,8 @@
-//! Workloads that are valid or not by a rule of their own: a counter, a bank, a set, a long fork, and Maelstrom's echo, unique ids
-//! and [`kafka`].
+//! Workloads with their own validity rule: counter, bank, set, long fork, and Maelstrom's echo, unique ids and
+//! [`kafka`].
 //!
 //! The rules are those of Jepsen's checkers of the same names (`jepsen.checker/counter`, `jepsen.checker/set`,
-//! `jepsen.tests.bank`, `jepsen.tests.long-fork`). They look at few things, at any length of history.
+//! `jepsen.tests.bank`, `jepsen.tests.long-fork`). They check only a few properties, but scale to long histories.
 
 pub mod kafka;
 mod replies;
@@ -19,7 +19,7 @@ use crate::model::Data;
 use crate::value::{self, Notation, Numerals, identity};
 use crate::verdict::{Evidence, Verdict};
 
-/// Holds a history to the rule of its workload.
+/// Checks a history against its workload's validity rule.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let mut report = Report::default();
     for &model in &question.models {
@@ -83,8 +83,8 @@ fn violated(anomaly: &'static str, operations: &[usize], text: String) -> Verdic
     Verdict::Violated(Evidence { anomaly: Some(anomaly), text, operations, cycle: Vec::new() })
 }
 
-/// Whether a history says of some reads that they must see all that was done before, as Maelstrom's do: then the others need not,
-/// and only these are held to the rule of a counter or a set.
+/// Returns whether a history marks some reads as final, as Maelstrom does. If so, the counter and set rules apply only
+/// to those reads.
 pub fn has_final_reads(history: &History) -> bool {
     history.operations.iter().any(is_final)
 }
@@ -93,7 +93,7 @@ fn is_final(operation: &Operation) -> bool {
     operation.f == "read" && operation.asked == FINAL
 }
 
-/// The reads that were answered, with their places; everything else must be one of `others`.
+/// Returns the successful reads with their indices. Fails if an operation is neither a read nor listed in `others`.
 fn reads<'h>(history: &'h History, others: &[&str]) -> Result<Vec<(usize, &'h Operation)>, BadHistory> {
     let mut reads = Vec::new();
     for (at, operation) in history.operations.iter().enumerate() {
@@ -111,15 +111,15 @@ fn number(operation: Option<&Operation>, value: &Value) -> Result<i128, BadHisto
     whole(value).ok_or_else(|| wrong(operation, format!("a whole number is wanted, not {}", shown(value))))
 }
 
-/// What is added up to some moment: what surely is, and what may be.
+/// The lower and upper bound of a sum.
 #[derive(Clone, Copy, Default)]
 struct Bounds {
     least: i128,
     most: i128,
 }
 
-/// Each read is at least the sum of what had been added before it began, and at most that of what had begun to be added when it
-/// ended. What is taken away counts the other way round.
+/// Checks that each read is at least the sum of the adds that completed before it began, and at most the sum of those
+/// invoked before it ended. Negative adds count the other way round.
 fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHistory> {
     let initial = initial.map_or(Ok(0), |initial| number(None, initial))?;
     let reads = reads(history, &["add"])?;
@@ -133,7 +133,7 @@ fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHis
     if has_finals {
         return final_sums(history, initial);
     }
-    // What each beginning and each end of an `add` makes possible, or sure.
+    // An `add` may take effect from its invocation on, and has certainly done so by its response.
     let mut begun = BTreeMap::new();
     let mut ended = BTreeMap::new();
     for add in history.operations.iter().filter(|add| add.f == "add") {
@@ -165,11 +165,11 @@ fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHis
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// So many ranges of possible sums are looked at.
+/// The maximum number of ranges of possible sums. Beyond it, the verdict is unknown.
 const MOST_RANGES: usize = 10_000;
 
-/// Each read that is marked as final returns the sum of all that was added for sure before it began, and of any part of what may
-/// have been added. (Maelstrom's workload `pn-counter` has this rule.)
+/// Checks that each final read returns the sum of all adds acknowledged before it, plus any subset of the uncertain
+/// adds. This is the rule of Maelstrom's `pn-counter` workload.
 fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
     let mut adds = Vec::new();
     for add in history.operations.iter().filter(|add| add.f == "add" && add.outcome != OpStatus::Fail) {
@@ -221,7 +221,7 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// Ranges of whole numbers in their order; those that touch are one.
+/// Sorts inclusive ranges, and merges those that overlap or are adjacent.
 fn joined(mut ranges: Vec<(i128, i128)>) -> Vec<(i128, i128)> {
     ranges.sort_unstable();
     let mut joined: Vec<(i128, i128)> = Vec::new();
@@ -234,7 +234,7 @@ fn joined(mut ranges: Vec<(i128, i128)>) -> Vec<(i128, i128)> {
     joined
 }
 
-/// Sums up to each moment, of what is taken away and of what is added.
+/// Returns the prefix sums of the negative changes (`least`) and of the positive ones (`most`).
 fn sums(changes: &BTreeMap<u32, i128>) -> Vec<(u32, Bounds)> {
     let mut sum = Bounds::default();
     let add = |(&at, &added): (&u32, &i128)| {
@@ -244,14 +244,14 @@ fn sums(changes: &BTreeMap<u32, i128>) -> Vec<(u32, Bounds)> {
     changes.iter().map(add).collect()
 }
 
-/// The sums before a moment.
+/// Returns the prefix sums just before `moment`.
 fn until(sums: &[(u32, Bounds)], moment: u32) -> Bounds {
     let next = sums.partition_point(|&(at, _)| at < moment);
     next.checked_sub(1).map_or(Bounds::default(), |last| sums[last].1)
 }
 
-/// All reads show the same accounts, with the same sum, and nobody owes anything. Where no `initial` says what there is, by
-/// account or in all, the first read does.
+/// Checks that every read shows only known accounts, the same total, and no negative balance. The accounts and the
+/// total come from `initial`, or else from the first read.
 fn bank(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHistory> {
     let reads = reads(history, &["transfer"])?;
     let mut accounts: Option<BTreeSet<&str>> = None;
@@ -296,8 +296,8 @@ fn bank(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHistor
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// The last read has all that was added for sure before it began, and nothing that nobody tried to add. Where some reads are marked
-/// as final, each of them has to.
+/// Checks that the last read contains every element acknowledged before it began, and none that no client tried to add.
+/// If some reads are marked as final, checks each of those instead.
 fn set(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHistory> {
     let reads = reads(history, &["add", "broadcast"])?;
     let finals: Vec<(usize, &Operation)> = reads.iter().copied().filter(|(_, read)| is_final(read)).collect();
@@ -325,7 +325,7 @@ fn list<'v>(operation: Option<&Operation>, value: &'v Value) -> Result<&'v [Valu
         .ok_or_else(|| wrong(operation, format!("a list of elements is wanted, not {}", shown(value))))
 }
 
-/// Whether a read has found all that it must, and nothing else.
+/// Checks one read for lost and unexpected elements.
 fn whole_set(
     history: &History,
     initial: &BTreeSet<EcoString>,
@@ -370,10 +370,11 @@ fn whole_set(
     })
 }
 
-/// What a read of several keys found, and its place.
+/// A multi-key read: its index in the history, and the values that it returned.
 type Snapshot = (usize, BTreeMap<EcoString, Value>);
 
-/// Each key is written once. Of two reads of the same keys, one has seen all that the other has.
+/// Checks that of any two reads of the same keys, one saw every write that the other saw. Assumes that each key is
+/// written once.
 fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
     let mut written = BTreeSet::new();
     let mut groups: BTreeMap<Vec<EcoString>, Vec<Snapshot>> = BTreeMap::new();
@@ -396,7 +397,7 @@ fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
         }
     }
     for group in groups.values_mut() {
-        // Who has seen all that another has, has seen more: so it is enough to compare neighbours.
+        // Valid reads form a chain by inclusion, so it suffices to sort them by size and compare neighbours.
         group.sort_by_key(|(_, found)| found.values().filter(|value| !value.is_null()).count());
         for pair in group.windows(2) {
             let [(less, fewer), (more, others)] = pair else { continue };
@@ -419,7 +420,7 @@ fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// Two reads, each of which has seen a write that the other has not.
+/// Builds the verdict for two reads that each saw a write that the other missed.
 fn fork(
     history: &History,
     (less, fewer): (usize, &BTreeMap<EcoString, Value>),
@@ -436,7 +437,7 @@ fn fork(
     violated("long-fork", &[less.min(more), less.max(more)], text)
 }
 
-/// The steps of a transaction: whether it writes, which key, which value.
+/// Parses a transaction into `(is_write, key, value)` steps.
 fn steps(operation: &Operation, steps: &Value) -> Result<Vec<(bool, EcoString, Value)>, BadHistory> {
     let form = || {
         let text = format!("a list of [\"r\" or \"w\", key, value] is wanted, not {}", shown(steps));

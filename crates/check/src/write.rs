@@ -1,4 +1,4 @@
-//! A history as a file: JSON lines, as [`crate::read`] reads them and `lightcone schema history` describes them.
+//! Writes a history as JSON lines, the format that [`crate::read`] parses and `lightcone schema history` describes.
 
 use std::io;
 
@@ -6,28 +6,29 @@ use serde_json::{Value, json};
 
 use crate::history::{History, OpStatus, Operation};
 
-/// What stands at a place of the order in which things were observed.
+/// The event at one position of the observed order.
 #[derive(Clone, Copy)]
 enum Event {
-    /// A client was told that nobody knows, which is as good as nothing.
+    /// A response with an unknown outcome. It is equivalent to no response, so it is not written.
     None,
     Begins(usize),
     Ends(usize),
 }
 
-/// Writes one line for each beginning and end.
+/// Writes one line for each invocation and response.
 ///
-/// A client can go on though an operation of it has not ended, or never will: but in a file a process has one open operation at
-/// most. So the client goes on there as another process, as it does in Jepsen.
+/// The format allows one open operation per process. A client that moves on while an operation is still open therefore
+/// gets a new process number, as in Jepsen.
 pub fn json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
     write_lines(history, &|process| process.into(), to)
 }
 
-/// Like [`json_lines`], with the clients' names in the place of numbers. P goes on as `P (2)`.
+/// Like [`json_lines`], but with client names instead of numbers. When client `P` needs a new process, it becomes `P
+/// (2)`.
 pub fn named_json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
     let names = &history.processes;
     let name = |process: usize| match (names[process % names.len()].as_str(), process / names.len()) {
-        // Readers take the process `nemesis` for no client.
+        // Parsers do not treat the process `nemesis` as a client, so that name always gets a suffix.
         (name, 0) if name != "nemesis" => name.into(),
         (name, round) => format!("{name} ({})", round + 1).into(),
     };
@@ -44,7 +45,7 @@ fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io
     }
     let clients = history.processes.len();
     let mut numbers: Vec<usize> = (0..clients).collect();
-    // By client, the operation that its present number has open; and by operation, under which number it began.
+    // `open` holds the pending operation of each client's current process, and `begun` the process of each operation.
     let mut open = vec![None; clients];
     let mut begun = vec![0; history.operations.len()];
     for (event, (at, &time)) in events.into_iter().zip(history.times.iter().enumerate()) {
@@ -74,7 +75,7 @@ fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io
     Ok(())
 }
 
-/// One line, its fields in the order of the schema.
+/// Formats one line, with the fields in schema order.
 fn line(
     index: u64,
     process: &Value,

@@ -13,10 +13,11 @@ use lightcone_sim::time::Ns;
 use serde_json::json;
 
 const PATIENCE: Ns = Ns::ms(400);
-/// Two of five servers are cut off from the others from the first second on; a second later that is settled.
+/// The measured period. It starts one second after the partition, when the system has settled.
 const WINDOW: Range<Ns> = Ns::s(2)..Ns::s(8);
 
-/// Five servers, two of them cut off, and a client for each that stays there; a sixth goes round all of them.
+/// Five servers, two of which are cut off after 1 s. Five clients stick to one server each, and a sixth rotates through
+/// all.
 fn partitioned(protocol: &str, params: &[&str]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(9), ..Scenario::new(protocol, 5) };
     params.iter().for_each(|&name| drop(scenario.params.insert(name.to_owned(), json!(true))));
@@ -66,7 +67,7 @@ fn raft_answers_where_the_majority_is() {
         assert!(asked >= 3 && answered + refused + too_late == asked, "{tallies:?}");
         assert_eq!(answered, if server < 2 { 0 } else { asked }, "{tallies:?}");
     }
-    // Before the partition everybody was answered.
+    // Before the partition, every request was answered.
     assert_eq!(Availability::new(&*run, Ns::ZERO..Ns::s(1), PATIENCE).level(None), Some(Level::Total));
 }
 

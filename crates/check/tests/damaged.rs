@@ -1,4 +1,4 @@
-//! Files that are cut short, or built to be slow. Work is counted as the bytes that a reader allocates, in all and at once.
+//! Tests truncated and pathological files. Cost is measured as the parser's total and peak allocation.
 
 #![allow(clippy::unwrap_used)]
 
@@ -71,12 +71,12 @@ fn a_record_that_is_broken_further_up_is_refused() {
     }
 }
 
-/// Reads a text, and checks that the cost is in proportion to its size.
+/// Asserts that parsing allocates memory in proportion to the text's size. Returns whether parsing succeeded.
 fn assert_linear(text: &str, format: Format) -> bool {
     let mut is_read = false;
     let cost = allocation_counter::measure(|| is_read = read::open(text.as_bytes(), Some(format)).is_ok());
     let size = text.len() as u64 + 100;
-    // A map of one entry takes 700 bytes, and is written in 5.
+    // The factors are large because 5 bytes of text can make a one-entry map of 700 bytes.
     assert!(
         cost.bytes_max < 400 * size && cost.bytes_total < 1_000 * size,
         "{cost:?} for {size} bytes: {text:.300}"
@@ -107,7 +107,7 @@ fn mutated_files_cost_in_proportion_to_their_size() {
                 let to = (from + chance.random_range(1..80)).min(text.len());
                 let (open, close) = PAIRS[chance.random_range(0..PAIRS.len())];
                 let times = chance.random_range(1..60);
-                // The number 1 stands where any value may.
+                // Find a `1`, which can be replaced by any nested value.
                 let one = text[from..].find('1').map_or(from, |at| from + at);
                 match chance.random_range(0..5) {
                     0 => text.replace_range(from..to, " "),

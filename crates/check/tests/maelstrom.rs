@@ -7,7 +7,7 @@ use lightcone_check::{Data, Evidence, Question, Verdict, judge, read, runs};
 /// One operation: process, `:f`, the invocation's value, and the completion's type and value.
 type Call = (u32, &'static str, String, &'static str, String);
 
-/// The anomalies of a history whose operations follow each other, and the evidence of the first.
+/// Checks a sequential history. Returns its anomalies, and the evidence for the first.
 fn anomalies(data: Data, calls: &[Call]) -> (Vec<&'static str>, Evidence) {
     let lines = calls.iter().map(|(process, f, asked, end, told)| {
         format!(

@@ -1,4 +1,4 @@
-//! Histories as people bring them: in whatever notation, one history is one history.
+//! Tests that a history parses the same in every supported notation.
 
 use lightcone_check::read::{self, Source};
 use lightcone_check::{Data, History, Model, OpStatus, Question, judge, runs, write};
@@ -8,14 +8,14 @@ fn open(text: &str) -> Source {
     read::open(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// Whether a history holds to a model; `None`: nobody knows.
+/// Returns whether a history satisfies a model, or `None` if that is unknown.
 fn holds(history: &History, data: Data, model: Model) -> Option<bool> {
     let question = Question { models: vec![model], ..Question::all(data) };
     let report = judge(history, &question).unwrap_or_else(|error| panic!("{error}"));
     report.verdicts[0].1.holds()
 }
 
-/// A value as EDN has it. Texts that name something are keywords there.
+/// Formats a value as EDN. Strings become keywords.
 fn edn(value: &Value) -> String {
     match value {
         Value::Null => "nil".to_owned(),
@@ -30,7 +30,7 @@ fn edn(value: &Value) -> String {
     }
 }
 
-/// One history in all notations.
+/// Formats the events in every supported notation.
 fn notations(events: &[Value]) -> Vec<String> {
     let lines =
         |line: &dyn Fn(&Value) -> String| events.iter().map(|event| line(event) + "\n").collect::<String>();
@@ -97,7 +97,7 @@ fn a_history_is_the_same_in_every_notation() {
     let keys: Vec<Option<&str>> = keyed.operations.iter().map(|operation| operation.key.as_deref()).collect();
     assert_eq!(keys, [Some("x"), Some("x"), Some("y"), Some("x")]);
     assert_eq!(holds(&keyed, Data::CasRegister, Model::Linearizable), Some(true));
-    // What is written reads as the same.
+    // The history survives a round trip through JSON lines.
     let mut lines = Vec::new();
     write::json_lines(&keyed, &mut lines).expect("memory takes it");
     assert_eq!(read::history(&lines, None), Ok(keyed));
@@ -105,7 +105,7 @@ fn a_history_is_the_same_in_every_notation() {
 
 #[test]
 fn ends_alone_claim_no_order_that_the_file_does_not_show() {
-    // Client 1 may have read before client 0 wrote, though its line comes later. What it did next may not.
+    // Client 1's first read may precede the write, though its line comes later. A second read cannot.
     let stale =
         "{:process 0, :type :ok, :f :write, :value 1}\n{:process 1, :type :ok, :f :read, :value nil}\n";
     let source = open(stale);
@@ -113,7 +113,7 @@ fn ends_alone_claim_no_order_that_the_file_does_not_show() {
     assert_eq!(holds(&source.file.history, Data::Register, Model::Linearizable), Some(true));
     let twice = format!("{stale}{{:process 1, :type :ok, :f :read, :value nil}}\n");
     assert_eq!(holds(&open(&twice).file.history, Data::Register, Model::Linearizable), Some(false));
-    // A file whose beginning is missing is another thing.
+    // A later invocation shows that the file's start is missing, which is an error.
     let cut = format!("{stale}{{:process 0, :type :invoke, :f :read, :value nil}}\n");
     let refused = read::history(cut.as_bytes(), None).expect_err("its beginning is missing").to_string();
     assert_eq!(refused, "line 1: process 0 ends `write`, and it has begun nothing that could end");
@@ -376,7 +376,7 @@ fn a_log_of_two_tests_is_not_taken_for_one_history() {
     assert!(refused.starts_with("line 4: a second test begins here"), "{refused}");
 }
 
-/// A file from outside, which lies beside the repository.
+/// Parses a file from the external test data, if that is available.
 fn shared(name: &str) -> Option<Source> {
     let path = lightcone_test_data::find(&format!("inputs/{name}"))?;
     let bytes = std::fs::read(path).expect("a file");

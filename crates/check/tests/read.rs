@@ -1,4 +1,4 @@
-//! Histories from files.
+//! Tests the history file parsers.
 
 use std::io::Write;
 
@@ -26,12 +26,11 @@ fn every_history_of_the_index_is_read() {
     assert!(files >= 398, "{files} files");
 }
 
-/// The history in a text, whatever its format.
 fn history(text: &str) -> History {
     read::history(text.as_bytes(), None).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
-/// What is wrong with a text.
+/// Returns the parse error for an invalid text.
 fn refused(text: &str) -> String {
     let error = read::history(text.as_bytes(), None).expect_err(text).to_string();
     assert!(!error.contains(char::is_control), "{error:?}");
@@ -231,20 +230,20 @@ fn what_is_written_is_read_as_the_same_history() {
     let mut lines = Vec::new();
     write::json_lines(&expected, &mut lines).unwrap();
     let mut again = read::history(&lines, None).unwrap();
-    // The line that only said that nobody knows is left out.
+    // The writer omits the `info` line, so restore its position.
     again.times.insert(4, None);
     again.operations[2].ended = Some(5);
     assert_eq!(again, expected);
 }
 
-/// Files like those that people have, but for what chance does to them.
+/// A fuzzer that randomly corrupts valid history files.
 struct FileMutator {
     chance: Xoshiro256PlusPlus,
     good: Vec<Vec<u8>>,
 }
 
 impl FileMutator {
-    /// What stands in histories, and what breaks readers.
+    /// Tokens to insert: common ones, and ones that tend to break parsers.
     const WORDS: [&str; 28] = [
         "{",
         "}",
@@ -280,13 +279,12 @@ impl FileMutator {
         self.chance.random_range(0..end.max(1))
     }
 
-    /// A part of a file.
     fn part(&mut self, of: &[u8]) -> std::ops::Range<usize> {
         let from = self.below(of.len());
         from..(from + self.below(60)).min(of.len())
     }
 
-    /// Puts other digits into a text: most such files are read, and say what cannot have been.
+    /// Changes random digits. The file usually still parses, but may describe an impossible history.
     fn renumber(&mut self, file: &mut [u8]) {
         for _ in 0..=self.below(4) {
             let from = self.below(file.len());

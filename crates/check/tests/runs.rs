@@ -8,10 +8,10 @@ use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// More of a run is not computed.
+/// The event limit for each run.
 const MOST_EVENTS: u64 = 50_000;
 
-/// The scenarios of a protocol: by name, those that are worth opening, and one in which clients ask for all that there is.
+/// Returns a protocol's default scenario, one whose clients use every operation, and its examples.
 fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
     let mut busy = (entry.scenario)(None);
     busy.workload.clients = busy.workload.clients.max(2);
@@ -27,7 +27,7 @@ fn ran(entry: &ProtocolEntry, scenario: Scenario) -> Option<Box<dyn Session>> {
     Some(session)
 }
 
-/// Whether two operations are the same, but for the numbers under which a client goes on in a file.
+/// Compares two operations, ignoring process numbers (which a file may change), results and positions.
 fn is_same((one, other): (&Operation, &Operation)) -> bool {
     let what = |one: &Operation| (one.index, one.f.clone(), one.key.clone(), one.asked.clone(), one.outcome);
     what(one) == what(other)

@@ -1,10 +1,10 @@
-//! One notion of a value and of equality, with EDN's rules, for all readers and checkers.
+//! Tests that all parsers and checkers compare values by EDN's rules.
 
 #![allow(clippy::unwrap_used)]
 
 use lightcone_check::{Data, History, Model, Question, Verdict, judge, read, runs, write};
 
-/// Operations of one client that ended with `ok`: what is done, the argument and the result, in EDN.
+/// The successful operations of one client: (function, argument, result), in EDN.
 type Calls<'a> = [(&'a str, &'a str, &'a str)];
 
 /// The history as `history.edn`, as `history.txt`, and as the JSON lines that `lightcone history` makes of it.
@@ -28,7 +28,7 @@ fn verdicts(data: Data, calls: &Calls<'_>) -> Vec<(Model, Verdict)> {
         .collect()
 }
 
-/// Stores one value in every type of data, and gets another back.
+/// Returns the verdicts for histories that write `stored` and read back `returned`, over several data types.
 fn round_trips(stored: &str, returned: &str) -> Vec<(Model, Verdict)> {
     let (write, append) = (format!("[[:w 1 {stored}]]"), format!("[[:append 1 {stored}]]"));
     let (read, list) = (format!("[[:r 1 {returned}]]"), format!("[[:r 1 [{returned}]]]"));
@@ -118,7 +118,7 @@ fn a_sentence_shows_how_two_values_differ() {
     }
 }
 
-/// As in simulated runs.
+/// Simulated runs write all numbers as strings.
 #[test]
 fn a_counter_may_write_all_its_numbers_as_texts() {
     for (sum, expected) in [("\"5\"", true), ("\"6\"", false), ("5", false)] {

@@ -1,4 +1,4 @@
-//! What is assumed of the world in which every schedule is gone through.
+//! The assumptions of a search: network, faults, clocks, and the properties to check.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,28 +11,27 @@ use lightcone_sim::time::Ns;
 
 use crate::played;
 
-/// What the network does with messages. None of them loses any: that is counted in [`Budgets::drops`].
+/// The delivery semantics of the network. Message loss is configured separately, in [`Budgets::drops`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Network {
-    /// Messages under way arrive in any order, each once.
+    /// Messages in flight arrive in any order, each once.
     #[default]
     Multiset,
-    /// What was sent stays, and may arrive any number of times: the growing set of messages of many TLA+ specifications.
+    /// A sent message stays in the network and may arrive any number of times, as in many TLA+ specifications.
     Set,
-    /// On each link, one way, messages arrive in the order in which they were sent.
+    /// On each directed link, messages arrive in the order in which they were sent.
     Fifo,
-    /// Each node has a set of messages that wait for it, and takes out one; two that say the same are one.
+    /// Like `Multiset`, but identical messages in flight count as one.
     InboxSet,
-    /// What is sent is there at once, within the step that sends it: variables that all can see.
+    /// Messages are delivered within the step that sends them. This models shared variables.
     Shared,
 }
 
 impl Network {
-    /// All of them.
     pub const ALL: [Network; 5] =
         [Network::Multiset, Network::Set, Network::Fifo, Network::InboxSet, Network::Shared];
 
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Network::Multiset => "multiset",
@@ -43,7 +42,7 @@ impl Network {
         }
     }
 
-    /// What it does, after "the network is".
+    /// Returns a description that completes "the network is …".
     pub const fn words(self) -> &'static str {
         match self {
             Network::Multiset => "a multiset: messages arrive in any order, each once",
@@ -74,26 +73,25 @@ impl FromStr for Network {
     }
 }
 
-/// How much may go wrong, in all. What is not counted here does not happen.
+/// The maximum number of faults of each kind in one run. No other faults occur.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Budgets {
-    /// Messages lost.
+    /// Lost messages.
     pub drops: u8,
-    /// Messages doubled.
+    /// Duplicated messages.
     pub duplicates: u8,
-    /// Crashes after which the disk is as it was. Whoever is down may start again.
+    /// Crashes that preserve the disk. A crashed node may restart.
     pub crashes: u8,
-    /// Crashes after which the disk is empty.
+    /// Crashes that erase the disk.
     pub amnesias: u8,
-    /// Crashes between two effects of one step; the disk keeps what was written before.
+    /// Crashes between two effects of one step. The disk keeps the writes before the crash.
     pub inside: u8,
-    /// Partitions of the network in two; each may heal.
+    /// Partitions of the network into two sides. Each may heal.
     pub cuts: u8,
-    /// Lies: a server tells another node something else than it should, by one of the numbers that a message can lie about
-    /// ([`Protocol::facts`]), which is then one more or one less. Told to some and not to others it is equivocation; to be silent
-    /// to some is to lose messages, and to say again what was said is to double them.
+    /// Byzantine messages: a server changes one number in a message ([`Protocol::facts`]) by ±1. Lying to only some
+    /// receivers models equivocation. For omission and replay, use `drops` and `duplicates`.
     pub lies: u8,
-    /// Timers that fire; `None`: any number.
+    /// Timer firings, or `None` for no limit.
     pub timers: Option<u8>,
 }
 
@@ -111,7 +109,6 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// All of them.
     pub const ALL: [Kind; 8] = [
         Kind::Drop,
         Kind::Duplicate,
@@ -125,7 +122,7 @@ impl Kind {
 }
 
 impl Budgets {
-    /// How many of a kind may happen; `None`: any number, and they are not counted.
+    /// Returns the limit for a kind, or `None` if it is unlimited and therefore not counted.
     pub(crate) fn most(&self, kind: Kind) -> Option<u8> {
         match kind {
             Kind::Drop => Some(self.drops),
@@ -139,7 +136,7 @@ impl Budgets {
         }
     }
 
-    /// What may go wrong, in words.
+    /// Describes the budgets, such as `at most 1 crash, 2 lies`.
     pub fn words(&self) -> String {
         let counted = [
             (self.drops, "lost message", "lost messages"),
@@ -162,36 +159,34 @@ impl Budgets {
     }
 }
 
-/// Which properties are watched. What is remembered for one that is not is no part of a state.
+/// The properties to check. States omit the history that only unchecked properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Watched {
-    /// All that the protocol speaks of.
+    /// All of the protocol's properties.
     #[default]
     All,
-    /// The one of this name.
     Only(String),
-    /// That so many servers show this at once; no property of the protocol.
+    /// Searches for a state in which enough servers show a given value, instead of checking the protocol's properties.
     Shown(Shown),
-    /// None: all states are gone through.
+    /// Checks no property, and only enumerates the states.
     Nothing,
 }
 
-/// What servers show of themselves, as a person reads it.
+/// A search goal: several servers display the same value in a field at once.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
     /// A field of [`lightcone_sim::protocol::View`], or `role` for the role.
     pub field: String,
-    /// What it shows.
     pub value: String,
-    /// How many servers must show it, at least one.
+    /// The minimum number of servers that must show the value. 0 counts as 1.
     pub servers: u8,
 }
 
-/// The name of the property that is broken where what was asked for is shown.
+/// The property name that is reported when a `Watched::Shown` goal is reached.
 pub const ASKED_FOR: &str = "asked for";
 
 impl Shown {
-    /// Whether a server that is up shows it.
+    /// Returns whether a running server shows the value.
     pub(crate) fn is_in(&self, status: Status, view: &dyn Fn() -> View) -> bool {
         if self.field == ROLE {
             return status.role == self.value;
@@ -199,14 +194,14 @@ impl Shown {
         view().fields.iter().any(|field| field.name == self.field && field.value == self.value)
     }
 
-    /// Whether a node of a run shows it at the moment that the run has reached.
+    /// Returns whether a server shows the value at the run's current time.
     pub(crate) fn is_in_run(&self, run: &dyn Session, node: NodeId) -> bool {
         let shown = run.node(node, played::end(run)).filter(|_| !node.is_client());
         let shown = shown.and_then(|node| node.status.zip(node.view));
         shown.is_some_and(|(status, view)| self.is_in(status, &|| view.clone()))
     }
 
-    /// The sentence for servers that show it.
+    /// Returns a sentence saying that the servers in `who` show the value.
     pub(crate) fn words(&self, who: &[NodeId]) -> String {
         let who: Vec<String> = who.iter().map(NodeId::to_string).collect();
         let (shows, at_once) = if who.len() == 1 { ("shows", "") } else { ("show", " at once") };
@@ -214,16 +209,14 @@ impl Shown {
     }
 }
 
-/// What a node's role is called among its fields.
+/// The value of `Shown::field` that selects a node's role.
 pub const ROLE: &str = "role";
 
 impl Watched {
-    /// Whether this property alone is watched.
     pub fn is_only(&self, property: &str) -> bool {
         matches!(self, Watched::Only(name) if name == property)
     }
 
-    /// Whether this property is watched.
     pub(crate) fn has(&self, property: &str) -> bool {
         match self {
             Watched::All => true,
@@ -233,33 +226,33 @@ impl Watched {
     }
 }
 
-/// How clocks go on, where they do: each is a counter, and that one goes on by a unit is something that may happen next.
+/// Discrete clocks: each clock is a counter, and a tick is one of the search's choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ticks {
-    /// No clock goes on more often than this.
+    /// The maximum number of ticks per clock.
     pub most: u8,
-    /// By how much it then goes on.
+    /// The duration of one tick.
     pub unit: Ns,
-    /// By how many units two clocks may differ: what is fast, and what stands still (a pause, a suspended machine). 0: all
-    /// go on together.
+    /// The maximum skew between two clocks, in ticks. Models fast clocks and paused machines. With 0, all clocks tick
+    /// together.
     pub apart: u8,
-    /// Whether clients have such clocks, too. Otherwise their timers fire at any moment.
+    /// Whether clients' clocks tick too. Otherwise their timers may fire at any moment.
     pub clients: bool,
 }
 
-/// Schedules that are left out because what is looked for does not need them: what is found all the same happens, and is among
-/// the shortest of those that are left; that nothing is found says less.
+/// Restricts the search to a subset of the schedules. A violation found is still real, and a shortest one within the
+/// subset. Finding none says nothing about the other schedules.
 pub struct Narrowed<P: Protocol> {
-    /// What is left, in words.
+    /// A description of the remaining schedules.
     pub words: &'static str,
-    /// Whether a timer that may fire does.
+    /// Returns whether the search may fire this timer.
     pub fires: fn(&P, NodeId, &Local<P>, &P::Timer) -> bool,
-    /// Whether a message may still arrive at a node in this state. Once it may not, it must not in any later state either: it
-    /// is forgotten.
+    /// Returns whether a message may still arrive at a node in this state. Once false, it must stay false in all later
+    /// states, because the message is discarded.
     pub arrives: fn(&P, NodeId, &Local<P>, &P::Msg) -> bool,
 }
 
-// Derived, these would ask the same of `P`.
+// Deriving would add a needless `P: Clone` bound.
 impl<P: Protocol> Clone for Narrowed<P> {
     fn clone(&self) -> Narrowed<P> {
         *self
@@ -268,42 +261,34 @@ impl<P: Protocol> Clone for Narrowed<P> {
 
 impl<P: Protocol> Copy for Narrowed<P> {}
 
-/// All that is assumed.
 pub struct Assumptions<P: Protocol> {
-    /// Who is there.
     pub nodes: Nodes,
-    /// What the network does.
     pub network: Network,
-    /// How much may go wrong.
     pub budgets: Budgets,
-    /// What each client calls, one call after the answer to the one before.
+    /// The operations of each client. A client waits for each response before its next call.
     pub ops: Vec<Vec<P::Op>>,
-    /// What is watched.
     pub watched: Watched,
-    /// Whether a message stays under way whose arrival would change nothing at its receiver and send nothing.
+    /// Whether a message stays in flight as long as delivering it would have no effect.
     pub idle_waits: bool,
-    /// How clocks go on; `None`: they stand still, and timers fire at any moment.
+    /// With `None`, clocks stand still and timers may fire at any moment.
     pub ticks: Option<Ticks>,
-    /// What is left out; `None`: nothing.
+    /// With `None`, all schedules are explored.
     pub narrowed: Option<Narrowed<P>>,
 }
 
-/// The [`Assumptions`] that need no protocol's types.
+/// The parts of [`Assumptions`] that do not depend on the protocol's types.
 #[derive(Clone, Debug)]
 pub struct AnyAssumptions {
-    /// What the network does.
     pub network: Network,
-    /// How much may go wrong.
     pub budgets: Budgets,
-    /// What is watched.
     pub watched: Watched,
-    /// Whether a message stays under way whose arrival would change nothing at its receiver and send nothing.
+    /// Whether a message stays in flight as long as delivering it would have no effect.
     pub idle_waits: bool,
-    /// How clocks go on; `None`: they stand still, and timers fire at any moment.
+    /// With `None`, clocks stand still and timers may fire at any moment.
     pub ticks: Option<Ticks>,
 }
 
-// Derived, these would ask the same of `P`.
+// Deriving would add needless bounds on `P`.
 impl<P: Protocol> Clone for Assumptions<P> {
     fn clone(&self) -> Assumptions<P> {
         let Assumptions { nodes, network, budgets, ref ops, ref watched, idle_waits, ticks, narrowed } =

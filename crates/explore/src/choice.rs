@@ -1,50 +1,46 @@
-//! What may happen next.
+//! The choices that lead from one state to the next.
 
 use lightcone_sim::ids::NodeId;
 
-/// What may happen next in a state. Messages, timers and forms are named by their numbers in a [`crate::Space`].
+/// An action that the search can take in a state. Messages and timers are identified by their numbers in a
+/// [`crate::Space`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Intervention {
-    /// A message arrives.
     Deliver(u32),
-    /// A timer fires.
     Fire(NodeId, u32),
-    /// A client calls its next operation, by number from 0.
+    /// A client invokes its next operation, which has the given 0-based index.
     Call(NodeId, u32),
-    /// A message is lost.
     Drop(u32),
-    /// A message is doubled.
     Duplicate(u32),
-    /// A message is another one than it should be: the true one, and the one that is told.
+    /// Replaces a message in flight with a falsified one: (original, lie).
     Lie(u32, u32),
-    /// A node crashes; its disk stays.
+    /// A node crashes and keeps its disk.
     Crash(NodeId),
     /// A node crashes, and its disk is lost.
     Amnesia(NodeId),
-    /// A node that is down starts.
+    /// A crashed node restarts.
     Restart(NodeId),
-    /// The servers of this set, one bit each, are cut off from the others.
+    /// Partitions the servers in this bit mask from the others.
     Cut(u32),
     /// All cuts heal.
     Heal,
-    /// A node's clock goes on by one unit; `None`: all do.
+    /// Advances a node's clock by one tick, or all clocks if `None`.
     Tick(Option<NodeId>),
 }
 
-/// A deed, and how the step comes out that it sets going, if it does.
+/// An action and, if it makes a node take a step, the number of that step's outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Move {
     pub deed: Intervention,
     pub outcome: Option<u32>,
 }
 
-/// A deed, and which of the ways in which it may come out.
+/// One step of a path: an action, with its nondeterminism resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
-    /// What happens.
     pub deed: Intervention,
-    /// What the node that takes a step picks.
+    /// The results of the nondeterministic choices that the node makes during the step.
     pub answers: Vec<u32>,
-    /// After how many effects of its step it crashes inside it.
+    /// If the node crashes during the step, the number of effects before the crash.
     pub crash_after: Option<u32>,
 }

@@ -1,26 +1,25 @@
-//! Things kept once and named by a number.
+//! Interning and memoization tables.
 
 use std::hash::{BuildHasher, Hash};
 
 use foldhash::quality::FixedState;
 use hashbrown::HashTable;
 
-/// The seed of fingerprints: the same on every machine.
+/// A fixed hash seed, so that fingerprints are reproducible.
 const PRINT: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// A fingerprint of anything.
 pub(crate) fn print_of(item: &impl Hash) -> u64 {
     FixedState::with_seed(PRINT).hash_one(item)
 }
 
-/// A bijection of 64 bits that scatters (the finisher of splitmix64).
+/// Mixes 64 bits bijectively (the splitmix64 finalizer).
 pub(crate) const fn scattered(word: u64) -> u64 {
     let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     word ^ (word >> 31)
 }
 
-/// Numbers given to things by their fingerprints, in the order in which they came. The things themselves are kept elsewhere.
+/// Assigns consecutive numbers to items, indexed by fingerprint. The items themselves are stored elsewhere.
 #[derive(Debug, Default)]
 pub(crate) struct Numbering {
     prints: Vec<u64>,
@@ -28,13 +27,13 @@ pub(crate) struct Numbering {
 }
 
 impl Numbering {
-    /// The number of the thing with this fingerprint for which `is_it` holds.
+    /// Returns the number of the item that has this fingerprint and satisfies `is_it`.
     pub fn find(&self, print: u64, is_it: &dyn Fn(u32) -> bool) -> Option<u32> {
         let is_it = |&number: &u32| self.prints[number as usize] == print && is_it(number);
         self.table.find(print, is_it).copied()
     }
 
-    /// Gives the next number to a thing with this fingerprint.
+    /// Assigns the next number to an item with this fingerprint.
     pub fn add(&mut self, print: u64) -> u32 {
         let number = self.prints.len() as u32;
         self.prints.push(print);
@@ -43,23 +42,21 @@ impl Numbering {
         number
     }
 
-    /// How many things have a number.
     pub fn len(&self) -> usize {
         self.prints.len()
     }
 
-    /// The fingerprint of the thing of this number.
     pub fn print(&self, number: u32) -> u64 {
         self.prints[number as usize]
     }
 
-    /// About how many bytes it takes.
+    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (self.prints.capacity() * 8 + self.table.capacity() * 5) as u64
     }
 }
 
-/// The number of a thing with this fingerprint, and whether it is new: then it is kept behind the others.
+/// Interns `item` in `items`. Returns its number, and whether it is new.
 pub(crate) fn number_of<T: Eq>(
     numbering: &mut Numbering,
     items: &mut Vec<T>,
@@ -73,7 +70,7 @@ pub(crate) fn number_of<T: Eq>(
     (numbering.add(print), true)
 }
 
-/// Things kept once, numbered in the order in which they came.
+/// Stores each distinct item once, numbered in insertion order.
 #[derive(Debug)]
 pub(crate) struct Interner<T> {
     items: Vec<T>,
@@ -87,59 +84,55 @@ impl<T> Default for Interner<T> {
 }
 
 impl<T: Hash + Eq> Interner<T> {
-    /// The number of a thing, and whether it is new.
+    /// Interns an item. Returns its number, and whether it is new.
     pub fn number(&mut self, item: T) -> (u32, bool) {
         let print = print_of(&item);
         number_of(&mut self.numbering, &mut self.items, item, print)
     }
 
-    /// The thing of this number.
     pub fn get(&self, number: u32) -> &T {
         &self.items[number as usize]
     }
 
-    /// Its fingerprint.
     pub fn print(&self, number: u32) -> u64 {
         self.numbering.print(number)
     }
 
-    /// About how many bytes it takes, what its things point to left aside.
+    /// Returns the approximate memory use, excluding the items' own heap data.
     pub fn bytes(&self) -> u64 {
         (self.items.capacity() * size_of::<T>()) as u64 + self.numbering.bytes()
     }
 }
 
-/// A hash of a key that is two numbers. Fibonacci hashing scatters them well enough to find them, and is asked for at each lookup.
+/// Hashes a key of two packed numbers. This runs on every lookup, and cheap Fibonacci hashing is good enough.
 const fn hash_of(key: u64) -> u64 {
     let hash = key.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     hash ^ (hash >> 32)
 }
 
-/// What has been worked out, by a key of 64 bits.
+/// A cache from `u64` keys to `u32` results.
 #[derive(Debug, Default)]
 pub(crate) struct Memo {
     table: HashTable<(u64, u32)>,
 }
 
 impl Memo {
-    /// What was worked out for a key.
     #[inline]
     pub fn get(&self, key: u64) -> Option<u32> {
         self.table.find(hash_of(key), |&(other, _)| other == key).map(|&(_, value)| value)
     }
 
-    /// Keeps what was worked out.
     pub fn put(&mut self, key: u64, value: u32) {
         self.table.insert_unique(hash_of(key), (key, value), |&(key, _)| hash_of(key));
     }
 
-    /// About how many bytes it takes.
+    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (self.table.capacity() * 17) as u64
     }
 }
 
-/// Lists, one behind the other in one piece of memory.
+/// A list of lists, stored contiguously.
 #[derive(Debug)]
 pub(crate) struct Lists {
     words: Vec<u32>,
@@ -153,19 +146,16 @@ impl Default for Lists {
 }
 
 impl Lists {
-    /// Keeps a list, by the next number.
     pub fn push(&mut self, words: impl IntoIterator<Item = u32>) {
         self.words.extend(words);
         self.ends.push(self.words.len() as u32);
     }
 
-    /// The list of this number.
     pub fn get(&self, number: u32) -> &[u32] {
         let number = number as usize;
         &self.words[self.ends[number] as usize..self.ends[number + 1] as usize]
     }
 
-    /// How many bytes they take.
     pub fn bytes(&self) -> u64 {
         (self.words.capacity() * 4 + self.ends.capacity() * 4) as u64
     }

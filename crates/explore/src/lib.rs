@@ -1,22 +1,24 @@
-//! The explorer: every schedule of a small system, and the shortest run in which something breaks.
+//! A model checker: explores every schedule of a small system, and finds the shortest run that violates a property.
 //!
-//! It goes through the same [`lightcone_sim::protocol::Protocol`]s that are simulated, without time: any message under way may
-//! arrive next, any timer that is set may fire, clients may call, and within [`Budgets`] messages are lost and doubled,
-//! nodes crash, links are cut. [`Search`] goes breadth first, so that the first violation it meets is one of the shortest;
-//! [`story`] makes an ordinary scenario of it, to be looked at, edited and shared.
+//! The explorer runs the same [`lightcone_sim::protocol::Protocol`]s as the simulator, but without time. Any message in
+//! flight may arrive next, any pending timer may fire, and any client may make its next call. Within the [`Budgets`],
+//! messages are lost or duplicated, nodes crash and links are cut. [`Search`] is breadth first by default, so the first
+//! violation that it finds is a shortest one; [`story`] turns that into an ordinary scenario. Read `search.rs` first,
+//! then `space/mod.rs`.
 //!
 //! # States
 //!
-//! A state is all that shapes the future and nothing else (see [`lightcone_sim::single_step::Local`]). What a node can be, what a
-//! message can say and what a step can do is each kept once and named by a number ([`Space`]): so a state is a short list of
-//! numbers, and a step that has been taken from one state is looked up in all others. Of a state that has been gone on from
-//! only a fingerprint of 64 bits is kept, its parent and which of that one's choices led to it. So two states could be taken
-//! for one; [`Report::collision_bound`] says how likely that is at most.
+//! A state holds only the data that affects future behaviour (see [`lightcone_sim::single_step::Local`]). [`Space`]
+//! interns node states, messages and step results. So a system state is a short list of numbers, and each step of a
+//! node is computed once and then cached.
 //!
-//! The search works on these numbers alone, so it is compiled once, whatever the protocol. Only `typed.rs` knows a protocol's types:
-//! it is asked when something is met for the first time.
+//! For an expanded state, the search keeps only a 64-bit fingerprint, its parent, and the choice that led to it. Two
+//! states can therefore collide; [`Report::collision_bound`] bounds the probability.
 //!
-//! With [`Strategy`] a search goes depth first or at random, and leaves out what is alike or commutes.
+//! The search works only on these numbers, so it is compiled once for all protocols. On a cache miss it calls
+//! `typed.rs`, which knows the protocol's types.
+//!
+//! [`Strategy`] selects depth-first or random search, symmetry reduction and partial-order reduction.
 
 mod assumptions;
 mod choice;

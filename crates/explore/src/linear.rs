@@ -1,10 +1,10 @@
-//! Whether what clients were told can be explained by an object that does one call after another.
+//! An incremental linearizability checker.
 //!
-//! All orders in which the calls so far can have taken effect are carried along, each as what the object then holds and what the
-//! calls under way have returned in it if they have taken effect. A call takes effect no sooner than an answer needs it: so what
-//! is carried along is all that shapes the future, and the same for histories that leave the same open. Where an answer leaves
-//! no order, there is none (after Wing and Gong, *Testing and Verifying Concurrent Objects*, 1993, and Lowe, *Testing for
-//! Linearizability*, 2017, "just-in-time linearization").
+//! The checker tracks every possible linearization of the calls so far, each as the object's state plus the results of
+//! pending calls that have already taken effect. A call takes effect only when a response requires it, so histories
+//! with the same possible futures share one representation. A response that leaves no linearization is a violation
+//! (after Wing and Gong, *Testing and Verifying Concurrent Objects*, 1993, and Lowe, *Testing for Linearizability*,
+//! 2017, "just-in-time linearization").
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,41 +16,39 @@ use lightcone_sim::run::Run;
 /// A call: its client, and its number.
 pub(crate) type Call = (u16, u32);
 
-/// What an object does when it is called. Answers have numbers.
+/// Applies a call to the object, and returns the interned result.
 pub(crate) type Perform<'a> = dyn FnMut(&mut Contents, Call) -> u32 + 'a;
 
-/// One order in which all that was answered can have taken effect.
+/// The state after one possible linearization.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Order {
     contents: Contents,
-    /// By client: what its call under way has returned, if it has taken effect.
+    /// The result of each client's pending call, if that call has already taken effect.
     done: BTreeMap<u16, u32>,
 }
 
-/// All such orders.
+/// All linearizations that are consistent with the responses so far.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Orders {
-    /// By client: its call under way.
+    /// Each client's pending call.
     calls: BTreeMap<u16, Call>,
     orders: BTreeSet<Order>,
-    /// The answer that left none, and to which client.
+    /// The first (client, result) that no linearization explains.
     refused: Option<(u16, u32)>,
 }
 
 impl Default for Orders {
-    /// Before any call.
     fn default() -> Orders {
         Orders { calls: BTreeMap::new(), orders: BTreeSet::from([Order::default()]), refused: None }
     }
 }
 
 impl Orders {
-    /// A client calls.
     pub fn called(&mut self, client: u16, call: Call) {
         self.calls.insert(client, call);
     }
 
-    /// A client's call is answered. Tells whether any order is left.
+    /// Records the response to a client's call. Returns whether the history is still linearizable.
     pub fn answered(&mut self, client: u16, ret: u32, perform: &mut Perform<'_>) -> bool {
         let mut open: Vec<Order> = std::mem::take(&mut self.orders).into_iter().collect();
         let mut seen = BTreeSet::new();
@@ -82,22 +80,20 @@ impl Orders {
         !self.orders.is_empty()
     }
 
-    /// The first answer that no order explains, and to which client.
+    /// Returns the first (client, result) that no linearization explains.
     pub fn refused(&self) -> Option<&(u16, u32)> {
         self.refused.as_ref()
     }
 }
 
-/// What happens at a client, as it can be told of a run.
+/// An invocation or a response, with the number of its client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientEvent<P: Protocol> {
-    /// The client of this number calls.
     Called(u16, P::Op),
-    /// Its call is answered.
     Answered(u16, P::Ret),
 }
 
-/// What clients saw in a run, in its order.
+/// Returns the invocations and responses of a run, in order.
 pub fn history<P: Protocol>(run: &Run<P>) -> Vec<ClientEvent<P>> {
     let trace = run.trace();
     let mut seen = Vec::new();
@@ -116,7 +112,7 @@ pub fn history<P: Protocol>(run: &Run<P>) -> Vec<ClientEvent<P>> {
     seen.into_iter().map(|(_, event)| event).collect()
 }
 
-/// The number of the first answer that no order of the calls explains, if there is one.
+/// Returns the index of the first response that makes the history non-linearizable, if any.
 pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<P>]) -> Option<usize> {
     let mut rets: Vec<P::Ret> = Vec::new();
     let mut number = |ret: P::Ret| {

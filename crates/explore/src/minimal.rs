@@ -1,9 +1,9 @@
-//! What was found, made as short as it can be, and put into an order in which one thing leads to the next.
+//! Shortens a counterexample and sorts it into causal order.
 //!
-//! Breadth first, what is found is shortest as it is; a walk that went astray is not. Deeds are dropped as long as the same
-//! property still breaks when the others are done again, as far as they can be (delta debugging: Zeller and Hildebrandt,
-//! *Simplifying and Isolating Failure-Inducing Input*, IEEE TSE 2002). Then deeds that have nothing to do with each other,
-//! which stand in the order in which the search happened to try them, are put where their causes are.
+//! Breadth-first search finds shortest paths, but the other strategies do not. Actions are removed as long as replaying
+//! the rest still violates the same property (delta debugging: Zeller and Hildebrandt, *Simplifying and Isolating
+//! Failure-Inducing Input*, IEEE TSE 2002). Then independent actions, whose order is arbitrary, are moved next to their
+//! causes.
 
 use lightcone_sim::explored::{Broken, Explored};
 
@@ -11,7 +11,7 @@ use crate::choice::{Choice, Intervention, Move};
 use crate::search::Counterexample;
 use crate::space::{Batch, NEVER_STUCK, Space, StateSpace};
 
-/// What was found, as short as it can be and in causal order.
+/// Shortens a counterexample and sorts it into causal order.
 pub fn minimised<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     minimise(space.states_mut(), found)
 }
@@ -21,12 +21,12 @@ pub(crate) fn minimise(space: &mut StateSpace, found: &Counterexample) -> Counte
     order(space, &short)
 }
 
-/// The same with all deeds dropped that it does not need: no single one can be left out of what remains.
+/// Removes actions from a counterexample until no single one can be removed.
 pub fn shortened<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     shorten(space.states_mut(), found)
 }
 
-/// The same with each deed put behind those that it depends on, as near as can be to the one that led to it.
+/// Reorders a counterexample so that each action follows its cause as closely as possible.
 pub fn in_causal_order<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     order(space.states_mut(), found)
 }
@@ -44,7 +44,7 @@ fn shorten(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
                 None => at += size,
             }
         }
-        // What was needed may be so no longer, once others are gone.
+        // Repeat the pass of size 1 until nothing changes: one removal can enable another.
         let is_done = size > 1 || best.path.len() == before;
         size = if is_done { size / 2 } else { size };
     }
@@ -60,7 +60,7 @@ fn order(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
         let is_ready = |&deed: &usize| {
             !order.contains(&deed) && (0..deed).all(|on| !depends(deed, on) || order.contains(&on))
         };
-        // What the latest deed led to comes next, and otherwise what came first.
+        // Prefer the action with the most recent cause, then the original order.
         let led_by = |deed: usize| order.iter().rposition(|&on| depends(deed, on));
         let next =
             (0..moves.len()).filter(is_ready).max_by_key(|&deed| (led_by(deed), std::cmp::Reverse(deed)));
@@ -70,11 +70,11 @@ fn order(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
         }
     }
     let path: Vec<Choice> = order.into_iter().map(|deed| found.path[deed].clone()).collect();
-    // It may break sooner, before what it does not need.
+    // Replay, since the new order may reach the violation earlier.
     again(space, found, &path).unwrap_or_else(|| found.clone())
 }
 
-/// Does deeds again, those that cannot be done left out, until the same property breaks. `None`: it does not.
+/// Replays actions, skipping disabled ones, until the same property is violated. Returns `None` if it never is.
 fn again(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Option<Counterexample> {
     let (moves, text) = play(space, found, deeds)?;
     let path = moves.into_iter().map(|led| space.choice(led)).collect();
@@ -105,13 +105,13 @@ fn play(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Opt
     (found.property == NEVER_STUCK && is_stuck).then(|| (moves, found.text.clone()))
 }
 
-/// What a deed has to do with.
+/// The node and the messages that an action affects.
 struct Footprint {
-    /// The node that does it, or that it befalls; `None`: all.
+    /// The index of the affected node. `None` means all nodes, unless `is_of_message`.
     place: Option<usize>,
-    /// Whether it befalls no node at all, but a message alone.
+    /// Whether the action affects only messages.
     is_of_message: bool,
-    /// Messages that it takes from the network or hands to it.
+    /// The messages that the action consumes or sends.
     messages: Vec<u32>,
 }
 

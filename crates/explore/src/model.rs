@@ -1,7 +1,7 @@
-//! What the search asks of a protocol, in numbers: the one place in which a protocol's own types matter.
+//! The type-erased interface between the search and a protocol.
 //!
-//! A model keeps nodes' states, messages, timers and answers, and names each by a number. What it works out is kept in
-//! [`Tables`], so that it is asked once for each new thing, and not once for each state of the whole system.
+//! A model interns node states, messages, timers and results, and refers to them by number. Its results are cached in
+//! `Tables`, so it is called once per new item rather than once per system state.
 
 use std::any::Any;
 
@@ -13,35 +13,33 @@ use lightcone_sim::time::Ns;
 
 use crate::tables::{Input, Tables};
 
-/// What a protocol says once and for all.
+/// The constant properties of a protocol.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Traits {
-    /// [`lightcone_sim::explored::Explored::SOMETIMES`].
+    /// A copy of [`lightcone_sim::explored::Explored::SOMETIMES`].
     pub sometimes: &'static [&'static str],
     pub looks_at_all: bool,
     pub looks_between: bool,
     pub stays_broken: bool,
-    /// Whether clients' calls can be held to an object.
+    /// Whether the protocol has a sequential specification for checking linearizability.
     pub has_object: bool,
 }
 
-/// How a step came out.
 pub(crate) struct StepEffects {
-    /// The node as it then is.
+    /// The node's state after the step.
     pub local: u32,
-    /// What was sent, in order.
+    /// The messages sent, in order.
     pub sends: Vec<u32>,
-    /// How many operations were answered.
+    /// The number of operations completed.
     pub replies: u16,
-    /// Their results, if those are watched.
+    /// The results of the completed operations, if linearizability is checked.
     pub returned: Vec<u32>,
     pub answers: Answers,
-    /// How many effects it would have had without a crash.
+    /// The number of effects that the step would have had without a crash.
     pub effects_in_all: u32,
 }
 
 impl StepEffects {
-    /// A step that has done nothing so far.
     pub fn new(answers: &Answers, effects_in_all: u32) -> StepEffects {
         StepEffects {
             local: 0,
@@ -54,32 +52,31 @@ impl StepEffects {
     }
 }
 
-/// A step to be taken.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Step {
-    /// Whose, by place among the nodes.
+    /// The index of the node.
     pub place: usize,
-    /// The node's state before.
+    /// The node's state before the step.
     pub local: u32,
     pub input: Input,
-    /// After how many effects the node crashes.
+    /// If the node crashes during the step, the number of effects before the crash.
     pub crash_after: Option<u32>,
-    /// Whether it counts what clients are told.
+    /// Whether to record the results returned to clients.
     pub is_judged: bool,
 }
 
-/// A state of the whole system, as far as a property sees it.
+/// The part of a system state that properties can inspect.
 #[derive(Debug)]
 pub(crate) struct SystemState<'a> {
     /// Each node's state.
     pub locals: &'a [u32],
-    /// All that has been so once.
+    /// The milestones reached so far.
     pub milestones: Vec<&'a Milestone>,
 }
 
-/// A protocol, with all of its things that have been met.
+/// A type-erased protocol, with its interned states, messages, timers and results.
 pub(crate) trait Model: Any + Send + Sync {
-    /// A node before it first starts. Its clocks go on by so much at a time, if they do.
+    /// Returns a node's state before its first boot. `ticks` is the duration of a tick, if the node's clocks advance.
     fn first_local(
         &mut self,
         tables: &mut Tables,
@@ -88,102 +85,98 @@ pub(crate) trait Model: Any + Send + Sync {
         is_synchronous: bool,
     ) -> u32;
 
-    /// Adds the operation that this text names to those that clients call, or says why it is none.
+    /// Parses an operation and appends it to the list of client operations.
     fn add_op(&mut self, text: &str) -> Result<(), String>;
 
-    /// The number of a node's state at the moment that a run has reached.
+    /// Interns a node's state at the run's current time.
     fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32>;
 
-    /// The number of a message of a run.
+    /// Interns a message from a run.
     fn envelope_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32>;
 
-    /// A node takes a step.
     fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> StepEffects;
 
-    /// Something befalls a node in which it has no part: a crash, or a tick of its clocks.
+    /// Applies a crash or a clock tick, which runs no handler. Returns the node's new state.
     fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32;
 
-    /// Whether a node takes a message now.
+    /// Returns whether a node accepts a message in its current state.
     fn takes(&self, place: usize, local: u32, envelope: u32) -> bool;
 
     /// Whether a message may still arrive at a node in this state.
     fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool;
 
-    /// Whether a node sees at once what is sent to it.
+    /// Returns whether messages to this node are delivered within the sending step.
     fn sees_at_once(&self, node: NodeId) -> bool;
 
-    /// What is wrong with a state: of one property, or of all.
+    /// Checks a state against one invariant, or against all if `property` is `None`.
     fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken>;
 
-    /// What is wrong with a step from one state to another.
+    /// Checks the transition between two states.
     fn between(&self, before: &SystemState<'_>, after: &SystemState<'_>) -> Option<Broken>;
 
-    /// Whether nothing is left to do where nothing can happen any more.
+    /// Returns whether a run may end in this state without counting as stuck.
     fn may_end(&self, whole: &SystemState<'_>) -> bool;
 
     /// Whether no property can tell two states of a node apart.
     fn looks_alike(&self, one: u32, other: u32) -> bool;
 
-    /// Does a client's operation on the object that its calls are held to, and tells what that returns.
+    /// Applies an operation to the sequential specification, and returns the interned result.
     fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, op: usize) -> u32;
 
-    /// The numbers in a message that somebody could lie about.
+    /// Returns the numeric fields of a message that a Byzantine sender can falsify.
     fn facts(&self, envelope: u32) -> Vec<(&'static str, i64)>;
 
-    /// The message with another number in the place of one of those.
+    /// Interns a copy of a message with the field `name` set to `value`.
     fn lie(&mut self, tables: &mut Tables, envelope: u32, name: &str, value: i64) -> Option<u32>;
 
-    /// Whether that is the message `lie`.
+    /// Returns whether setting the field `name` of `letter` to `value` gives the message `lie`.
     fn is_lie(&self, envelope: u32, name: &str, value: i64, lie: u32) -> bool;
 
-    /// Groups of servers that may change places, or why there are none.
+    /// Returns the groups of symmetric servers, or the reason why there are none.
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str>;
 
-    /// A node's state when nodes are called otherwise.
+    /// Applies a permutation of node ids to a node's state.
     fn renamed_local(&mut self, tables: &mut Tables, local: u32, names: &Names<'_>) -> u32;
 
-    /// A message when nodes are called otherwise.
+    /// Applies a permutation of node ids to a message.
     fn renamed_envelope(&mut self, tables: &mut Tables, envelope: u32, names: &Names<'_>) -> u32;
 
-    /// Whose state this is, by place among the nodes, and what it shows of itself.
+    /// Returns the index of the node that a state belongs to, and the state's displayed fields.
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>);
 
-    /// One of the milestones that a node's state tells of, by its place among them.
+    /// Returns the milestone with index `which` among those of a node's state.
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone>;
 
-    /// From whom a message is, to whom, and its label.
+    /// Returns a message's sender, receiver and label.
     fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String);
 
-    /// A message in full, for errors.
+    /// Formats a message in full, for error messages.
     fn envelope_in_full(&self, envelope: u32) -> String;
 
-    /// What a timer is for.
     fn timer_words(&self, timer: u32) -> String;
 
-    /// A timer in full, for errors.
+    /// Formats a timer in full, for error messages.
     fn timer_in_full(&self, timer: u32) -> String;
 
-    /// A client's operation as it is written.
     fn op_words(&self, op: usize) -> String;
 
-    /// What a client was told.
     fn ret_words(&self, ret: u32) -> String;
 
-    /// Whether a message of a run says what the message of this number says, between the same nodes.
+    /// Returns whether a run's message has the same content, sender and receiver as the interned `letter`.
     fn is_envelope(&self, run: &dyn Session, id: MsgId, to: NodeId, envelope: u32) -> bool;
 
-    /// Whether a timer that was set in a run is this one.
+    /// Returns whether a run's timer equals the interned `timer`.
     fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool;
 
-    /// Whether clients' calls are held to an object, and some order of a run's calls explains all answers.
+    /// Returns whether the protocol has a sequential specification and the run is linearizable.
     fn is_explained(&self, run: &dyn Session) -> bool;
 
-    /// About how many bytes its things take, what they point to left aside.
+    /// Returns the approximate memory use, excluding the interned items' own heap data.
     fn bytes(&self) -> u64;
 }
 
 impl dyn Model {
-    /// The lies that can be told in a message: each of its numbers, one less and one more.
+    /// Returns the possible lies in a message: each numeric field, minus one and plus one.
     pub fn lies(&self, envelope: u32) -> impl Iterator<Item = (&'static str, i64)> + use<> {
         let facts = self.facts(envelope).into_iter();
         facts.flat_map(|(name, value)| [(name, value.wrapping_sub(1)), (name, value.wrapping_add(1))])

@@ -1,12 +1,11 @@
-//! Messages under way: a list of their numbers, kept in the one order that each network allows, so that equal networks are
-//! equal lists.
+//! The messages in flight, stored as a list of numbers in canonical order, so that equal networks have equal lists.
 
 use crate::assumptions::Network;
 use crate::intern::scattered;
 use crate::tables::Tables;
 
 impl Network {
-    /// A message sets out. The list begins behind so many words of a state.
+    /// Inserts a message into the in-flight list, which starts at `state[fixed]`.
     pub(crate) fn add(self, state: &mut Vec<u32>, fixed: usize, message: u32, tables: &Tables) {
         let list = &state[fixed..];
         let place = match self {
@@ -22,7 +21,7 @@ impl Network {
         }
     }
 
-    /// Whether the message at a place may arrive next, and is not the same choice as one before it.
+    /// Returns whether the message at index `place` may arrive next. Of identical messages, only the first qualifies.
     #[inline(always)]
     pub(crate) fn is_next(self, list: &[u32], place: usize, tables: &Tables) -> bool {
         let Some(before) = place.checked_sub(1) else { return true };
@@ -32,12 +31,13 @@ impl Network {
         }
     }
 
-    /// What a message adds to the fingerprint of the list, by its own. Where messages queue up, their order counts, too.
+    /// Converts a message's fingerprint into its contribution to the list's fingerprint. For FIFO, `print` does the
+    /// mixing, because order matters.
     pub(crate) fn mark(self, print: u64) -> u64 {
         if self == Network::Fifo { print } else { scattered(print) }
     }
 
-    /// A fingerprint of the list.
+    /// Returns the fingerprint of an in-flight list.
     pub(crate) fn print(self, list: &[u32], tables: &Tables) -> u64 {
         if self != Network::Fifo {
             return list.iter().fold(0, |sum, &message| sum.wrapping_add(tables.envelopes.print(message)));

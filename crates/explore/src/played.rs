@@ -1,4 +1,4 @@
-//! Runs of a protocol, for a search that begins in one or shows what it has found as one.
+//! Simulator runs, used to start a search mid-run and to replay a counterexample.
 
 use lightcone_sim::current::Traffic;
 use lightcone_sim::explored::{Explored, Milestone};
@@ -10,7 +10,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// How the runs of one protocol are started and read.
+/// Type-erased functions that start and inspect the runs of one protocol.
 #[derive(Clone, Copy)]
 pub struct Runs {
     start: StartRun,
@@ -19,13 +19,13 @@ pub struct Runs {
 }
 
 impl Runs {
-    /// `start` must start runs of this protocol. Each crate that names [`lightcone_sim::registry::start`] compiles the protocol's
-    /// part of the engine again, so a crate that has it already may hand it in.
+    /// `start` must start runs of protocol `P`. It is a parameter so that callers can reuse an existing instance: each
+    /// crate that names [`lightcone_sim::registry::start`] compiles the engine for `P` again.
     pub const fn of<P: Explored>(start: StartRun) -> Runs {
         Runs { start, milestones: milestones::<P>, traffic: |run| typed::<P>(run).traffic() }
     }
 
-    /// The run of a scenario up to a moment, or why there is none.
+    /// Runs a scenario up to `until`.
     pub(crate) fn play(&self, scenario: Scenario, until: Ns) -> Result<Box<dyn Session>, String> {
         let mut run = self.start(scenario)?;
         run.run_until(until, u64::MAX);
@@ -42,12 +42,11 @@ pub(crate) fn end(run: &dyn Session) -> Key {
     Key::end_of(run.trace().reached())
 }
 
-/// A run with its types.
 pub(crate) fn typed<P: Explored>(run: &dyn Session) -> &Run<P> {
     run.as_any().downcast_ref().expect("a model plays runs of its own protocol")
 }
 
-/// What a node's state makes true for ever, at the moment that the run has reached.
+/// Returns the milestones of a node's state at the run's current time.
 fn milestones<P: Explored>(run: &dyn Session, node: NodeId) -> Vec<Milestone> {
     let run = typed::<P>(run);
     match &run.local(node) {

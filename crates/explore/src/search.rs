@@ -1,4 +1,4 @@
-//! Through all states, a slice at a time: breadth first, depth first, or by random walks.
+//! Searches the state space incrementally: breadth first, depth first, or by random walks.
 
 mod any;
 mod back;
@@ -20,14 +20,14 @@ pub use self::growth::Growth;
 use crate::choice::Choice;
 use crate::space::{Space, TooBig};
 
-/// When to give up.
+/// The limits at which a search stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// After so many states.
+    /// The maximum number of distinct states.
     pub states: u64,
-    /// After so many bytes.
+    /// The approximate memory limit.
     pub bytes: u64,
-    /// After so many levels: the states at that depth are met and not gone on from.
+    /// The maximum depth. States at this depth are checked but not expanded.
     pub depth: u32,
 }
 
@@ -37,121 +37,109 @@ impl Default for Limits {
     }
 }
 
-/// In which order states are gone on from.
+/// The order in which states are expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
-    /// The first that was met first: what is found is among the shortest.
+    /// Finds a shortest counterexample.
     #[default]
     Breadth,
-    /// The last that was met first. A limit of depth cuts off what is met deep down first, even if it also lies nearer.
+    /// With a depth limit, a state that is first reached at the limit is not expanded, even if it also has a shorter
+    /// path.
     Depth,
-    /// Random walks from the beginning, each as deep as [`Limits::depth`] says, or [`WALK`] states if that says nothing. They end
-    /// with nothing proved.
-    Random {
-        /// How many.
-        walks: u64,
-        /// The same seed gives the same walks.
-        seed: u64,
-    },
+    /// Random walks from an initial state, each of at most [`Limits::depth`] states (by default [`WALK`]). Walks can
+    /// find violations, but never prove their absence.
+    Random { walks: u64, seed: u64 },
 }
 
-/// So many states a random walk has at most, if no limit of depth is set.
+/// The maximum number of states in a random walk if no depth limit is set.
 pub const WALK: u32 = 1_000;
 
-/// How a search goes about it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Strategy {
-    /// In which order states are gone on from.
     pub order: Order,
-    /// Whether states that differ only in the names of interchangeable nodes are taken for one.
+    /// Enables symmetry reduction: states that differ only by a permutation of interchangeable nodes count as one.
     pub symmetry: bool,
-    /// Whether deeds that commute with all else are not tried in every order. Random walks try them all the same.
+    /// Enables partial-order reduction: commuting actions are not tried in every order. Random walks ignore this.
     pub por: bool,
-    /// On how many threads; 0 and 1: on the caller's own. What is reported does not depend on it. It counts breadth first and
-    /// without reductions, and where there are threads: not in a page.
+    /// The number of threads; 0 or 1 uses the caller's thread. Does not affect the results. Applies only to
+    /// breadth-first search without reductions, and not in WebAssembly.
     pub threads: u16,
 }
 
-/// How far a search has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// There is more to do.
+    /// The search is not finished.
     More,
-    /// All states have been gone through.
+    /// All states were explored.
     All,
-    /// Something is broken.
+    /// A violation was found.
     Broken,
     /// A limit was reached.
     Limit,
 }
 
-/// What was found broken, and how to come there.
+/// A counterexample: a violated property and the path to the violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counterexample {
-    /// The property.
     pub property: &'static str,
-    /// What is wrong, in a sentence.
+    /// A one-sentence description of the violation.
     pub text: String,
-    /// Which of the initial states it begins in.
+    /// The index of the initial state.
     pub start: usize,
-    /// What happens, in order.
     pub path: Vec<Choice>,
 }
 
-/// What a search has found out.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// States met that are not the same.
+    /// The number of distinct states visited.
     pub distinct: u64,
-    /// How many states these stand for, each for all that are alike: as many as themselves without symmetry.
+    /// The number of states that the visited ones represent. Equals `distinct` without symmetry reduction.
     pub stand_for: u64,
-    /// States met, the initial ones and those met again counted.
+    /// The number of states generated, including initial states and duplicates.
     pub generated: u64,
-    /// States on the longest of the shortest paths to them, the first counted; on the longest path that was gone if the
-    /// search is not breadth first.
+    /// The greatest depth reached, where initial states have depth 1. Only breadth-first search measures it along
+    /// shortest paths.
     pub depth: u32,
-    /// States met and not yet gone on from.
+    /// The number of states visited but not yet expanded.
     pub frontier: u64,
-    /// About how many bytes are taken.
+    /// The approximate memory use.
     pub bytes: u64,
-    /// Whether nothing was left to go through.
+    /// Whether all states were explored.
     pub finished: bool,
-    /// What was found.
     pub found: Option<Counterexample>,
-    /// Those of [`Explored::SOMETIMES`] that are watched, and whether some state that was met made them true. Where
-    /// everything was gone through and one did not come about, that is as good as something broken: see [`Report::never`].
+    /// Each checked [`Explored::SOMETIMES`] property, and whether a visited state satisfied it. One that a finished
+    /// search never satisfied counts as a failure: see [`Report::never`].
     pub sometimes: Vec<(&'static str, bool)>,
 }
 
 impl Report {
-    /// What should be so sometimes, and never is: known once everything was gone through.
+    /// Returns the `sometimes` properties that no state satisfies. Empty unless the search has finished.
     pub fn never(&self) -> impl Iterator<Item = &'static str> {
         let never = self.sometimes.iter().filter(|(_, is_so)| self.finished && !is_so);
         never.map(|(name, _)| *name)
     }
 
-    /// How likely it is at most that two states had one fingerprint and were taken for one: the number of pairs, over the
-    /// number of fingerprints.
+    /// Returns an upper bound on the probability of a fingerprint collision: the number of state pairs divided by 2^64.
     pub fn collision_bound(&self) -> f64 {
         let states = self.distinct as f64;
         states * (states - 1.0).max(0.0) / 2.0 / 2_f64.powi(64)
     }
 }
 
-/// A search under way.
+/// An incremental search of a protocol's state space. Call `run` until it no longer returns `Progress::More`.
 pub struct Search<P: Explored> {
     space: Space<P>,
     exploration: Exploration,
 }
 
 impl<P: Explored> Search<P> {
-    /// A search breadth first, with no reduction, in which only the initial states have been met.
+    /// Creates a breadth-first search without reductions.
     pub fn new(mut space: Space<P>, limits: Limits) -> Search<P> {
         let exploration = Exploration::new(space.states_mut(), limits, Strategy::default());
         Search { space, exploration }
     }
 
-    /// A search in which only the initial states have been met; or a sentence on why it cannot go about it so.
+    /// Creates a search with the given strategy. Fails if symmetry reduction is requested but does not apply.
     pub fn with(mut space: Space<P>, limits: Limits, strategy: Strategy) -> Result<Search<P>, TooBig> {
         if strategy.symmetry {
             space.states_mut().use_symmetry()?;
@@ -160,27 +148,24 @@ impl<P: Explored> Search<P> {
         Ok(Search { space, exploration })
     }
 
-    /// Goes on from at most so many states.
+    /// Expands at most `states` states.
     pub fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
         self.exploration.run(self.space.states_mut(), states)
     }
 
-    /// What has been found out so far.
     pub fn report(&self) -> Report {
         self.exploration.report(self.space.states())
     }
 
-    /// Which parts of a state keep growing, the worst first: why a search may find no end. Nothing if no part stands out.
+    /// Returns the parts of the state that keep growing, worst first. These explain why a search may never finish.
     pub fn growing(&self) -> Vec<Growth> {
         self.exploration.growing(self.space.states())
     }
 
-    /// The same, to go through some of them again.
     pub fn space_mut(&mut self) -> &mut Space<P> {
         &mut self.space
     }
 
-    /// All states that were met.
     pub fn space(&self) -> &Space<P> {
         &self.space
     }

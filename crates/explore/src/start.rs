@@ -1,4 +1,4 @@
-//! Beginning where a run has come to.
+//! Starts a search from a point in a simulated run.
 
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
@@ -12,21 +12,21 @@ use lightcone_sim::time::Ns;
 
 use crate::played::Runs;
 
-/// A moment of a run, as all schedules may go on from it.
+/// A point in a run from which a search can start.
 pub struct Start<P: Explored> {
     pub(crate) any: AnyStart,
     protocol: PhantomData<fn() -> P>,
 }
 
 impl<P: Explored> Start<P> {
-    /// A scenario's run at a moment, once all of that moment has happened; or one sentence on why schedules without time
-    /// cannot go on from there.
+    /// Runs a scenario up to and including `at`. Fails with an explanation if a search cannot start there.
     pub fn of(scenario: &Scenario, at: Ns) -> Result<Start<P>, String> {
         let any = AnyStart::of(&Runs::of::<P>(registry::start::<P>), scenario, at)?;
         Ok(Start { any, protocol: PhantomData })
     }
 
-    /// Of each client, whether it waits for an answer: its first operation is then the one that it has called.
+    /// Returns whether each client has a pending call. Such a call counts as the client's first operation in the
+    /// search.
     pub fn asking(&self) -> &[bool] {
         self.any.asking()
     }
@@ -35,11 +35,11 @@ impl<P: Explored> Start<P> {
 /// A [`Start`] without its protocol's type.
 #[derive(Debug)]
 pub struct AnyStart {
-    /// The scenario, with nothing in its script that is later.
+    /// The scenario, without the script entries after `at`.
     pub(crate) base: Scenario,
-    /// When it is, in true time.
+    /// In true time.
     pub(crate) at: Ns,
-    /// All that has been so once.
+    /// The milestones reached up to `at`.
     pub(crate) milestones: BTreeSet<Milestone>,
     pub(crate) traffic: Traffic,
 }
@@ -67,7 +67,7 @@ impl AnyStart {
     }
 }
 
-/// A scenario with nothing in its script that is later than a moment, or why schedules cannot go on from its run.
+/// Removes the script entries after `at`. Fails if the remaining script makes a node Byzantine.
 fn up_to(scenario: &Scenario, at: Ns) -> Result<Scenario, String> {
     let mut base = Scenario { until: scenario.until.max(at), ..scenario.clone() };
     base.script.retain(|entry| entry.at <= at);

@@ -1,8 +1,8 @@
-//! What was found, told as a scenario: an ordinary one, in which the network and all timers wait for the person, and each step
-//! of the story is an entry of the script.
+//! Converts a counterexample into an ordinary scenario. The scenario holds all messages and timers, and its script
+//! releases them step by step.
 //!
-//! The explorer names messages by what they say, a run by who sent them and when. So the story is played as it is written:
-//! after each step the run so far tells which message, which timer, which event the next one means.
+//! The explorer identifies messages by content, but a run identifies them by sender and sending order. So the builder
+//! replays the scenario after each step, to find the id of the next message, timer or event.
 
 use std::fmt;
 
@@ -20,7 +20,7 @@ use crate::search::Counterexample;
 use crate::space::{Space, StateSpace};
 use crate::start::AnyStart;
 
-/// Why a path cannot be replayed as a scenario.
+/// The reason why a path cannot be replayed as a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplayError(pub String);
 
@@ -35,19 +35,19 @@ impl std::error::Error for ReplayError {}
 #[doc(hidden)]
 pub use crate::compat::story::*;
 
-/// From one step of a story to the next.
+/// The time between two steps of the replay.
 const STEP: Ns = Ns::ms(20);
-/// From one part of a step to the next: a copy that is made, a message that is seen at once.
+/// The time between the parts of one step, such as a duplication or an immediate delivery.
 const PART: Ns = Ns::ms(1);
-/// Where clocks go on, the story is told in a thousandth of the time: meanwhile clocks all but stand still, by less than a
-/// nanosecond in all, so that they show what they show in the exploration.
+/// With discrete clocks, `STEP` and `PART` are divided by this factor. The nearly stopped clocks then drift by less
+/// than 1 ns in total, and read the same as in the search.
 const WHILE_CLOCKS_STAND: u64 = 1_000;
-/// The slowest drift, in parts per million, and one that makes a clock run a thousand times as fast as true time.
+/// Clock drifts in ppm: `STAND` nearly stops a clock, and `RUN` makes it 1,000 times as fast as true time.
 const STAND: i64 = MIN_DRIFT_PPM;
 const RUN: i64 = 999_000_000;
-/// How many units a clock goes on in one of true time when it runs.
+/// The rate of a clock with drift `RUN`, relative to true time.
 const PACE: u64 = 1_000;
-/// So many seeds are tried for one that picks as the story wants.
+/// The number of seeds tried in order to reproduce the nodes' random choices.
 const SEEDS: u64 = 2_000;
 
 /// Builds a scenario that replays a finding. `base` gives the protocol, parameters and nodes.
@@ -70,7 +70,7 @@ pub(crate) fn build_scenario(
     let picks = !found.path.iter().all(|choice| choice.answers.is_empty()) || found.start > 0;
     let seeds = if picks { SEEDS } else { 1 };
     let mut why = ReplayError("there is nothing to tell".to_owned());
-    // What nodes read off their clocks may stand in messages. Then the story needs clocks that stand still, as they did here.
+    // Messages may contain clock readings. The replay then matches only with stopped clocks, as in the search.
     for clocks_stand in [false, true] {
         for seed in base.seed..base.seed + seeds {
             match ScenarioBuilder::new(space, base, seed, clocks_stand).build(found) {
@@ -87,7 +87,7 @@ struct ScenarioBuilder<'a> {
     space: &'a StateSpace,
     scenario: Scenario,
     now: Ns,
-    /// From one step to the next, and from one part of a step to the next.
+    /// `step` and `part` are `STEP` and `PART`, scaled down if clocks tick.
     step: Ns,
     part: Ns,
 }
@@ -116,7 +116,8 @@ impl<'a> ScenarioBuilder<'a> {
         ScenarioBuilder { space, scenario, now, step: STEP, part: PART }.holding_all()
     }
 
-    /// Holds everything from now on until the script releases it. Client calls use the ids below this entry's.
+    /// Holds all messages and timers until the script releases them. The entry ids below this one are reserved for
+    /// client calls.
     fn holding_all(mut self) -> ScenarioBuilder<'a> {
         let id = self.space.tables.first_after_calls();
         let first = Entry { id, at: self.now, rank: 0, action: Action::HoldAll { on: true } };
@@ -166,7 +167,7 @@ impl<'a> ScenarioBuilder<'a> {
         self.space.runs.play(scenario, until).map_err(ReplayError)
     }
 
-    /// The messages that wait, in the order in which they were sent.
+    /// Returns the pending messages that satisfy `is_meant`, in sending order.
     fn waiting(run: &dyn Session, is_meant: &dyn Fn(MsgId, NodeId) -> bool) -> Vec<MsgId> {
         let messages = run.pending(played::end(run)).into_iter().filter(|pending| !pending.doomed);
         let mut waiting: Vec<MsgId> = messages
@@ -182,7 +183,7 @@ impl<'a> ScenarioBuilder<'a> {
     fn message(&self, number: u32) -> Result<MsgId, ReplayError> {
         let run = self.run(self.now - Ns(1))?;
         let waiting = Self::waiting(&*run, &|id, to| self.space.model.is_envelope(&*run, id, to, number));
-        // A copy first: who asks for a message that is to come again has made one.
+        // Prefer a copy, so that the original stays available for a later delivery.
         let found = waiting.iter().find(|id| id.is_copy()).or(waiting.first());
         found.copied().ok_or_else(|| {
             ReplayError(format!("no waiting message says {}", self.space.model.envelope_in_full(number)))
@@ -193,7 +194,7 @@ impl<'a> ScenarioBuilder<'a> {
         if let (Some(after), Some(node)) = (choice.crash_after, self.who(choice.deed)) {
             let run = self.run(self.now - Ns(1))?;
             let events = run.trace().lane(node).map_or(0, |lane| lane.events.len() as u32);
-            // A node that starts again shows first that it does.
+            // A restart records one extra event before the node's step.
             let before = u32::from(matches!(choice.deed, Intervention::Restart(_)));
             let event = EventId { node, index: events + before + 1 };
             self.scenario.push(self.now, Action::CrashInside { event, after });
@@ -249,7 +250,7 @@ impl<'a> ScenarioBuilder<'a> {
         Ok(Action::Rewrite { message: self.message(message)?, field: field.to_owned(), value })
     }
 
-    /// A clock that stood runs by a unit, and stands again.
+    /// Advances stopped clocks by one tick, by running them briefly.
     fn tick(&mut self, node: Option<NodeId>) {
         let Some(ticks) = self.space.rules.ticks else { return };
         let ticking = |other: &NodeId| node.is_none_or(|node| node == *other);
@@ -263,7 +264,7 @@ impl<'a> ScenarioBuilder<'a> {
         }
     }
 
-    /// Who takes the step, if one does.
+    /// Returns the node that takes a step in this action, if any.
     fn who(&self, deed: Intervention) -> Option<NodeId> {
         match deed {
             Intervention::Deliver(message) => Some(self.space.model.envelope_words(message).1),
@@ -291,7 +292,7 @@ impl<'a> ScenarioBuilder<'a> {
         })
     }
 
-    /// What is sent to those that see it at once arrives now.
+    /// Delivers all pending messages to nodes that have immediate delivery.
     fn see_at_once(&mut self) -> Result<(), ReplayError> {
         loop {
             let run = self.run(self.now)?;

@@ -1,7 +1,6 @@
-//! What has been worked out about a protocol, by number: its nodes' states, its messages, and how its steps come out.
+//! The cached facts about a protocol's node states, messages and steps, indexed by interned number.
 //!
-//! A [`Model`](crate::model::Model) keeps the things themselves. The search does not need them: it looks up here whatever it
-//! asks of every state of the whole system.
+//! The typed values live in the `Model`. The search's inner loop uses these tables instead.
 
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::{EntryId, NodeId, Nodes};
@@ -9,22 +8,21 @@ use lightcone_sim::ids::{EntryId, NodeId, Nodes};
 use crate::assumptions::{Network, Watched};
 use crate::intern::{Interner, Lists, Memo, Numbering};
 
-/// What sets a node going, by number.
+/// An input to a node. Messages, timers and operations are given by number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
     Boot,
-    /// It crashes, its disk stays: nothing that it does.
+    /// A crash that preserves the disk.
     Crash,
-    /// It crashes, its disk is lost.
+    /// A crash that erases the disk.
     Amnesia,
-    /// Its clocks go on by a unit.
+    /// The node's clocks advance by one tick.
     Tick,
-    /// A message arrives from the network, where it waits as long as the node does not take it.
+    /// A message from the network. It stays in flight until the node accepts it.
     Message(u32),
-    /// A message is seen at once, within the step that sends it.
+    /// A message delivered immediately, within the step that sends it.
     AtOnce(u32),
     Timer(u32),
-    /// The client's operation of this number.
     Op(u32),
 }
 
@@ -44,88 +42,86 @@ impl Input {
     }
 }
 
-/// One possible outcome of a step. The lists of the same number hold what was sent and picked.
+/// One possible outcome of a step. `Tables::sends` and `Tables::picks` hold its messages and choices.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transition {
-    /// The node as it then is.
+    /// The node's state after the step.
     pub local: u32,
-    /// How many of a client's operations it completed.
+    /// The number of client operations completed.
     pub replies: u16,
-    /// After how many effects it crashed inside the step.
+    /// If the node crashed during the step, the number of effects before the crash.
     pub crash_after: Option<u16>,
-    /// Whether no crash is in it, and its messages, no two alike, simply set out.
+    /// Whether a delta can represent the step: it has no crash, and only adds distinct messages to the network.
     pub is_plain: bool,
-    /// Whether its step has no outcome after it.
+    /// Whether this is the step's last outcome. A step's outcomes are numbered consecutively.
     pub is_last: bool,
 }
 
 impl Transition {
-    /// An outcome to be kept.
     pub fn new(local: u32, replies: u16, crash_after: Option<u16>) -> Transition {
         Transition { local, replies, crash_after, is_plain: false, is_last: false }
     }
 }
 
-/// In the place of an outcome: the node does not take the message yet, and it waits.
+/// A special outcome number: the node does not accept the message yet, so it stays in flight.
 pub(crate) const WAITS: u32 = u32::MAX;
-/// In the place of an outcome: the node is down, and the message is lost.
+/// A special outcome number: the node is down, so the message is lost.
 pub(crate) const LOST: u32 = u32::MAX - 1;
 
-/// No client calls more often.
+/// The maximum number of operations per client.
 pub(crate) const MOST_OPS: usize = 64;
 
-/// What is known of a node's state beside itself. Its timers and milestones stand in lists of the same number.
+/// Cached properties of a node state. `Tables::timers_set` and `Tables::reached` hold its timers and milestones.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LocalInfo {
     pub is_up: bool,
     pub is_within: bool,
     pub has_milestones: bool,
-    /// Whether it shows what was asked for.
+    /// Whether the node shows the value that `Watched::Shown` looks for.
     pub shows: bool,
-    /// How often its clocks went on.
+    /// The number of clock ticks so far.
     pub ticks: u8,
-    /// Those of [`lightcone_sim::explored::Explored::SOMETIMES`] that it makes true, one bit each.
+    /// A bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties that this state satisfies.
     pub sometimes: u32,
 }
 
-/// Everything that steps are made of, each by its number.
 #[derive(Debug)]
 pub(crate) struct Tables {
     pub nodes: Nodes,
     pub network: Network,
-    /// How many operations each client calls.
+    /// The number of operations of each client.
     pub calls: Vec<usize>,
-    /// The number of the first script entry that is a client's call.
+    /// The first script entry id that is reserved for client calls.
     pub first_entry: u32,
     pub watched: Watched,
-    /// The nodes that see at once what is sent to them, one bit each by place.
+    /// A bit mask of the nodes that receive messages immediately, within the sending step.
     pub at_once: u32,
-    /// Nodes' states, each together with its node's place.
+    /// Numbers the (node index, node state) pairs.
     pub locals: Numbering,
     about: Vec<LocalInfo>,
-    /// By a node's state: the timers that may fire.
+    /// The enabled timers of each node state.
     timers_set: Lists,
-    /// By a node's state: what it makes true for ever.
+    /// The milestones of each node state.
     reached: Lists,
     pub envelopes: Numbering,
-    /// From and to, by place among the nodes.
+    /// The node indices of each message's sender and receiver.
     ends: Vec<(u16, u16)>,
     pub timers: Numbering,
-    /// What clients were told, where that is watched.
+    /// Numbers the results of operations, if linearizability is checked.
     pub rets: Numbering,
     milestones: Interner<Milestone>,
-    /// By milestone: a node state that reaches it, and its index among that state's milestones.
+    /// For each milestone, a node state that reaches it, and its index among that state's milestones.
     milestone_source: Vec<(u32, u32)>,
-    /// From a node's state and what sets it going to the first outcome of that step.
+    /// Maps (node state, input) to the step's first outcome.
     steps: Memo,
     outcomes: Vec<Transition>,
-    /// By outcome: what was sent, in order.
+    /// The messages sent in each outcome, in order.
     sends: Lists,
-    /// By outcome: what was picked.
+    /// The nondeterministic choices made in each outcome.
     picks: Lists,
-    /// By outcome: the results returned to clients, if they are watched.
+    /// The results returned in each outcome, if linearizability is checked.
     returned: Lists,
-    /// By message: which list has what it can be turned into by a lie.
+    /// Maps a message to its list of falsified variants in `all_lies`.
     lies: Memo,
     all_lies: Lists,
     lies_kept: u32,
@@ -161,7 +157,7 @@ impl Tables {
         }
     }
 
-    /// Keeps what is known of the node's state that was numbered last.
+    /// Stores the properties of the most recently interned node state.
     pub fn describe_local(&mut self, about: LocalInfo, mut timers: Vec<u32>, milestones: Vec<Milestone>) {
         let number = self.about.len() as u32;
         let mut milestones: Vec<(Milestone, u32)> = milestones.into_iter().zip(0..).collect();
@@ -183,7 +179,6 @@ impl Tables {
         self.reached.push(reached);
     }
 
-    /// Whether the node at a place sees at once what is sent to it.
     pub fn sees_at_once(&self, place: usize) -> bool {
         self.at_once >> place & 1 == 1
     }
@@ -192,30 +187,28 @@ impl Tables {
         self.about[local as usize]
     }
 
-    /// The timers that may fire in a node's state.
     pub fn timers_set(&self, local: u32) -> &[u32] {
         self.timers_set.get(local)
     }
 
-    /// What a node's state makes true for ever.
+    /// Returns the milestones of a node state.
     pub fn reached(&self, local: u32) -> &[u32] {
         self.reached.get(local)
     }
 
-    /// Keeps the ends of the message that was numbered last: places among the nodes, and behind them for a receiver that does
-    /// not exist.
+    /// Stores the sender and receiver of the most recently interned message.
     pub fn describe_envelope(&mut self, from: NodeId, to: NodeId) {
         let from = self.nodes.index(from).unwrap_or_default();
         let to = self.nodes.index(to).unwrap_or(self.nodes.len());
         self.ends.push((from as u16, to as u16));
     }
 
-    /// The sender's and the receiver's place among the nodes; a receiver that does not exist stands at the end.
+    /// Returns the node indices of the sender and receiver. A nonexistent receiver has the index `nodes.len()`.
     pub fn ends(&self, message: u32) -> (u16, u16) {
         self.ends[message as usize]
     }
 
-    /// A number for the link, one way, on which a message travels.
+    /// Returns an id for the directed link that a message travels on.
     pub fn link(&self, message: u32) -> u32 {
         let (from, to) = self.ends[message as usize];
         u32::from(from) << 16 | u32::from(to)
@@ -226,7 +219,6 @@ impl Tables {
         self.milestone_source[milestone as usize]
     }
 
-    /// The number of a milestone that some node's state has told of.
     pub fn milestone_number(&mut self, milestone: Milestone) -> u32 {
         self.milestones.number(milestone).0
     }
@@ -235,23 +227,23 @@ impl Tables {
         self.milestones.get(number)
     }
 
-    /// The first outcome of a node's step, [`WAITS`] or [`LOST`]; `None`: it has not been worked out.
+    /// Returns a step's first outcome, `WAITS` or `LOST`. Returns `None` on a cache miss.
     #[inline(always)]
     pub fn find(&self, local: u32, input: Input) -> Option<u32> {
         self.steps.get(u64::from(local) << 32 | u64::from(input.word()))
     }
 
-    /// Keeps what `find` will tell from now on.
+    /// Caches a result for `find`.
     pub fn keep_step(&mut self, local: u32, input: Input, first: u32) {
         self.steps.put(u64::from(local) << 32 | u64::from(input.word()), first);
     }
 
-    /// How many outcomes are kept: the number of the next.
+    /// Returns the count of stored outcomes, which is also the next outcome's number.
     pub fn outcomes(&self) -> u32 {
         self.outcomes.len() as u32
     }
 
-    /// Keeps an outcome, the last of its step so far.
+    /// Appends an outcome of the step being computed.
     pub fn keep_outcome(&mut self, outcome: Transition, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
         let sets_out = |(place, message): (usize, &u32)| {
             let to = usize::from(self.ends(*message).1);
@@ -264,7 +256,7 @@ impl Tables {
         self.returned.push(returned);
     }
 
-    /// A step has no more outcomes than those that were kept.
+    /// Marks the latest outcome as the last of its step.
     pub fn end_step(&mut self) {
         if let Some(last) = self.outcomes.last_mut() {
             last.is_last = true;
@@ -275,27 +267,23 @@ impl Tables {
         self.outcomes[outcome as usize]
     }
 
-    /// What was sent, in order.
     pub fn sends(&self, outcome: u32) -> &[u32] {
         self.sends.get(outcome)
     }
 
-    /// What was picked.
     pub fn picks(&self, outcome: u32) -> &[u32] {
         self.picks.get(outcome)
     }
 
-    /// What clients were told, by number, where that is watched.
     pub fn returned(&self, outcome: u32) -> &[u32] {
         self.returned.get(outcome)
     }
 
-    /// What a message can be turned into by a lie; `None`: it has not been worked out.
+    /// Returns the falsified variants of a message, or `None` on a cache miss.
     pub fn lies(&self, message: u32) -> Option<&[u32]> {
         self.lies.get(u64::from(message)).map(|list| self.all_lies.get(list))
     }
 
-    /// Keeps what a message can be turned into.
     pub fn keep_lies(&mut self, message: u32, mut lies: Vec<u32>) {
         lies.sort_unstable();
         lies.dedup();
@@ -305,23 +293,23 @@ impl Tables {
         self.all_lies.push(lies);
     }
 
-    /// Where a client's operation stands among those of all clients.
+    /// Returns the index of a client's operation in the list of all clients' operations.
     pub fn op_place(&self, client: u16, number: u32) -> usize {
         self.calls[..usize::from(client)].iter().sum::<usize>() + number as usize
     }
 
-    /// The script entry that asks a client for its operation of this number: the story's entry has the same, so that messages
-    /// which hold it are the same.
+    /// Returns the script entry id for a client's operation. The replay uses the same id, so that messages containing
+    /// it match.
     pub fn entry_of(&self, client: NodeId, number: u32) -> EntryId {
         EntryId(self.first_entry + u32::from(client.number()) * MOST_OPS as u32 + number)
     }
 
-    /// The number of the first script entry that is no client's call: there are at most sixteen clients.
+    /// Returns the first entry id after those reserved for the calls of up to 16 clients.
     pub fn first_after_calls(&self) -> EntryId {
         EntryId(self.first_entry + 16 * MOST_OPS as u32)
     }
 
-    /// About how many bytes all of it takes.
+    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         let numberings = [&self.locals, &self.envelopes, &self.timers, &self.rets];
         let lists =

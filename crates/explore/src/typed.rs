@@ -1,5 +1,7 @@
-//! A protocol's own types behind the numbers of a [`Model`]. This is compiled once for each protocol: what does not need the types
-//! stands elsewhere, and loops are plain ones, because iterator adapters would be compiled for each protocol too.
+//! Implements `Model` for a concrete protocol.
+//!
+//! This module is compiled once per protocol, so code that does not need the types belongs elsewhere. It uses plain
+//! loops, because iterator adapters would also be compiled per protocol.
 
 use std::any::Any;
 use std::fmt::{Debug, Display};
@@ -18,7 +20,6 @@ use crate::model::{Model, Step, StepEffects, SystemState, Traits};
 use crate::played::{Runs, typed};
 use crate::tables::{Input, LocalInfo, Tables};
 
-/// A message with its ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Envelope<M> {
     pub from: NodeId,
@@ -26,14 +27,14 @@ pub(crate) struct Envelope<M> {
     pub msg: M,
 }
 
-/// A protocol, and its things by number.
+/// A protocol with its interned values, indexed by number.
 pub(crate) struct Typed<P: Explored> {
     pub protocol: P,
     nodes: Nodes,
-    /// What clients call, one client after another.
+    /// The operations of all clients, concatenated.
     ops: Vec<P::Op>,
     narrowed: Option<Narrowed<P>>,
-    /// Nodes' states, each with its node's place.
+    /// The (node index, node state) pairs.
     locals: Vec<(u16, Local<P>)>,
     envelopes: Vec<Envelope<P::Msg>>,
     timers: Vec<P::Timer>,
@@ -44,7 +45,7 @@ pub(crate) struct Typed<P: Explored> {
 pub struct AnyModel {
     pub(crate) model: Box<dyn Model>,
     pub(crate) nodes: Nodes,
-    /// How many operations each client calls.
+    /// The number of operations of each client.
     pub(crate) calls: Vec<usize>,
     pub(crate) traits: Traits,
     pub(crate) is_narrowed: bool,
@@ -52,7 +53,7 @@ pub struct AnyModel {
 }
 
 impl AnyModel {
-    /// A protocol whose clients call nothing so far.
+    /// Creates a model without client operations. Use `add_client` to add them.
     pub fn new<P: Explored>(
         protocol: P,
         nodes: Nodes,
@@ -66,7 +67,7 @@ impl AnyModel {
         AnyModel { model, nodes, calls: Vec::new(), traits: Typed::<P>::traits(), is_narrowed, runs }
     }
 
-    /// The same with the operations of each client.
+    /// Creates a model with a list of operations for each client.
     pub(crate) fn with_ops<P: Explored>(
         protocol: P,
         nodes: Nodes,
@@ -83,22 +84,19 @@ impl AnyModel {
         any
     }
 
-    /// The next client calls these operations, one after the answer to the one before. Or a sentence on the first text that is
-    /// no operation.
+    /// Sets the operations that the next client calls in sequence. Fails on the first one that does not parse.
     pub fn add_client(&mut self, calls: &[String]) -> Result<(), String> {
         calls.iter().try_for_each(|text| self.model.add_op(text))?;
         self.calls.push(calls.len());
         Ok(())
     }
 
-    /// How its runs are started and read.
     pub fn runs(&self) -> &Runs {
         &self.runs
     }
 }
 
 impl<P: Explored> Typed<P> {
-    /// What the protocol says once and for all.
     pub fn traits() -> Traits {
         Traits {
             sometimes: P::SOMETIMES,
@@ -117,7 +115,6 @@ impl<P: Explored> Typed<P> {
         &self.envelopes[number as usize]
     }
 
-    /// A state of the whole, with the protocol's types.
     pub fn world<'a>(&'a self, locals: &[u32], milestones: &[&'a Milestone]) -> World<'a, P> {
         let nodes = Vec::with_capacity(locals.len());
         let mut world = World { protocol: &self.protocol, nodes, milestones: copied(milestones) };
@@ -129,7 +126,7 @@ impl<P: Explored> Typed<P> {
 
     fn number_local(&mut self, tables: &mut Tables, place: usize, local: Local<P>) -> u32 {
         let item = (place as u16, local);
-        // Scattered here, once, so that fingerprints of whole states are plain sums.
+        // Mix the bits here, once, so that a system state's fingerprint can be a plain sum.
         let print = scattered(print_of(&item) ^ place as u64);
         let (number, is_new) = number_of(&mut tables.locals, &mut self.locals, item, print);
         if is_new {
@@ -138,7 +135,7 @@ impl<P: Explored> Typed<P> {
         number
     }
 
-    /// Asks the protocol all that is to be known of a node's state.
+    /// Computes and caches the properties of a newly interned node state.
     fn describe(&mut self, tables: &mut Tables, number: u32) {
         let (place, local) = &self.locals[number as usize];
         let (protocol, me) = (&self.protocol, self.nodes.at(usize::from(*place)));
@@ -220,7 +217,7 @@ impl<P: Explored> Model for Typed<P> {
         let me = self.nodes.at(wanted.place);
         let mut local = self.local(wanted.local).clone();
         let trigger = match wanted.input {
-            // What befalls a node is no step of its own.
+            // Only `Boot` occurs here: crashes and ticks go through `befall`.
             Input::Boot | Input::Crash | Input::Amnesia | Input::Tick => Trigger::Boot,
             Input::Message(number) | Input::AtOnce(number) => {
                 let envelope = &self.envelopes[number as usize];
@@ -241,7 +238,7 @@ impl<P: Explored> Model for Typed<P> {
                 }
                 Effect::Reply { ret, .. } => {
                     stepped.replies += 1;
-                    // A constant condition: most protocols have no object.
+                    // The constant condition compiles this out for protocols without an `OBJECT`.
                     if const { P::OBJECT.is_some() } && wanted.is_judged {
                         stepped.returned.push(self.number_ret(tables, ret.clone()));
                     }
@@ -278,7 +275,7 @@ impl<P: Explored> Model for Typed<P> {
         self.protocol.sees_at_once(node)
     }
 
-    // The conditions are constant: for most protocols, what follows them is not compiled.
+    // In `always` and `between`, a constant condition compiles out the body for most protocols.
     fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken> {
         if const { !P::LOOKS_AT_ALL } {
             return None;
@@ -409,7 +406,7 @@ impl<P: Explored> Model for Typed<P> {
     }
 }
 
-/// One bit for each of `all` that is among `some`.
+/// Returns a mask in which bit `i` is set if `some` contains `all[i]`.
 fn bits(all: &[&str], some: Vec<&str>) -> u32 {
     all.iter().zip(0..32).filter(|(name, _)| some.contains(name)).fold(0, |bits, (_, bit)| bits | 1 << bit)
 }

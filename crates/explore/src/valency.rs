@@ -1,12 +1,12 @@
-//! What can still be decided from a state, and an adversary who sees to it that nothing ever is: Fischer, Lynch and Paterson,
-//! *Impossibility of Distributed Consensus with One Faulty Process* (JACM 32(2), 1985), §3.
+//! Valency analysis and an adversary that prevents any decision: Fischer, Lynch and Paterson, *Impossibility of
+//! Distributed Consensus with One Faulty Process* (JACM 32(2), 1985), §3.
 //!
-//! A state is *bivalent* if two decisions can be reached from it, and *univalent* if one can. The adversary begins in a bivalent
-//! state. It takes the event that has waited longest, looks for a way on which that event comes last and which ends in a bivalent
-//! state again (Lemma 3 says that there is one, if the protocol withstands one crash), goes that way, and takes the next. So
-//! nothing waits for ever, nobody crashes, and nobody decides.
+//! A state is *bivalent* if two decisions are reachable from it, and *univalent* if only one is. The adversary starts
+//! in a bivalent state and works in stages. Each stage follows a path that ends with the oldest pending event and leads
+//! to another bivalent state. By Lemma 3, such a path exists if the protocol tolerates one crash. So every event
+//! eventually happens and no node crashes, yet no node decides.
 //!
-//! What is decided are milestones of one property ([`lightcone_sim::explored::Milestone`]), of which each `is` is a decision.
+//! The decisions are the `is` values of one property's milestones ([`lightcone_sim::explored::Milestone`]).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -20,12 +20,12 @@ use crate::space::{Batch, Space, StateSpace};
 #[doc(hidden)]
 pub use crate::compat::valency::*;
 
-/// What can be decided from a state on.
+/// The decisions that are reachable from a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Valency {
-    /// The decisions that can be reached, in order.
+    /// Sorted in ascending order.
     pub decisions: Vec<u64>,
-    /// Whether there are no others: all was gone through. (Two that were found are there, however much is left.)
+    /// Whether `decisions` is known to be complete. The search stops early at two decisions, or at its state limit.
     pub is_all: bool,
 }
 
@@ -36,7 +36,7 @@ impl Valency {
     }
 }
 
-/// Why an adversary cannot go on.
+/// The reason why the adversary cannot continue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AdversaryStuck(pub String);
 
@@ -48,75 +48,71 @@ impl fmt::Display for AdversaryStuck {
 
 impl std::error::Error for AdversaryStuck {}
 
-/// A state on the adversary's way.
+/// A state on the adversary's path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stop {
-    /// The state, as the space knows it.
     pub state: Vec<u32>,
-    /// What may happen next, that which has waited longest first.
+    /// The enabled actions, oldest first.
     pub waiting: Vec<Intervention>,
 }
 
-/// The adversary's way.
+/// The path that the adversary takes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Schedule {
-    /// Which of the initial states it begins in.
+    /// The index of the initial state.
     pub start: usize,
-    /// What happens, in order.
     pub path: Vec<Choice>,
-    /// The state that it begins in, and that after each step.
+    /// The initial state, and the state after each step.
     pub stops: Vec<Stop>,
-    /// After how many steps each stage ended: with the event that had waited longest as it began.
+    /// The path length at the end of each stage. A stage ends with the event that was oldest when it began.
     pub stages: Vec<usize>,
 }
 
 impl Schedule {
-    /// The same as something found, so that it can be told as a scenario. No monitor has this property's name.
+    /// Converts the schedule to a `Found`, for replay as a scenario. Its property name matches no monitor.
     pub fn found(&self) -> Counterexample {
         let text = "Either decision can still be reached.".to_owned();
         Counterexample { property: "bivalence", text, start: self.start, path: self.path.clone() }
     }
 }
 
-/// Plays against a protocol.
+/// The FLP adversary: schedules events so that a protocol never decides.
 pub struct Adversary<P: Explored> {
     space: Space<P>,
     game: Game,
 }
 
 impl<P: Explored> Adversary<P> {
-    /// An adversary, the property whose milestones are decisions, and after how many states it gives up a question.
+    /// The milestones of `property` are the decisions. Each internal search visits about `limit` states at most.
     pub fn new(space: Space<P>, property: &'static str, limit: usize) -> Adversary<P> {
         Adversary { space, game: Game { property, limit, known: BTreeMap::new() } }
     }
 
-    /// The space in which it plays.
     pub fn space(&self) -> &Space<P> {
         &self.space
     }
 
-    /// What can be decided from each of the initial states.
+    /// Returns the valency of each initial state.
     pub fn initial(&mut self) -> Vec<Valency> {
         self.game.initial(self.space.states_mut())
     }
 
-    /// What can be decided from a state on.
     pub fn valency(&mut self, state: &[u32]) -> Valency {
         self.game.valency(self.space.states_mut(), state)
     }
 
-    /// Plays so many steps at least, to the end of a stage; or says why there is no way on.
+    /// Runs whole stages until the schedule has at least `steps` steps. Fails if it finds no bivalent continuation.
     pub fn play(&mut self, steps: usize) -> Result<Schedule, AdversaryStuck> {
         self.game.play(self.space.states_mut(), steps)
     }
 }
 
-/// The same without the protocol's types.
+/// The part of `Adversary` that is independent of the protocol's types.
 struct Game {
     property: &'static str,
-    /// So many states are gone through at most to find out what can be decided from one.
+    /// The state limit for each search.
     limit: usize,
-    /// By fingerprint.
+    /// Caches valencies by state fingerprint.
     known: BTreeMap<u64, Valency>,
 }
 
@@ -125,7 +121,7 @@ impl Game {
         space.initial().iter().map(|state| self.valency(space, state)).collect()
     }
 
-    /// What has been decided in a state.
+    /// Returns the decisions already made in a state.
     fn decided(&self, space: &StateSpace, state: &[u32]) -> Vec<u64> {
         let milestones = space.milestones(state).into_iter();
         milestones
@@ -144,13 +140,14 @@ impl Game {
         valency
     }
 
-    /// Goes through what can follow, until there are two decisions.
+    /// Explores from a state until it finds two decisions, runs out of states, or hits the limit.
     fn look(&mut self, space: &mut StateSpace, state: &[u32]) -> Valency {
         let mut decisions: BTreeSet<u64> = self.decided(space, state).into_iter().collect();
         let mut met = BTreeSet::from([space.print(state)]);
         let (mut next, mut batch) = (VecDeque::from([state.to_vec()]), Batch::default());
         let (mut is_all, mut is_deep) = (true, false);
-        // In turn from the nearest, of which one is sure to lead to a decision, and from the farthest, which may be near to one.
+        // Alternate between breadth first, which is sure to reach a decision, and depth first, which may reach one
+        // sooner.
         while decisions.len() < 2 {
             is_deep = !is_deep;
             let Some(state) = (if is_deep { next.pop_back() } else { next.pop_front() }) else { break };
@@ -203,7 +200,8 @@ impl Game {
         Ok(schedule)
     }
 
-    /// A state, and what may happen next there: in the order in which it waited before this was done, new things last.
+    /// Builds a `Stop`. Actions of `before` that are still enabled keep their order, except for `done`; the others go
+    /// last.
     fn stop(
         space: &mut StateSpace,
         state: Vec<u32>,
@@ -223,14 +221,14 @@ impl Game {
         Stop { state, waiting }
     }
 
-    /// The shortest way from a bivalent state to another on which this event comes last.
+    /// Returns the shortest path that ends with `event` and leads to a bivalent state.
     fn stage(
         &mut self,
         space: &mut StateSpace,
         from: &Stop,
         event: Intervention,
     ) -> Result<Vec<(Choice, Stop)>, AdversaryStuck> {
-        // Each state that was come to without the event, and what led to it from which.
+        // The states reached without `event`, each with its parent's index and the choice taken.
         let mut met: Vec<(Stop, Option<(usize, Choice)>)> = vec![(from.clone(), None)];
         let mut prints = BTreeSet::from([space.print(&from.state)]);
         let (mut place, mut batch) = (0, Batch::default());

@@ -1,4 +1,4 @@
-//! Questions about a scenario that is being looked at: from its beginning, or from where its run has come to.
+//! Builds a search from a scenario, starting at boot or at a point in its run.
 
 use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
 use lightcone_kit::model::{ScenarioSearch, Setup};
@@ -12,27 +12,22 @@ use lightcone_sim::time::Ns;
 
 use crate::{Model, Query, all};
 
-/// What is asked of a scenario.
+/// The options for exploring a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunQuestion {
-    /// The moment of its run to begin at; `None`: where all nodes start.
+    /// The time in the run to start from, or `None` to start from boot.
     pub at: Option<Ns>,
-    /// How many operations each client may call beyond those that its script asks for, as its workload says.
+    /// The number of workload operations that each client may call after its scripted ones.
     pub calls: u16,
-    /// What the network does.
     pub network: Network,
-    /// What may go wrong.
     pub budgets: Budgets,
-    /// What is watched.
     pub watched: Watched,
-    /// When to give up.
     pub limits: Limits,
-    /// How the search goes about it.
     pub strategy: Strategy,
 }
 
 impl RunQuestion {
-    /// What is watched, in words, where a protocol has these properties.
+    /// Describes the checked properties, given all of the protocol's `properties`.
     pub fn watched_among(&self, properties: &[&str]) -> Vec<String> {
         match &self.watched {
             Watched::All => properties.iter().map(|&name| name.to_owned()).collect(),
@@ -46,21 +41,20 @@ impl RunQuestion {
     }
 }
 
-/// What can be asked of the scenarios of a protocol.
+/// A protocol's supported checks and default search options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
-    /// The properties that are watched.
     pub properties: &'static [&'static str],
-    /// Whether clients' calls can be held to an object: [`LINEARIZABLE`], from the start on.
+    /// Whether [`LINEARIZABLE`] can be checked. That check must start from boot.
     pub has_object: bool,
-    /// The network that it is made for.
+    /// The network that the protocol is designed for.
     pub network: Network,
-    /// How many timers fire in a question that does not say it; `None`: any number. Where terms can grow without end, any
-    /// number would never come to an end.
+    /// The default limit on timer firings, or `None` for no limit. Protocols with unbounded terms need a limit for the
+    /// search to end.
     pub timers: Option<u8>,
-    /// How many operations each client calls in a question that does not say it: without any, some protocols do nothing.
+    /// The default number of operations per client. Some protocols do nothing without any.
     pub calls: u16,
-    /// Whether there is so much to go through that a first question is better about [`few`].
+    /// Whether the state space is so large that a first search should use the scenario reduced by [`few`].
     pub grows: bool,
 }
 
@@ -73,22 +67,22 @@ fn find(protocol: &str) -> Option<(&'static Model, &'static ScenarioSearch)> {
     searchable().find(|(model, _)| model.name == protocol)
 }
 
-/// What can be asked of the scenarios of a protocol; `None`: it cannot be gone through.
+/// Returns a protocol's search options, or `None` if its scenarios cannot be explored.
 pub fn askable(protocol: &str) -> Option<Capabilities> {
     let (model, &ScenarioSearch { properties, has_object, timers, calls, grows, .. }) = find(protocol)?;
     let timers = timers.or(u8::try_from(model.usual("timeouts")).ok().filter(|&most| most > 0));
     Some(Capabilities { properties, has_object, network: model.network, timers, calls, grows })
 }
 
-/// Whether a protocol keeps its promises only if messages arrive in time, so that [`ask_synchronous`] is the fair question.
+/// Returns whether a protocol is correct only with bounded delays, and so should be checked with [`ask_synchronous`].
 pub fn assumes_synchrony(protocol: &str) -> bool {
     find(protocol).is_some_and(|(model, _)| model.usual("synchronous") != 0)
 }
 
-/// So many servers show most of what can go wrong.
+/// Three servers are enough to expose most bugs.
 const FEW: u16 = 3;
 
-/// A scenario's first client and few of its servers, alone: all that they can do can be gone through.
+/// Reduces a scenario to its first client and at most three servers, so that it can be explored completely.
 pub fn few(scenario: &Scenario) -> Scenario {
     let mut few = Scenario {
         params: scenario.params.clone(),
@@ -112,14 +106,14 @@ pub fn few(scenario: &Scenario) -> Scenario {
     few
 }
 
-/// Puts a question to a scenario, or says in a sentence why it cannot be asked.
+/// Builds a search of a scenario, or returns a one-sentence error.
 pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
     query(scenario, question, false)
 }
 
 /// Like [`ask`], with bounded delays: a message arrives before any timer fires that was set after it was sent.
 ///
-/// It can be asked only from the start: at a moment of a run it is not known which timers must wait for which messages.
+/// The search must start from boot, because a run does not record which timers must wait for which messages.
 pub fn ask_synchronous(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
     query(scenario, question, true)
 }
@@ -143,7 +137,7 @@ fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> R
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
 }
 
-/// `waiting` says of each client whether a call of it is under way.
+/// `waiting` tells whether each client has a pending call.
 fn setup(
     scenario: &Scenario,
     question: &RunQuestion,
@@ -155,7 +149,7 @@ fn setup(
     let calls_of = |client: u16| {
         let mut texts = calls(scenario, NodeId::client(client), question);
         if waiting.get(usize::from(client)) == Some(&true) && !texts.is_empty() {
-            // It stands for the call that is under way.
+            // Insert a placeholder for the pending call, which counts as the client's first.
             texts.insert(0, texts[0].clone());
         }
         texts
@@ -176,7 +170,7 @@ fn setup(
     }
 }
 
-/// What is assumed, and what the question adds to it.
+/// Adds the start time and the reductions to the displayed list of assumptions.
 fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
     if let Some(at) = question.at {
         assumed.insert(0, format!("from {} ms of this run on", at.0 / 1_000_000));
@@ -190,7 +184,7 @@ fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
     assumed
 }
 
-/// Says in a sentence what cannot be asked.
+/// Rejects unsupported combinations of options.
 fn may_ask(question: &RunQuestion) -> Result<(), String> {
     may_reduce(question)?;
     if question.watched.is_only(LINEARIZABLE) && question.at.is_some() {
@@ -199,7 +193,7 @@ fn may_ask(question: &RunQuestion) -> Result<(), String> {
     Ok(())
 }
 
-/// Says in a sentence where partial-order reduction would leave nothing out; symmetry is judged where it is used.
+/// Rejects partial-order reduction if it would have no effect. Symmetry is validated when the search is created.
 fn may_reduce(question: &RunQuestion) -> Result<(), String> {
     let refused = |why: &str| Err(format!("no partial-order reduction: {why}"));
     match question {
@@ -215,7 +209,7 @@ fn may_reduce(question: &RunQuestion) -> Result<(), String> {
     }
 }
 
-/// What a client may yet call: what the script asks of it after the moment, then what its workload does.
+/// Returns a client's remaining operations: the scripted ones after the start time, then those from the workload.
 fn calls(scenario: &Scenario, client: NodeId, question: &RunQuestion) -> Vec<String> {
     let scripted = scenario.script.iter().filter(|entry| question.at.is_none_or(|at| entry.at > at));
     let mut scripted: Vec<_> = scripted

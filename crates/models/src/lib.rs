@@ -1,7 +1,8 @@
-//! The systems that can be explored by name: which protocol, of what size, on which network, and what may go wrong.
+//! Looks up explorable systems by name, and builds searches of them for the command line and the web page.
 //!
-//! A model is a protocol and a [`Question`]: settings as they are written on the command line, of which some are the model's
-//! own (`rms=3`) and the others say what may go wrong (`crashes=1`). Each stands beside its protocol, in its chapter's crate.
+//! A [`Model`] describes how to explore one protocol, and is defined next to that protocol in its chapter's crate. A
+//! [`Question`] holds the command-line settings: the model's own (`rms=3`) and the fault budgets (`crashes=1`). Read
+//! `written.rs` first, which turns such settings into a search; `from_run.rs` builds a search from a scenario.
 
 mod compat;
 mod from_run;
@@ -15,7 +16,7 @@ pub use self::compat::*;
 pub use self::from_run::{Capabilities, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 pub use self::written::ask_written;
 
-/// Every model, in the order in which it is offered.
+/// Returns all models, in display order.
 pub fn all() -> &'static [Model] {
     static ALL: LazyLock<Vec<Model>> = LazyLock::new(lightcone_protocols::models);
     &ALL

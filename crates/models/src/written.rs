@@ -1,11 +1,11 @@
-//! A question as people write it: what follows `lightcone explore`.
+//! Parses the arguments of a `lightcone explore` command.
 
 use lightcone_explore::Limits;
 
 use crate::{Query, Question, all, find};
 
-/// Puts a question such as `raft --set amnesias=1`, or says in a sentence what is wrong with it. Labs quote questions with
-/// `--set` and `--network`; the other options are the command line's alone.
+/// Builds a search from arguments such as `raft --set amnesias=1`, or returns a one-sentence error. Supports only
+/// `--set` and `--network`, the options that labs use.
 pub fn ask_written(words: &str, limits: Limits) -> Result<Query, String> {
     let mut words = words.split_whitespace();
     let name = words.next().unwrap_or_default();

@@ -1,21 +1,18 @@
-//! To which server an operation was addressed first, from the messages that its client sent, and who answered it.
+//! Finds, from a client's messages, the server that each operation was first sent to and the server that answered.
 
 use std::collections::BTreeMap;
 
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::trace::{Cause, Trace};
 
-/// Where an operation went.
 pub(super) struct Address {
-    /// The server that was asked first.
     pub(super) server: NodeId,
     /// The server whose message made the operation return, if one did.
     pub(super) answered_by: Option<NodeId>,
-    /// Whether the client's operations all went to the first server first.
+    /// Whether all of the client's operations so far went to the same server first.
     pub(super) is_loyal: bool,
 }
 
-/// Where each client has been.
 #[derive(Default)]
 pub(super) struct Addresses {
     clients: BTreeMap<NodeId, Client>,
@@ -23,22 +20,23 @@ pub(super) struct Addresses {
 
 #[derive(Default)]
 struct Client {
-    /// How many of its operations have been looked at.
+    /// The number of the client's operations processed so far.
     scanned: usize,
-    /// The server that the first of them went to first.
+    /// The first server that the client ever contacted.
     home: Option<NodeId>,
     has_changed: bool,
 }
 
 impl Addresses {
-    /// Where an operation went; `None`: to no server. Each client's must come in the order of its calls.
+    /// Returns the servers involved in an operation, or `None` if it was not sent to any. Each client's operations must
+    /// be passed in invocation order.
     pub(super) fn next(&mut self, trace: &Trace, id: OpId) -> Option<Address> {
         let lane = trace.lane(id.client)?;
         let client = self.clients.entry(id.client).or_default();
         let place = client.scanned + lane.ops[client.scanned..].iter().position(|op| op.id == id)?;
         client.scanned = place + 1;
         let op = &lane.ops[place];
-        // A client has one call under way: what is asked of it meanwhile waits until that has returned.
+        // A client has one call in flight at a time, so this one is sent only after the previous one has returned.
         let from = match place.checked_sub(1) {
             Some(before) => lane.ops[before].returned?.max(op.invoked),
             None => op.invoked,

@@ -1,4 +1,4 @@
-//! Which servers ran, which could talk with one another, and which with more than half of all.
+//! Tracks over time which servers are up, connected to each other, and part of a majority.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,32 +6,32 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
-/// A server for a while in which nothing changes.
+/// The state of a server between two changes.
 #[derive(Clone, Copy)]
 struct Server {
     is_up: bool,
-    /// One of those that it can talk with, the same for all of them.
+    /// Identifies the server's connected component, by the index of one of its members.
     side: usize,
     in_majority: bool,
 }
 
-/// Which servers a server could reach during a period.
+/// A server's connectivity throughout a period.
 pub(super) struct Connectivity {
-    /// Whether it could talk with more than half of all servers, itself included.
+    /// Whether the server was connected to a majority of the servers, counting itself.
     pub(super) in_majority: bool,
-    /// Whether it could talk with another server that was asked about.
+    /// Whether the server was connected to the `other` server passed to `Conditions::of`.
     pub(super) could_talk: bool,
 }
 
-/// What befell servers and their links in a run.
+/// The crashes and link cuts of a run.
 pub(super) struct Conditions<'a> {
     trace: &'a Trace,
     servers: Vec<NodeId>,
-    /// When something changed.
+    /// The sorted times at which a server or a link went down or came up.
     changes: Vec<Ns>,
-    /// For each server when it went down (`false`) or came up.
+    /// For each server, the times at which it went down (`false`) or came up (`true`).
     downs: Vec<Vec<(Ns, bool)>>,
-    /// From each change to the next, as far as it was asked for; 0: from the beginning to the first.
+    /// Caches the server states for each span between two changes. Span 0 ends at the first change.
     known: BTreeMap<usize, Vec<Server>>,
 }
 
@@ -46,7 +46,7 @@ impl<'a> Conditions<'a> {
         Conditions { trace, servers, changes, downs, known: BTreeMap::new() }
     }
 
-    /// How a server stood from one time to another, and to another server; `None`: it was down for some of it.
+    /// Returns the connectivity of `server` during `from..=to`, or `None` if it was down at any point.
     pub(super) fn of(&mut self, server: NodeId, other: NodeId, from: Ns, to: Ns) -> Option<Connectivity> {
         let place = |node| self.servers.iter().position(|&server| server == node);
         let (server, other) = (place(server)?, place(other)?);
@@ -67,7 +67,7 @@ impl<'a> Conditions<'a> {
         Some(stood)
     }
 
-    /// All servers from one change to the next.
+    /// Computes the state of every server in a span between two changes.
     fn during(&self, span: usize) -> Vec<Server> {
         let at = span.checked_sub(1).map_or(Ns::ZERO, |before| self.changes[before]);
         let is_up = |downs: &Vec<(Ns, bool)>| {
@@ -100,7 +100,7 @@ impl<'a> Conditions<'a> {
     }
 }
 
-/// When a server went down and came up again.
+/// Returns the times at which a server went down (`false`) or came up (`true`).
 fn downs(trace: &Trace, server: NodeId) -> Vec<(Ns, bool)> {
     let events = trace.lane(server).map_or(&[][..], |lane| &lane.events);
     let change = |kind| match kind {

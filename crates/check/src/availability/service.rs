@@ -1,4 +1,4 @@
-//! How good a service was to its clients: yield and harvest, uptime, Apdex.
+//! Quality of service as clients see it: yield, harvest, uptime and Apdex.
 
 use std::ops::Range;
 
@@ -9,27 +9,26 @@ use serde_json::Value;
 use crate::history::OpStatus;
 use crate::runs::RunHistory;
 
-/// The response that a client received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// It is done. This includes a `cas` that found another value.
+    /// The operation was executed. This includes a `cas` that found another value.
     Done,
-    /// No.
     Refused,
 }
 
 /// An operation as its client saw it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Call {
-    /// Which, as a place in the run's history.
+    /// An index into the operations of the run's history.
     pub operation: u32,
-    /// When its client was asked for it, in true time: people wait from then on.
+    /// The true time at which the operation was submitted to the client. Waiting time counts from here.
     pub at: Ns,
-    /// The client's response; `None` if there was none or the outcome is unknown.
+    /// `None` if there was no response, or the outcome is unknown.
     pub answer: Option<Answer>,
-    /// How long it waited for that, or has waited in vain up to the end of the run.
+    /// The time until the response, or until the end of the run if there was none.
     pub waited: Ns,
-    /// The share of the data that is in the answer, from 0 to 1: of `3/4: …` it is three quarters, and 1 where nothing is said.
+    /// The fraction of the data that the response covers: 0.75 for a result such as `3/4: …`, 1 for any other result,
+    /// and 0 without one.
     pub harvest: f64,
 }
 
@@ -38,13 +37,13 @@ impl Call {
         self.answer == Some(Answer::Done) && self.waited <= within
     }
 
-    /// Whether it is known what came of it within a time: the run may have ended sooner.
+    /// Whether the call got a response or has waited at least `within`. False if the run ended before either.
     fn is_over(&self, within: Ns) -> bool {
         self.answer.is_some() || self.waited >= within
     }
 }
 
-/// What clients were asked for in a window of true time, in the order in which it began.
+/// Returns the calls submitted in `window` (true time), in the order in which they began.
 pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<Call> {
     let time = |place: u32| run.history.times.get(place as usize).copied().flatten().map(Ns);
     let mut calls = Vec::new();
@@ -69,7 +68,7 @@ pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<
     calls
 }
 
-/// The share that an answer such as `3/4: 5 found` says it has.
+/// Parses the leading fraction of a result such as `3/4: 5 found`. Defaults to 1.
 fn share(result: &Value) -> f64 {
     let fraction = || {
         let (part, all) = result.as_str()?.split_once(": ")?.0.split_once('/')?;
@@ -84,20 +83,22 @@ fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
     (count > 0).then(|| sum / f64::from(count))
 }
 
-/// Yield: the share of calls that were answered in time (Fox and Brewer, *Harvest, Yield, and Scalable Tolerant Systems*, 1999,
-/// §2). `None` here and below: there is nothing to go by.
+/// Yield: the share of calls that were answered in time (Fox and Brewer, *Harvest, Yield, and Scalable Tolerant
+/// Systems*, 1999, §2). Returns `None` if no call got a response or timed out.
 pub fn answered(calls: &[Call], patience: Ns) -> Option<f64> {
     let over = calls.iter().filter(|call| call.is_over(patience));
     mean(over.map(|call| f64::from(u8::from(call.is_answered(patience)))))
 }
 
-/// Harvest: the share of the data that answers in time had in the mean (the same).
+/// Harvest: the mean fraction of the data in timely responses (Fox and Brewer 1999, §2). Returns `None` if there are
+/// none.
 pub fn harvest(calls: &[Call], patience: Ns) -> Option<f64> {
     mean(calls.iter().filter(|call| call.is_answered(patience)).map(|call| call.harvest))
 }
 
-/// Apdex: the share of calls that satisfied, answered within the target, and half of those that were tolerable, answered within
-/// four times that (*Apdex Technical Specification*, version 1.1, 2007, §4). What went wrong frustrates, however quickly.
+/// Apdex: the mean score of the calls (*Apdex Technical Specification*, version 1.1, 2007, §4). A call scores 1 if
+/// answered within `target`, 0.5 within four times `target`, and 0 if it was slower or failed. Returns `None` if no
+/// call can be scored.
 pub fn apdex(calls: &[Call], target: Ns) -> Option<f64> {
     let most = Ns(target.0.saturating_mul(4));
     let points = |call: &Call| match call {
@@ -108,8 +109,8 @@ pub fn apdex(calls: &[Call], target: Ns) -> Option<f64> {
     mean(calls.iter().filter(|call| call.is_over(most)).map(points))
 }
 
-/// Uptime: the share of equal spans, of those in which anybody called, in which at least this share of calls was answered in time.
-/// The same calls give another figure for spans of another length.
+/// Uptime: the fraction of intervals of length `span` whose yield is at least `enough`. Intervals without calls do not
+/// count. The result depends on the choice of `span`.
 pub fn uptime(calls: &[Call], span: Ns, patience: Ns, enough: f64) -> Option<f64> {
     let spans = calls.chunk_by(|one, next| one.at.0 / span.0.max(1) == next.at.0 / span.0.max(1));
     let yields = spans.filter_map(|calls| answered(calls, patience));

@@ -1,10 +1,12 @@
 //! Ordering constraints implied by the values read.
 //!
-//! Where each value of a register is written once, a read tells whose write it saw. So whatever else wrote the register before that
-//! read came before that write as well, and whatever else wrote it after that write came after the read. Each of these may
-//! bring about others; if in the end something must come before itself, there is no order. This takes polynomial time, and it is
-//! most of what goes wrong in practice (the saturation of Biswas and Enea, *On the Complexity of Checking Transactional
-//! Consistency*, 2019, section 4, for single operations). It proves no order possible, but it leaves few to be searched.
+//! If each value of a register is written once, a read identifies the write that it saw. Any other write that precedes
+//! the read must then precede that write, and any write that follows that write must follow the read. These rules are
+//! applied repeatedly, and a cycle proves that no valid order exists (the saturation of Biswas and Enea, *On the
+//! Complexity of Checking Transactional Consistency*, 2019, section 4, for single operations).
+//!
+//! This takes polynomial time and finds most violations in practice. It cannot prove that a valid order exists, but it
+//! prunes the search.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -14,29 +16,29 @@ use super::sequential::StateAfter;
 use super::table::Steps;
 use crate::judge::Budget;
 
-/// More numbers than this are not kept.
+/// The maximum size of the precedence table (nodes × chains). Beyond it, no constraints are derived.
 const MOST: usize = 20_000_000;
-/// Comparisons that take as long as a step of the search, about.
+/// The approximate number of comparisons that cost as much as one search step.
 const STEP: usize = 256;
-/// Rounds of conclusions; what would come later is left to the search.
+/// The maximum number of inference rounds. The rest is left to the search.
 const ROUNDS: u32 = 100;
 
-/// Why one call comes before another.
+/// The reason why one call precedes another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
-    /// It had ended, or its process did it first.
+    /// The first call ended before the second began, in real time or within one process.
     Ended,
-    /// The second read what the first wrote.
+    /// The second call read the value that the first wrote.
     Read,
-    /// This call read what the second wrote, and came after the first, which wrote too.
+    /// Both calls are writes. The given read follows the first, but saw the second.
     Overwrote(usize),
-    /// The first read what this call wrote, or what there was at first, and the second overwrote that.
+    /// The first call read the given write (`None`: the initial value), which the second call overwrote.
     Overwritten(Option<usize>),
-    /// What comes in first comes out first: because of these two, if it is because of any.
+    /// FIFO order of a queue. Holds the ordered pair of calls that implies this link, if any.
     Turn(Option<(usize, usize)>),
 }
 
-/// One call comes before another: places in the calls.
+/// The constraint that call `from` precedes call `to`. Both are indices into the calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Link {
     pub from: u32,
@@ -44,42 +46,42 @@ pub(super) struct Link {
     pub why: Reason,
 }
 
-/// What follows from what was read.
+/// The result of deriving ordering constraints.
 pub(super) enum Constraints {
-    /// Nothing that the search would not see at once.
+    /// No constraints were derived.
     Nothing,
-    /// Something would come before itself: the circle, and all calls that it follows from.
+    /// A cycle of constraints, and all calls that it follows from.
     Circle(Vec<Link>, Vec<u32>),
-    /// By place in the calls and by chain, how many calls of that chain come first.
+    /// For each call and chain, the number of that chain's calls that must precede the call.
     Order(Vec<u32>),
 }
 
-/// A call that takes part.
 pub(super) struct Node {
     pub call: u32,
     pub chain: usize,
-    /// Its place in the chain, from one.
+    /// The 1-based position in the chain.
     place: u32,
-    /// Whose write it saw; `None`: what there was at first.
+    /// The node whose write this call read, if known. `Some(None)` is the initial value.
     pub read_from: Option<Option<usize>>,
-    /// What comes before it, why, and in which round that was concluded.
+    /// The incoming edges: (predecessor, reason, round in which the edge was derived).
     links: Vec<(usize, Reason, u32)>,
 }
 
-/// One node comes before another, why, and since which round that is known.
+/// An edge between nodes: (from, to, reason, round in which it was derived).
 type Step = (usize, usize, Reason, u32);
 
 struct Deduction {
     nodes: Vec<Node>,
-    /// By object, and by chain that writes it, the writes in order.
+    /// The write nodes in order, grouped by object and then by chain.
     writes: BTreeMap<u32, BTreeMap<usize, Vec<usize>>>,
-    /// By node and chain, how many calls of that chain come first, itself included.
+    /// For each node and chain, the number of that chain's calls that precede the node, counting the node itself.
     first: Vec<u32>,
     width: usize,
     fifo: Fifo,
 }
 
-/// Who brings about each state of each object; only objects of which that is clear.
+/// Maps each (object, state) to the call that produces it, or to `None` for the initial state. Omits objects for which
+/// that call is not always unique.
 fn makers(
     steps: &dyn Steps,
     calls: &[Call],
@@ -108,7 +110,7 @@ fn makers(
     makers
 }
 
-/// Concludes what must come before what.
+/// Derives ordering constraints between the calls.
 pub(super) fn constraints(
     steps: &dyn Steps,
     calls: &[Call],
@@ -128,7 +130,7 @@ pub(super) fn constraints(
         let read_from = if let StateAfter::Out(thing) = fact.leaves { thing } else { fact.needs };
         makers.get(&(call.object, read_from?)).copied()
     };
-    // What was read was done, even if nobody heard of that: each such call is a chain of its own.
+    // An unacknowledged write whose value was read did take effect. Each such call gets its own chain.
     let mut spares: Vec<u32> = chains.iter().flatten().filter_map(|&at| read_from(at).flatten()).collect();
     spares.sort_unstable();
     spares.dedup();
@@ -179,14 +181,13 @@ pub(super) fn constraints(
 }
 
 impl Deduction {
-    /// The calls in their chains, with what had ended before each.
     fn new(calls: &[Call], chains: &[Vec<u32>], width: usize) -> Deduction {
         let mut nodes: Vec<Node> = Vec::new();
         let mut starts = Vec::new();
         let mut by_line: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
         for (chain, all) in chains.iter().enumerate() {
             starts.push(nodes.len());
-            // An open call of an unknown outcome has no end, and is before nothing.
+            // A call with an unknown outcome never ends, so it precedes no other call.
             if let Some(&first) = all.first().filter(|_| chain < width) {
                 by_line.entry(calls[first as usize].line).or_default().push(chain);
             }
@@ -218,7 +219,7 @@ impl Deduction {
         self.first[other * self.width + node.chain] >= node.place
     }
 
-    /// Draws conclusions until there are no more. `width` chains are those of required calls.
+    /// Derives constraints until no new ones appear. The first `width` chains hold the required calls.
     fn conclude(mut self, calls: &[Call], width: usize, budget: &mut Budget) -> Constraints {
         for round in 1..=ROUNDS {
             let links: usize = self.nodes.iter().map(|node| 1 + node.links.len()).sum();
@@ -264,7 +265,7 @@ impl Deduction {
         Constraints::Order(first)
     }
 
-    /// Works out what comes before each node, or finds a circle.
+    /// Computes each node's predecessors (`first`) in topological order, or returns a cycle.
     fn sort(&mut self) -> Result<(), Vec<Step>> {
         let count = self.nodes.len();
         let mut next = vec![Vec::new(); count];
@@ -296,9 +297,9 @@ impl Deduction {
         if sorted == count { Ok(()) } else { Err(self.circle(&left)) }
     }
 
-    /// A circle among nodes that wait for others.
+    /// Finds a cycle among the nodes that the topological sort left over.
     fn circle(&self, left: &[usize]) -> Vec<Step> {
-        // Every waiting operation waits for another waiting one, so following them backwards ends in a cycle.
+        // Every unsorted node has an unsorted predecessor, so walking backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);
         for _ in 0..self.nodes.len() {
             let waits = |&&(from, ..): &&(usize, Reason, u32)| left[from] > 0;
@@ -307,7 +308,7 @@ impl Deduction {
         self.path(start, start, u32::MAX)
     }
 
-    /// The shortest way from one node to another over links of earlier rounds.
+    /// Returns the shortest path from `start` to `end`, using only links derived before `round`.
     fn path(&self, start: usize, end: usize, round: u32) -> Vec<Step> {
         let mut after: BTreeMap<usize, Step> = BTreeMap::new();
         let mut open = VecDeque::from([end]);
@@ -331,7 +332,7 @@ impl Deduction {
         path
     }
 
-    /// All calls from which a circle follows: those on it, and those by which its links were concluded.
+    /// Returns the calls on a cycle, and the calls from which its links were derived.
     fn reasons(&self, circle: &[Step]) -> Vec<u32> {
         let mut open = circle.to_vec();
         let mut known = BTreeSet::new();
@@ -351,7 +352,6 @@ impl Deduction {
         nodes.into_iter().map(|node| self.nodes[node].call).collect()
     }
 
-    /// What follows from what is known so far.
     fn next_links(&self, calls: &[Call]) -> Vec<(usize, usize, Reason)> {
         let mut links = Vec::new();
         for (read, node) in self.nodes.iter().enumerate() {

@@ -1,12 +1,12 @@
 //! Shrinks a history to the smallest part that is still impossible.
 //!
-//! An operation is made weaker by forgetting its answer and its end: it may then take effect at any time after it began, or
-//! never. As long as no order is possible, that goes on; the operations that are left contradict each other, whatever became of
-//! all others.
+//! To *weaken* an operation is to drop its response: it may then take effect at any time after it began, or never.
+//! Operations are weakened as long as no valid order exists. The remaining ones contradict each other, regardless of
+//! the outcomes of the rest.
 //!
-//! If values repeat, every earlier write of a stale value stays, since a weakened one could take effect late. So the evidence
-//! against linearizability may start at an *anchor*: an operation after which the state is known. Operations that had ended
-//! before it began cannot matter, and are left out.
+//! If values repeat, every earlier write of a stale value stays, since a weakened one could take effect late. So the
+//! evidence against linearizability may start at an *anchor*: an operation after which the state is known. Operations
+//! that had ended before it began cannot matter, and are left out.
 
 use super::constraints::{Constraints, Link, constraints};
 use super::search::{Call, Search, SearchResult};
@@ -14,12 +14,12 @@ use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 use crate::judge::Budget;
 
-/// Evidence of at most so many operations needs no anchor.
+/// Evidence with at most this many operations needs no anchor.
 const SHORT: usize = 3;
-/// So many of the latest anchors are all tried. Beyond them, the distance doubles.
+/// The number of most recent anchors that are all tried. Older ones are tried at doubling distances.
 const NEAR_ANCHORS: usize = 16;
 
-/// Finds out with a limited effort whether calls are impossible though only some of them are required.
+/// Tests, within a budget, whether the calls still have no valid order when only some of them are required.
 struct Trial<'a> {
     steps: &'a mut dyn Steps,
     calls: &'a [Call],
@@ -28,14 +28,15 @@ struct Trial<'a> {
 }
 
 impl Trial<'_> {
-    /// False if that takes too long to find out, too: then nothing is made weaker.
+    /// Returns whether no valid order exists. Also returns false if the budget runs out, so that no call is weakened
+    /// without proof.
     fn is_impossible(&mut self, required: &[bool]) -> bool {
         let setup = 1 + self.calls.len() as u64 / 8;
         if self.budget.steps <= setup {
             return false;
         }
         self.budget.steps -= setup;
-        // No trial may eat up all that is left.
+        // A single trial must not use up the remaining budget.
         let share = self.budget.steps / 8 + 1;
         let mut mine = Budget { steps: share, ..self.budget };
         let constraints = constraints(self.steps, self.calls, self.begin, required, &mut mine);
@@ -49,7 +50,7 @@ impl Trial<'_> {
         found == SearchResult::None
     }
 
-    /// Calls that are impossible together by what was read, if that shows it.
+    /// If the ordering constraints form a cycle, returns a mask of the required calls that cause it.
     fn core(&mut self, required: &[bool]) -> Option<Vec<bool>> {
         let Constraints::Circle(_, reasons) =
             constraints(self.steps, self.calls, self.begin, required, &mut self.budget)
@@ -61,7 +62,7 @@ impl Trial<'_> {
         Some(core)
     }
 
-    /// The first end of a call with which there is no order any more.
+    /// Bisects for the position of the first response after which no valid order exists.
     fn first_end(mut self) -> u32 {
         let mut ends: Vec<u32> =
             self.calls.iter().filter(|call| call.with_answer.is_some()).map(|call| call.ended).collect();
@@ -72,11 +73,12 @@ impl Trial<'_> {
             let required: Vec<bool> = self.calls.iter().map(|call| call.ended <= end).collect();
             !self.is_impossible(&required)
         });
-        // The last one is impossible, even if it took too long to find that out again.
+        // Fall back to the last response: the whole history is known to be invalid, even if this trial ran out of
+        // budget.
         ends.get(first).or(ends.last()).copied().unwrap_or(0)
     }
 
-    /// Makes calls weaker as long as they stay impossible: the oldest first, since what happened long ago matters least.
+    /// Weakens calls as long as no valid order exists. Starts with the oldest, which matter least.
     fn shrink(&mut self, mut required: Vec<bool>) -> Vec<bool> {
         let mut size = left(&required).len().div_ceil(2);
         while size > 0 {
@@ -92,17 +94,16 @@ impl Trial<'_> {
     }
 }
 
-/// The places of what is still required.
 fn left(required: &[bool]) -> Vec<u32> {
     (0..).zip(required).filter(|&(_, &required)| required).map(|(at, _)| at).collect()
 }
 
-/// A fair price for finding out more than whether: what the verdict cost some times over, and a little.
+/// Returns the budget for finding evidence: four times the cost of the verdict plus a constant, capped at `whole`.
 fn price(spent: u64, whole: Budget) -> Budget {
     Budget { steps: (spent.saturating_mul(4)).saturating_add(200_000).min(whole.steps), ..whole }
 }
 
-/// The first end of a call with which calls are impossible.
+/// Returns the position of the first response after which no valid order exists.
 pub(super) fn first_end(
     steps: &mut dyn Steps,
     calls: &[Call],
@@ -115,15 +116,15 @@ pub(super) fn first_end(
     Trial { steps, calls, begin, budget }.first_end()
 }
 
-/// What is left of impossible calls when nothing more can be made weaker.
+/// A set of contradictory calls that could not be shrunk further.
 pub(super) struct Smallest {
-    /// Places in the calls, in the order in which they began.
+    /// Indices into the calls, in invocation order.
     pub left: Vec<u32>,
-    /// How they contradict each other, if what was read shows it.
+    /// The cycle of ordering constraints among these calls. Empty if none was found.
     pub circle: Vec<Link>,
 }
 
-/// Makes impossible calls weaker as long as they stay impossible.
+/// Shrinks an invalid history by weakening calls as long as no valid order exists.
 pub(super) fn smallest(
     steps: &mut dyn Steps,
     calls: &[Call],
@@ -133,7 +134,7 @@ pub(super) fn smallest(
 ) -> Smallest {
     let mut trial = Trial { steps, calls, begin, budget: price(spent, whole) };
     let mut required: Vec<bool> = calls.iter().map(|call| call.with_answer.is_some()).collect();
-    // What never came out of a queue is no call that could be among them: so they may not be enough.
+    // Check the core again: its cycle may rely on a value never being dequeued, which no single call shows.
     if let Some(core) = trial.core(&required).filter(|core| trial.is_impossible(core)) {
         required = core;
     }
@@ -191,7 +192,8 @@ fn anchors(steps: &dyn Steps, calls: &[Call], last: &Call) -> Vec<(u32, u32)> {
     write.into_iter().chain(spaced.map(|(_, anchor)| anchor)).collect()
 }
 
-/// The calls that can take effect after an anchor, with their places. Those that overlap it need not, and are weakened.
+/// Returns the indices and copies of the calls that can take effect after an anchor. Calls that overlap the anchor may
+/// also precede it, so they are weakened.
 fn after(calls: &[Call], anchor: u32) -> (Vec<u32>, Vec<Call>) {
     let Call { began, ended, .. } = calls[anchor as usize];
     let rest = (0_u32..).zip(calls).filter(|&(at, call)| at != anchor && call.ended >= began);

@@ -1,26 +1,26 @@
 //! Ordering constraints for a queue in which each value is enqueued once.
 //!
-//! Of two things that come out, the one that came in first comes out first, and the other way round; and what stays in came in after all
-//! that came out (after Henzinger, Sezgin and Vafeiadis, *Aspect-Oriented Linearizability Proofs*, 2013, section 3).
+//! Two dequeued values are enqueued and dequeued in the same order. A value that stays in the queue was enqueued after
+//! all dequeued values (after Henzinger, Sezgin and Vafeiadis, *Aspect-Oriented Linearizability Proofs*, 2013, section
+//! 3).
 
 use std::collections::BTreeMap;
 
 use super::constraints::{Node, Reason};
 use super::sequential::StateAfter;
 
-/// Nodes by their chain, in order.
+/// Maps each chain to its nodes, in order.
 type Chains = BTreeMap<usize, Vec<usize>>;
 
-/// One queue.
 #[derive(Default)]
 struct Queue {
-    /// What brings in a thing that comes out.
+    /// The enqueues whose value is dequeued.
     ins: Chains,
-    /// What takes a thing out.
+    /// The dequeues.
     outs: Chains,
-    /// What brings in a thing that nobody is known to take out.
+    /// The enqueues whose value is not known to be dequeued.
     stays: Vec<usize>,
-    /// Whether somebody may have taken something out, and nobody knows what.
+    /// Whether a dequeue with an unknown result may have removed a value.
     is_open: bool,
 }
 
@@ -28,12 +28,12 @@ struct Queue {
 #[derive(Default)]
 pub(super) struct Fifo {
     queues: BTreeMap<u32, Queue>,
-    /// By node, what takes out the thing that it brings in.
+    /// Maps each enqueue node to the node that dequeues its value.
     out: BTreeMap<usize, usize>,
 }
 
 impl Fifo {
-    /// `leaves` tells of a node its object and what it leaves, if that is clear.
+    /// `leaves` returns a node's object and, if known, its effect on that object.
     pub fn new(nodes: &[Node], leaves: impl Fn(&Node) -> (u32, Option<StateAfter<u32>>)) -> Fifo {
         let mut fifo = Fifo::default();
         for (number, node) in nodes.iter().enumerate() {
@@ -55,12 +55,11 @@ impl Fifo {
         fifo
     }
 
-    /// Somebody may have taken something out of an object.
+    /// Records that a dequeue with an unknown result may have removed a value from `object`.
     pub fn leave_open(&mut self, object: u32) {
         self.queues.entry(object).or_default().is_open = true;
     }
 
-    /// What follows from what is known so far.
     pub fn links(
         &self,
         nodes: &[Node],

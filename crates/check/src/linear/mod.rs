@@ -1,19 +1,18 @@
-//! Checks for a total order of one object's operations in which each returns what sequential execution would.
+//! Searches for a total order of operations in which each returns what it would in a sequential execution.
 //!
-//! - **Linearizable**: there is one that keeps real time: what had ended before another began comes before it (Herlihy and
-//!   Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). It holds of several objects if it holds
-//!   of each, so each key is judged alone.
-//! - **Sequential**: there is one that keeps the order of each process (Lamport, *How to Make a Multiprocessor Computer That
-//!   Correctly Executes Multiprocess Programs*, 1979). That is to be found for all objects together, and is NP-hard (Gibbons
-//!   and Korach, *Testing Shared Memories*, 1997): a long history may well be answered with "nobody knows".
+//! - **Linearizable**: the order respects real time, so an operation that ended before another began comes first
+//!   (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). The property is
+//!   compositional, so each key is checked separately.
+//! - **Sequential**: the order respects each process's own order (Lamport, *How to Make a Multiprocessor Computer That
+//!   Correctly Executes Multiprocess Programs*, 1979). It must cover all objects together, and finding it is NP-hard
+//!   (Gibbons and Korach, *Testing Shared Memories*, 1997), so the verdict on a long history may be unknown.
 //!
-//! An operation that failed did not take effect; what it says of a `cas`, [`objects::FailedCas`] tells. One with no known
-//! outcome may take effect at any time after it began, or never; what its process did afterwards need not wait for it.
+//! A failed operation did not take effect; for `cas`, see [`objects::FailedCas`]. An operation with an unknown outcome
+//! may take effect at any time after it began, even after later operations of its process, or never.
 //!
-//! Operations with a key are done to an object of that key. An `initial` that is written as `{key: value, …}` is then what each
-//! begins with.
+//! Each key is a separate object. An `initial` of the form `{key: value, …}` gives each object its own initial value.
 //!
-//! [`judge`] knows the types of [`Data`]; [`hold`] takes any [`Sequential`] type.
+//! [`judge`] supports the types in [`Data`]; [`hold`] takes any [`Sequential`] type.
 
 mod constraints;
 mod evidence;
@@ -45,12 +44,11 @@ use table::Steps;
 #[doc(hidden)]
 pub use crate::compat::linear::*;
 
-/// Whether this module judges a model.
 pub fn judges(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::Sequential)
 }
 
-/// Holds a history to models.
+/// Checks a history for linearizability, sequential consistency or both, as `question` requests.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let mut report = Report::default();
     for &model in &question.models {
@@ -64,7 +62,8 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
     Ok(report)
 }
 
-/// Holds a history to one model, and searches within a part of the question's budget. The evidence may take all of it.
+/// Checks a history against one model. The search is limited to `part`; minimizing the evidence may use the question's
+/// whole budget.
 pub(crate) fn hold_data(
     history: &History,
     question: &Question,
@@ -106,7 +105,8 @@ pub(crate) fn hold_data(
     }
 }
 
-/// Holds a history of an object of any type, or of one a key, to [`Model::Linearizable`] or [`Model::Sequential`].
+/// Checks a history against [`Model::Linearizable`] or [`Model::Sequential`], with `object` as the specification of
+/// each key.
 pub fn hold<S: Sequential>(
     history: &History,
     object: &S,
@@ -117,7 +117,7 @@ pub fn hold<S: Sequential>(
     hold_within(history, object, model, initial, [budget; 2])
 }
 
-/// The same with one budget for the verdict, and another for its evidence.
+/// Like `hold`, but with separate budgets for the verdict and for its evidence.
 fn hold_within<S: Sequential>(
     history: &History,
     object: &S,
@@ -166,12 +166,13 @@ fn hold_within<S: Sequential>(
 /// The combined result of one or more searches.
 enum Judgement {
     Holds(Vec<Point>),
-    /// No order is possible of the calls of this object, or of all; not even up to this end of one of them.
+    /// No valid order exists. Holds the offending object (`None`: all objects together) and, if known, the position of
+    /// the first response that makes the history invalid.
     Violated(Option<usize>, Option<u32>),
     Unknown(SearchResult),
 }
 
-/// Judges each object alone. Of several that fail, the one that fails first counts.
+/// Checks each object separately. If several fail, reports the earliest violation.
 fn each(
     parts: &mut Parts<'_, impl Sequential>,
     budget: &mut Budget,
@@ -181,7 +182,7 @@ fn each(
     let mut worst: Option<(usize, u32)> = None;
     let mut open: Vec<usize> = (0..parts.begin.len()).collect();
     let mut unknown = None;
-    // First each gets its share, so that one hard object does not hide what is wrong with another.
+    // The first pass splits the budget evenly, so that one hard object cannot hide a violation in another.
     for is_last in [false, true] {
         let mut left = Vec::new();
         for (at, &object) in open.iter().enumerate() {
@@ -228,7 +229,7 @@ fn each(
     })
 }
 
-/// Judges all objects together; before that, each alone, since that is easy and may already fail.
+/// Checks all objects together. Tries each one alone first, which is cheap and may already find a violation.
 fn together(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Judgement {
     if parts.begin.len() > 1 {
         for object in 0..parts.begin.len() {
@@ -253,7 +254,8 @@ fn together(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Judg
     }
 }
 
-/// Looks for an order of calls: at first straight on, and if that is not enough, with what must come before what.
+/// Searches for a valid order of the calls. Tries a short plain search first, then derives ordering constraints and
+/// searches again.
 fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budget) -> SearchResult {
     let required = vec![true; calls.len()];
     let search = Search::new(steps, calls, begin, &required);
@@ -270,7 +272,7 @@ fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budge
     }
 }
 
-/// When calls can have taken effect that were done in this order: as early as can be.
+/// Returns the earliest possible linearization point for each call in `order`.
 fn real_time(calls: &[Call], order: &[u32]) -> Vec<Point> {
     let mut after = 0;
     let point = |&at: &u32| {

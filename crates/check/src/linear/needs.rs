@@ -1,4 +1,4 @@
-//! Tracks the states that are still needed because a remaining result is possible in no other state.
+//! Prunes the search by tracking *needed* states: those that a remaining call requires in order to return its result.
 
 use std::collections::BTreeMap;
 
@@ -6,64 +6,63 @@ use super::search::{Call, Spare};
 use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 
-/// Nothing.
 const NONE: u32 = u32::MAX;
-/// Needed states that are looked at after a step, of an object that grows.
+/// The maximum number of a growing object's needed states that are checked after each step.
 const LOOKED_AT: usize = 32;
 
-/// At most so many pairs of a needed state and a write are compared before a search.
+/// The maximum number of (needed state, write) pairs that are compared before a search.
 const PAIRS: usize = 1 << 20;
 
-/// Stands for all states of an object that grows from which no needed state can grow. Only a write makes a difference to them.
+/// Stands for every state of a growing object that cannot grow into a needed state. Only an overwrite leads out of it.
 pub(super) const UNSEEN: u32 = u32::MAX - 1;
 
-/// How often a state of an object is still needed, and how many calls can still bring it about.
+/// For one state of an object, the numbers of remaining calls that need it and that can produce it.
 #[derive(Clone, Copy, Default)]
 struct StateDemand {
     needed: u32,
     makers: u32,
 }
 
-/// What a call does to these counts.
+/// The indices of the `Spot`s that a call needs and produces, or `NONE`.
 #[derive(Clone, Copy)]
 struct CallEffect {
     needs: u32,
     makes: u32,
-    /// What it leaves, if that does not depend on what there was.
+    /// The state that the call writes, if that is independent of the previous state.
     resets: Option<u32>,
-    /// How often it can still be done.
+    /// The number of times that the call can still be applied.
     left: u32,
 }
 
 /// An object's current value, and the values that later calls need.
 struct ObjectState {
-    /// The spot of what it holds; [`NONE`] if some call leaves more than one can name.
+    /// The index of the current state's `Spot`. `NONE` if some call's resulting state is not known in advance, as with
+    /// an append.
     now: u32,
-    /// Then, the states that are needed and their spots.
+    /// The needed states, each with the index of its `Spot`. Used only if `now` is `NONE`.
     wanted: Vec<(u32, u32)>,
-    /// Whether it grows, or begins anew, and does nothing else.
+    /// Whether the object changes only by growing or by being overwritten.
     grows: bool,
-    /// Calls to come that leave something that does not depend on what there was.
+    /// The number of remaining calls that overwrite the state.
     resets: u32,
-    /// Whether only needed states tell what it held.
+    /// Whether every call that observes the object needs one specific state.
     is_plain: bool,
-    /// Whether [`Needs::sources`] is known for its needed states.
+    /// Whether `Needs::sources` has been computed for this object.
     has_sources: bool,
 }
 
-/// What is still needed. Calls are named by their places, spares by theirs after all calls.
+/// The states that the remaining calls need. Calls are identified by index, and spares are numbered after all calls.
 pub(super) struct Needs {
     spots: Vec<StateDemand>,
     objects: Vec<ObjectState>,
     touches: Vec<CallEffect>,
-    /// By call, its object.
+    /// The object of each call.
     owners: Vec<u32>,
-    /// By spot of an object that grows, the calls that leave something from which its state can grow.
+    /// For each `Spot` of a growing object, the writes whose value can grow into that state.
     sources: Vec<Vec<usize>>,
 }
 
 impl Needs {
-    /// Counts what is needed and who makes it.
     pub fn new(
         steps: &dyn Steps,
         calls: &[Call],
@@ -132,7 +131,7 @@ impl Needs {
             if is_open {
                 kept.wanted.push((state, number));
             }
-            // Where more is left than one can name, somebody may always make a state.
+            // If resulting states are not known in advance, assume that some call can always produce this one.
             self.spots.push(StateDemand { needed: 0, makers: u32::from(is_open) });
             number
         })
@@ -154,7 +153,7 @@ impl Needs {
         CallEffect { needs: spot(needs), makes: spot(makes.filter(|_| !is_open)), resets: makes, left: 0 }
     }
 
-    /// Adds to the counts of a call; [`u32::MAX`] takes one away.
+    /// Adds to a call's counts, with wrapping: pass `u32::MAX` to subtract one.
     fn count(&mut self, object: u32, call: usize, needed: u32, makers: u32) {
         let touch = &mut self.touches[call];
         touch.left = touch.left.wrapping_add(makers);
@@ -170,9 +169,9 @@ impl Needs {
         }
     }
 
-    /// Finds out for texts that are both appended to and overwritten which writes each needed text can grow from.
+    /// Finds the writes that each needed string can grow from, for strings that are both appended to and overwritten.
     ///
-    /// Without this a search goes through all orders of concurrent appends for as long as any write is still to come.
+    /// Without this, the search tries all orders of concurrent appends as long as any write remains.
     pub fn find_sources(&mut self, steps: &dyn Steps) {
         let mut writes = vec![Vec::new(); self.objects.len()];
         for (call, (touch, &object)) in self.touches.iter().zip(&self.owners).enumerate() {
@@ -189,14 +188,14 @@ impl Needs {
         }
     }
 
-    /// The state, or [`UNSEEN`] if that stands for it.
+    /// Returns `UNSEEN` if `state` is known not to lead to any needed state, and `state` otherwise.
     pub fn merged(&self, steps: &dyn Steps, object: u32, state: u32) -> u32 {
         let is_merged = self.objects[object as usize].has_sources && self.is_unseen(steps, object, state);
         if is_merged { UNSEEN } else { state }
     }
 
-    /// Whether some state is needed more often than it can be there. A call that changes the state it needs uses that up: a
-    /// mutex cannot be acquired more often than it is free.
+    /// Returns whether some state is needed more often than it can occur. A call that changes the state it needs
+    /// consumes that state: a mutex cannot be acquired more often than it becomes free.
     pub fn is_hopeless(&self) -> bool {
         let mut used = vec![0; self.spots.len()];
         for touch in self.touches.iter().filter(|touch| touch.makes != NONE && touch.makes != touch.needs) {
@@ -212,8 +211,8 @@ impl Needs {
         self.spots.iter().zip(&is_there).zip(used).any(missing)
     }
 
-    /// Notes that a call was done, with what its object held before and holds now. Returns what is to be given to
-    /// [`Needs::undo`], and whether something is lost that is still needed.
+    /// Records that a call took `object` from state `before` to `next`. Returns the `spot` to pass to `undo`, and
+    /// whether a needed state has become unreachable.
     pub fn apply(
         &mut self,
         steps: &dyn Steps,
@@ -245,19 +244,18 @@ impl Needs {
         (spot, is_lost)
     }
 
-    /// Takes back that a call was done.
     pub fn undo(&mut self, call: usize, object: u32, spot: u32) {
         self.count(object, call, 1, 1);
         self.objects[object as usize].now = spot;
     }
 
-    /// The states of an object that grows that are still needed.
+    /// Returns the states of a growing object that are still needed.
     fn needed(&self, object: u32) -> impl Iterator<Item = &(u32, u32)> {
         let wanted = self.objects[object as usize].wanted.iter();
         wanted.filter(|&&(_, spot)| self.spots[spot as usize].needed > 0)
     }
 
-    /// Whether nobody will see that an object held this.
+    /// Returns whether no remaining call can observe that the object was in `state`.
     pub fn is_unseen(&self, steps: &dyn Steps, object: u32, state: u32) -> bool {
         let kept = &self.objects[object as usize];
         let is_seen = || self.needed(object).any(|&(needed, _)| steps.leads(state, needed));

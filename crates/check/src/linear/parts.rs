@@ -1,4 +1,4 @@
-//! A history as calls of objects.
+//! Converts a history into calls, grouped by object.
 
 use std::collections::BTreeMap;
 
@@ -12,21 +12,20 @@ use crate::history::{History, OpStatus, Operation};
 use crate::judge::BadHistory;
 use crate::model::Model;
 
-/// The calls of a history, and the objects that they are done to.
 pub(super) struct Parts<'a, S: Sequential> {
     history: &'a History,
     object: &'a S,
     pub table: Table<'a, S>,
-    /// In the order in which they began.
+    /// Sorted by invocation.
     pub calls: Vec<Call>,
-    /// By object, the places of its calls.
+    /// For each object, the indices of its calls.
     mine: Vec<Vec<u32>>,
-    /// By object, what it holds at first.
+    /// The initial state of each object.
     pub begin: Vec<u32>,
 }
 
 impl<'a, S: Sequential> Parts<'a, S> {
-    /// Reads a history. It is wrong where an operation ends before it begins, or where the type does not know it.
+    /// Converts a history. Fails if an operation ends before it begins, or if the type does not support it.
     pub fn read(
         history: &'a History,
         object: &'a S,
@@ -75,7 +74,8 @@ impl<'a, S: Sequential> Parts<'a, S> {
         Ok(parts)
     }
 
-    /// Finds out what is left of each call without its answer: until then, that is known only where there is none.
+    /// Fills in `without_answer` for successful calls, so that they can be weakened. `read` sets it only for calls with
+    /// an unknown outcome.
     pub fn forget(&mut self) -> Result<(), BadHistory> {
         for call in self.calls.iter_mut().filter(|call| call.with_answer.is_some()) {
             let operation = &self.history.operations[call.operation as usize];
@@ -89,7 +89,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
         Ok(())
     }
 
-    /// An operation with its answer, or without if there is none.
+    /// Interns an operation and returns `[with_answer, without_answer]`. At most one of the two is set.
     fn calls_of(&mut self, operation: &Operation) -> Result<[Option<u32>; 2], String> {
         let Operation { f, asked: argument, told: result, .. } = operation;
         let mut call = |answer| -> Result<Option<u32>, String> {
@@ -97,14 +97,14 @@ impl<'a, S: Sequential> Parts<'a, S> {
         };
         Ok(match operation.outcome {
             OpStatus::Ok => [call(Answer::Told(result))?, None],
-            // With an error nothing was compared.
+            // A `cas` that failed with an error compared nothing, so drop it.
             OpStatus::Fail => [call(Answer::Failed)?.filter(|_| result.is_null()), None],
             OpStatus::Unknown => [None, call(Answer::Unknown)?],
         })
     }
 
-    /// The calls of one object, as if it were the only one; with an end, what ended later is left open, and what began later
-    /// is left out.
+    /// Returns the calls on one object, renumbered as object 0. If `end` is given, drops all invocations and responses
+    /// after that position.
     pub fn of(&self, object: usize, end: Option<u32>) -> Vec<Call> {
         let end = end.unwrap_or(NEVER);
         let mine = self.mine[object].iter().map(|&at| &self.calls[at as usize]);
@@ -116,7 +116,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
     }
 }
 
-/// What an object begins with: of several, an `initial` with keys has one for each.
+/// Returns an object's initial value: its key's entry if `initial` is a map, and otherwise `initial` itself.
 fn initial_of<'v>(initial: Option<&'v Value>, key: Option<&str>) -> Option<&'v Value> {
     match (initial, key) {
         (Some(Value::Object(values)), Some(key)) => values.get(key),

@@ -1,15 +1,15 @@
-//! The search for an order of calls that explains what each returned.
+//! Searches for an order of calls that explains every result.
 //!
-//! It goes through the sets of calls that can have been done first, one call more at a time, and through no set twice with the
-//! same contents of the objects (Wing and Gong, *Testing and Verifying Concurrent Objects*, 1993, section 4, with Lowe's
-//! memory, *Testing for Linearizability*, 2017, section 3). On top of that:
+//! The search extends a prefix one call at a time, and never revisits the same set of calls with the same object states
+//! (Wing and Gong, *Testing and Verifying Concurrent Objects*, 1993, section 4, with Lowe's memoization, *Testing for
+//! Linearizability*, 2017, section 3). It adds these optimizations:
 //!
-//! - a read that can be done now is done now: later would not be better;
-//! - of equal calls, the one that must be done first goes first;
-//! - a state that some answer still needs is not left if nothing can bring it back;
-//! - texts from which no needed text can grow count as one;
-//! - a call of which nobody knows whether it was done is tried last, only if what comes next on that object would go otherwise
-//!   without it, and places that differ only in such calls count once, where fewer were spent ([`Visited`]).
+//! - A read is applied as soon as it is valid, since delaying it never helps.
+//! - Among equal calls, the one that ends first goes first.
+//! - The search does not leave a state that a remaining call needs, unless some call can restore it.
+//! - All strings that cannot grow into a needed string count as one state.
+//! - A call with an unknown outcome (a *spare*) is tried last, and only if it affects the next call on its object. A
+//!   configuration is skipped if it was already reached with fewer spares (see `Visited`).
 
 use std::collections::BTreeMap;
 
@@ -20,42 +20,40 @@ use super::table::{Fact, Steps};
 use super::visited::Visited;
 use crate::judge::Budget;
 
-/// Never: how the end of an open operation is written.
+/// The `ended` value of an operation that never returned.
 pub(super) const NEVER: u32 = u32::MAX;
-/// Nothing.
 const NONE: u32 = u32::MAX;
 
 /// An operation, as the search sees it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Call {
-    /// Its place in the history.
+    /// The index of the operation in the history.
     pub operation: u32,
-    /// Which object it is done to.
     pub object: u32,
-    /// What was done, with the answer; `None`: it is not known whether it was done.
+    /// The interned call with its result, or `None` if the outcome is unknown.
     pub with_answer: Option<u32>,
-    /// The same without the answer; `None`: without it, there is nothing to it.
+    /// The interned call without its result. `None` if such a call has no effect, or if `Parts::forget` has yet to
+    /// compute it.
     pub without_answer: Option<u32>,
     pub began: u32,
     pub ended: u32,
-    /// Calls of one line that do not overlap are done in their order: all are in one, or those of each process.
+    /// The ordering group: non-overlapping calls in one group keep their order. Linearizability uses a single group,
+    /// sequential consistency one per process.
     pub line: u32,
 }
 
-/// How a search went.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum SearchResult {
-    /// An order: places in the calls.
+    /// A valid order, as indices into the calls.
     Order(Vec<u32>),
-    /// There is none.
     None,
-    /// It would have taken more steps.
+    /// The step budget ran out.
     TooLong,
-    /// It would have taken more bytes.
+    /// The memory budget ran out.
     TooLarge,
 }
 
-/// The calls that are required, in chains of such that do not overlap.
+/// Partitions the required calls into chains of non-overlapping calls.
 pub(super) fn chains(calls: &[Call], required: &[bool]) -> Vec<Vec<u32>> {
     let mut chains: Vec<Vec<u32>> = Vec::new();
     let mut by_line: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
@@ -77,29 +75,27 @@ pub(super) fn chains(calls: &[Call], required: &[bool]) -> Vec<Vec<u32>> {
     chains
 }
 
-/// Equal calls that need not be done.
+/// A group of identical optional calls: each may or may not have taken effect.
 pub(super) struct Spare {
     pub object: u32,
     pub call: u32,
-    /// When each began, and its line; in this order.
+    /// The `(began, line, index)` of each call, in invocation order.
     pub members: Vec<(u32, u32, u32)>,
 }
 
-/// One step of the search.
 #[derive(Clone, Copy)]
 struct Move {
-    /// A chain, or a spare after all chains.
+    /// The index of a chain, or the number of chains plus the index of a spare.
     which: u32,
-    /// What its object holds afterwards.
+    /// The object's state after the move.
     next: u32,
 }
 
-/// How to take a move back.
 struct Undo {
     which: u32,
     object: u32,
     before: u32,
-    /// What [`Needs::undo`] wants.
+    /// The value to pass to `Needs::undo`.
     spot: u32,
     last: Option<(u32, u32)>,
 }
@@ -107,28 +103,29 @@ struct Undo {
 pub(super) struct Search<'a> {
     steps: &'a mut dyn Steps,
     calls: &'a [Call],
-    /// Required calls that do not overlap, in their order.
+    /// The required calls, split into sequences of non-overlapping calls.
     chains: Vec<Vec<u32>>,
     spares: Vec<Spare>,
-    /// How far each chain is; what each object holds; and, where there are several objects, the one that must come next.
+    /// The current configuration: the progress of each chain, then the state of each object. With several objects, a
+    /// last entry names the object that the next call must use.
     place: Vec<u32>,
-    /// How many of each spare were done.
+    /// The number of calls applied from each `Spare`.
     spent: Vec<u32>,
-    /// The object of the spare done last, and what it held before.
+    /// If the last move applied a spare: its object, and that object's previous state.
     last: Option<(u32, u32)>,
     left: usize,
     needs: Needs,
-    /// Whether there are several objects.
     has_several: bool,
-    /// By line, when the first call ended that is not done yet.
+    /// For each `line`, the earliest end among the required calls not yet applied.
     first_end: Vec<u32>,
-    /// By call and chain, how many calls of that chain must be done first, if anything is known of that.
+    /// For each call and chain, the number of that chain's calls that must be applied first. Empty if no constraints
+    /// were derived.
     first: Vec<u32>,
 }
 
 impl<'a> Search<'a> {
-    /// `begin` has what each object holds at first; a call is required if `required` says so, and otherwise as if nobody had
-    /// heard of its end.
+    /// `begin` holds the initial state of each object. Calls not marked in `required` are treated as if their outcome
+    /// were unknown.
     pub fn new(steps: &'a mut dyn Steps, calls: &'a [Call], begin: &[u32], required: &[bool]) -> Search<'a> {
         let chains = chains(calls, required);
         let mut spares: Vec<Spare> = Vec::new();
@@ -167,7 +164,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Takes into account what must come before what, and which writes the texts that were read have grown from.
+    /// Enables pruning by the ordering constraints in `must` and by `Needs::find_sources`.
     pub fn with(mut self, constraints: Constraints) -> Search<'a> {
         self.needs.find_sources(self.steps);
         if let Constraints::Order(first) = constraints {
@@ -176,7 +173,7 @@ impl<'a> Search<'a> {
         self
     }
 
-    /// Whether a call still has to wait for another, by what was read.
+    /// Returns whether the derived constraints still block the next call of a chain.
     fn must_wait(&self, chain: usize) -> bool {
         let width = self.chains.len();
         let Some(&at) = self.chains[chain].get(self.place[chain] as usize) else { return true };
@@ -185,12 +182,12 @@ impl<'a> Search<'a> {
         first.iter().zip(&self.place).any(|(first, done)| first > done)
     }
 
-    /// What a step costs: more where there is much to choose from.
+    /// Returns the budget cost of one step, which grows with the number of choices.
     pub fn cost(&self) -> u64 {
         1 + (self.chains.len() + self.spares.len()) as u64 / 16
     }
 
-    /// Looks for an order, and takes what it costs from the budget.
+    /// Searches for a valid order, and deducts the steps used from `budget`.
     pub fn run(mut self, budget: &mut Budget) -> SearchResult {
         if self.left == 0 {
             return SearchResult::Order(Vec::new());
@@ -248,7 +245,6 @@ impl<'a> Search<'a> {
         self.place[self.chains.len() + object as usize]
     }
 
-    /// The next call of a chain.
     fn head(&self, chain: usize) -> Option<&'a Call> {
         let calls = self.calls;
         self.chains[chain].get(self.place[chain] as usize).map(|&at| &calls[at as usize])
@@ -264,7 +260,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Adds what can be done next, the best last.
+    /// Pushes the possible next moves, the most promising last.
     fn expand(&mut self, moves: &mut Vec<Move>) {
         self.find_first_ends();
         let start = moves.len();
@@ -296,7 +292,7 @@ impl<'a> Search<'a> {
         moves[required..].sort_by_key(|mv| std::cmp::Reverse(end(mv)));
     }
 
-    /// Adds calls that need not be done and would change something.
+    /// Pushes a move for each optional call that would have an observable effect.
     fn expand_spares(&mut self, moves: &mut Vec<Move>) {
         for at in 0..self.spares.len() {
             let Spare { object, call, ref members } = self.spares[at];
@@ -317,12 +313,12 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether a call would leave the same if the spare before it had not been done: then that was for nothing.
+    /// Returns whether `call` would also lead to `next` without the preceding spare, which makes that spare redundant.
     fn is_same_without(&mut self, call: u32, next: u32) -> bool {
         self.last.is_some_and(|(object, before)| self.step(object, before, call) == Some(next))
     }
 
-    /// What an object holds after a call; `None`: the call cannot be done in this state.
+    /// Returns the object's state after a call, or `None` if the call is invalid in `state`.
     fn step(&mut self, object: u32, state: u32, call: u32) -> Option<u32> {
         let next = match state {
             UNSEEN => match self.steps.fact(call) {
@@ -335,7 +331,7 @@ impl<'a> Search<'a> {
         Some(if next == state { state } else { self.needs.merged(self.steps, object, next) })
     }
 
-    /// Does a call. Tells how to take it back, and whether a state is lost that is still needed.
+    /// Applies a move. Returns its undo record, and whether a needed state has become unreachable.
     fn make(&mut self, Move { which, next }: Move) -> (Undo, bool) {
         let chain = which as usize;
         let (call, object, is_spare) = match chain.checked_sub(self.chains.len()) {
@@ -378,7 +374,8 @@ impl<'a> Search<'a> {
         self.write_last();
     }
 
-    /// With several objects, what may come next is part of a place: after a spare, only its object.
+    /// With several objects, stores the last spare's object in the configuration, since the next call must use that
+    /// object.
     fn write_last(&mut self) {
         if self.has_several {
             let last = self.last.map_or(NONE, |(object, _)| object);
@@ -388,7 +385,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The calls that were done, in order. Which of equal spares it was is settled here: the first that can be.
+    /// Converts the moves into call indices. Among identical spares, picks the first eligible one.
     fn order(&mut self, made: &[Undo]) -> Vec<u32> {
         self.place[..self.chains.len()].fill(0);
         let mut done = vec![Vec::new(); self.spares.len()];

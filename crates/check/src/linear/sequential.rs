@@ -4,11 +4,11 @@ use std::hash::Hash;
 
 use serde_json::Value;
 
-/// A sequential type: all that it takes to judge histories of one's own objects.
+/// The sequential specification of a data type. Implement it to check histories of your own objects.
 ///
 /// ```
 /// use lightcone_check::linear::{Answer, Sequential, hold};
-/// use lightcone_check::{Budget, History, Model, OpStatus, Operation};
+/// use lightcone_check::{Budget, History, Model, Operation, Outcome};
 /// use serde_json::Value;
 ///
 /// /// A machine at the baker's: each `take` gets the next number.
@@ -44,7 +44,7 @@ use serde_json::Value;
 ///     key: None,
 ///     asked: Value::Null,
 ///     told: 1.into(),
-///     outcome: OpStatus::Ok,
+///     outcome: Outcome::Ok,
 ///     began,
 ///     ended: Some(began + 1),
 /// };
@@ -58,75 +58,74 @@ use serde_json::Value;
 /// # Ok::<(), lightcone_check::BadHistory>(())
 /// ```
 pub trait Sequential {
-    /// What it holds between two calls.
+    /// The object's state between two calls.
     type State: Clone + Eq + Hash;
-    /// A call together with what it returned, as far as that is known.
+    /// A call, together with its result if that is known.
     type Call: Eq + Hash;
 
-    /// What it holds at the beginning; `None`: what is usual. An error says what would be right.
+    /// Returns the initial state, or the type's default if `initial` is `None`. An error message should describe the
+    /// expected form.
     fn begin(&self, initial: Option<&Value>) -> Result<Self::State, String>;
 
-    /// An operation of a history as a call. `None` if it neither changes anything nor tells anything: a read to which nobody
-    /// knows the answer. An error says what would be right.
+    /// Converts an operation into a call. Returns `None` if the operation neither changes nor reveals the state, such
+    /// as a read without a response. An error message should describe the expected form.
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Self::Call>, String>;
 
-    /// What the object holds after a call; `None` if the call cannot have returned what it did.
+    /// Returns the state after a call, or `None` if the call's result is impossible in `state`.
     fn apply(&self, state: &Self::State, call: &Self::Call) -> Option<Self::State>;
 
-    /// Facts known about a call before its place in the order is fixed. It makes judging faster and changes no verdict.
+    /// Returns facts about a call that hold in every state. Only speeds up the search, and changes no verdict.
     fn hint(&self, _: &Self::Call) -> Hint<Self::State> {
         Hint::default()
     }
 
-    /// Whether calls with [`StateAfter::More`] can lead from one state to another: whether a text can grow into another. It makes
-    /// judging faster and changes no verdict.
+    /// Returns whether calls with [`Leaves::More`] can lead from one state to another, as appends extend a string. Only
+    /// speeds up the search, and changes no verdict.
     fn leads(&self, _from: &Self::State, _to: &Self::State) -> bool {
         true
     }
 
-    /// Bytes that a state takes, about.
+    /// Returns the approximate size of a state in bytes.
     fn size(&self, _: &Self::State) -> usize {
         size_of::<Self::State>()
     }
 }
 
-/// What became of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer<'a> {
-    /// It was done and returned this.
+    /// The operation succeeded with this result.
     Told(&'a Value),
-    /// It was refused and changed nothing.
+    /// The operation failed and changed nothing.
     Failed,
-    /// Nobody knows: it may be done at any time, or never.
+    /// The operation may take effect at any time, or never.
     Unknown,
 }
 
 /// Facts about a call that hold in every state of the object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint<S> {
-    /// The only state in which it can have returned what it did.
+    /// The only state in which the call's result is possible, if there is just one.
     pub needs: Option<S>,
-    /// What it leaves.
     pub leaves: StateAfter<S>,
 }
 
-/// What a call leaves.
+/// The effect of a call on the state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateAfter<S> {
-    /// That depends.
+    /// The effect is unspecified.
     Any,
-    /// What there was and something more; it can always be done.
+    /// Adds to the state, as an append does. Valid in every state.
     More,
-    /// What there was with one thing more, in an object where what comes in first comes out first. This is the state that holds
-    /// that thing alone; nothing is in it at the beginning.
+    /// Enqueues an element in an initially empty FIFO queue. The element is given as the state that holds only that
+    /// element.
     In(S),
-    /// What there was without its first thing, in the same way; `None`: nobody knows what that was.
+    /// Dequeues from a FIFO queue. The element is given as for `In`, or is `None` if unknown.
     Out(Option<S>),
-    /// What there was.
+    /// Leaves the state unchanged.
     Same,
-    /// This.
+    /// Sets the state to this value.
     This(S),
-    /// This, or what there was.
+    /// Either sets the state to this value or leaves it unchanged.
     Maybe(S),
 }
 

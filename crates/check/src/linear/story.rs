@@ -1,4 +1,4 @@
-//! Why no order works, in a sentence.
+//! Explains in a sentence why no valid order exists.
 
 use serde_json::Value;
 
@@ -10,10 +10,10 @@ use crate::model::Model;
 use crate::value::Notation;
 use crate::verdict::{Edge, Evidence, Relation};
 
-/// Operations named one by one in a sentence; more would not be read.
+/// The maximum number of operations listed in one sentence.
 const NAMED: usize = 8;
 
-/// What is wrong with calls of which nothing can be left out.
+/// Builds the evidence for a minimal set of contradictory calls.
 pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, model: Model) -> Evidence {
     let place = |at: u32| calls[at as usize].operation;
     let operations: Vec<u32> = smallest.left.iter().map(|&at| place(at)).collect();
@@ -40,7 +40,7 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
     Evidence { anomaly, text, operations, cycle: smallest.circle.iter().map(edge).collect() }
 }
 
-/// A phenomenon by its name, and the sentence.
+/// An anomaly's name, and the sentence that describes it.
 type Phenomenon = (&'static str, String);
 
 struct Story<'a> {
@@ -51,12 +51,12 @@ struct Story<'a> {
     is_real: bool,
 }
 
-/// Whether an operation returned what a register or text holds.
+/// Returns whether an operation is a successful read of a register or string.
 fn is_read(operation: &Operation) -> bool {
     matches!(&*operation.f, "read" | "get") && operation.outcome == OpStatus::Ok && !operation.told.is_array()
 }
 
-/// What an operation leaves in a register if it takes effect.
+/// Returns the value that an operation writes if it takes effect.
 fn written(operation: &Operation) -> Option<&Value> {
     match &*operation.f {
         "write" | "put" => Some(&operation.asked),
@@ -83,7 +83,7 @@ fn object(operation: &Operation) -> String {
 }
 
 impl Story<'_> {
-    /// A value as it stands in a sentence.
+    /// Formats a value for a sentence, truncated to 40 characters.
     fn shown(&self, value: &Value) -> String {
         let text = self.notation.show(value);
         match text.char_indices().nth(40) {
@@ -93,7 +93,7 @@ impl Story<'_> {
         }
     }
 
-    /// What was read, with the name of the object: `x = 1`.
+    /// Formats a read's result with the object's name: `x = 1`.
     fn found(&self, read: &Operation) -> String {
         match (read.key.as_ref().map(|_| object(read)), &read.told) {
             (Some(key), Value::Null) => format!("nothing in {key}"),
@@ -116,12 +116,12 @@ impl Story<'_> {
         self.history.operations.iter().filter(wrote)
     }
 
-    /// Whether somebody appended to what was read: then it need not have been written as a whole.
+    /// Returns whether the read's key was ever appended to. If so, the value need not come from a single write.
     fn was_appended_to(&self, read: &Operation) -> bool {
         self.history.operations.iter().any(|one| one.f == "append" && one.key == read.key)
     }
 
-    /// One read that is wrong whatever else happened.
+    /// Describes a single read that is invalid regardless of the other results.
     fn impossible_read(&self) -> Option<Phenomenon> {
         let [read] = self.witnesses[..] else { return None };
         if !is_read(read) {
@@ -143,7 +143,7 @@ impl Story<'_> {
         })
     }
 
-    /// A read of something old: all others of these operations show the same, but for one that shows something newer.
+    /// Describes a stale read. Applies if exactly one other witness shows a different value, and precedes the read.
     fn old_read(&self) -> Option<Phenomenon> {
         let (&read, others) = self.witnesses.split_last()?;
         let shows_it = |one: &Operation| {
@@ -187,7 +187,7 @@ impl Story<'_> {
         Some((name, format!("{client} read {} after {after}, and {again}.", self.found(read))))
     }
 
-    /// A `cas` that succeeded although an earlier operation had left another value.
+    /// Describes a `cas` that succeeded although an earlier operation had left another value.
     fn wrong_cas(&self) -> Option<String> {
         let [earlier, cas] = self.witnesses[..] else { return None };
         let (value, from, to) = (value_after(earlier)?, cas.asked.get(0)?, value_after(cas)?);
@@ -216,7 +216,7 @@ impl Story<'_> {
         Some(format!("{}, which is impossible{}. ", self.sentence(last), value.unwrap_or_default()))
     }
 
-    /// Two reads of a text that has grown in two ways.
+    /// Describes two reads of an appended string, neither of which can have grown into the other.
     fn two_texts(&self) -> Option<Phenomenon> {
         let [one, other] = self.witnesses[..] else { return None };
         (is_read(one) && is_read(other) && one.key == other.key && self.was_appended_to(one)).then(|| {
@@ -227,7 +227,7 @@ impl Story<'_> {
         })
     }
 
-    /// Two that both changed the same value.
+    /// Describes a lost update: two successful `cas` operations from the same value.
     fn same_change(&self) -> Option<Phenomenon> {
         let changes = |one: &&&Operation| one.f == "cas" && one.outcome == OpStatus::Ok;
         let changed: Vec<&&Operation> = self.witnesses.iter().filter(changes).collect();
@@ -245,7 +245,7 @@ impl Story<'_> {
         })
     }
 
-    /// More that hold a mutex than can.
+    /// Describes a mutex with more than one holder.
     fn holders(&self) -> Option<Phenomenon> {
         let last = self.witnesses.last()?;
         if self.witnesses.iter().any(|one| one.f != "acquire" || one.key != last.key) {
@@ -266,7 +266,7 @@ impl Story<'_> {
         Some(("two-holders", text))
     }
 
-    /// Any operations, one after the other. Of many, the last are named.
+    /// The fallback description: lists the last `NAMED` witnesses in order.
     fn all(&self) -> String {
         let mut text = String::from("No order explains all that was returned: ");
         let (earlier, named) = self.witnesses.split_at(self.witnesses.len().saturating_sub(NAMED));
@@ -286,7 +286,7 @@ impl Story<'_> {
         text + "."
     }
 
-    /// Why one operation must come before another.
+    /// Explains why `from` must precede `to`.
     fn edge(
         &self,
         from: &Operation,
@@ -317,7 +317,7 @@ impl Story<'_> {
         }
     }
 
-    /// What somebody did, and what came of it.
+    /// Describes an operation and its result in a clause.
     fn sentence(&self, operation: &Operation) -> String {
         let (client, object) = (self.history.client(operation), object(operation));
         let argument = || self.shown(&operation.asked);

@@ -1,4 +1,4 @@
-//! A transition table over numbered states and calls, computed once.
+//! A memoized transition table over interned states and calls.
 
 use std::hash::{BuildHasher, Hash};
 
@@ -7,16 +7,16 @@ use hashbrown::HashTable;
 
 use super::sequential::{Sequential, StateAfter};
 
-/// Any fixed number: what is found does not depend on it.
+/// An arbitrary hash seed. Results do not depend on it.
 const SEED: u64 = 0x51_7c_c1_b7_27_22_0a_95;
-/// No state: the call cannot have been done.
+/// Marks an invalid transition in the table.
 const NOT: u32 = u32::MAX;
 
 pub(super) fn hash_of(item: &(impl Hash + ?Sized)) -> u64 {
     FixedState::with_seed(SEED).hash_one(item)
 }
 
-/// Things kept once, numbered in the order in which they came.
+/// Stores each distinct item once, numbered in insertion order.
 pub(super) struct Interner<T> {
     items: Vec<T>,
     table: HashTable<u32>,
@@ -29,7 +29,7 @@ impl<T> Default for Interner<T> {
 }
 
 impl<T: Hash + Eq> Interner<T> {
-    /// The number of a thing, and whether it is new.
+    /// Interns an item. Returns its number, and whether it is new.
     pub fn number(&mut self, item: T) -> (u32, bool) {
         let hash = hash_of(&item);
         if let Some(&number) = self.table.find(hash, |&number| self.items[number as usize] == item) {
@@ -47,34 +47,33 @@ impl<T: Hash + Eq> Interner<T> {
     }
 }
 
-/// What a [`super::Hint`] says, in numbers.
+/// A `Hint` with interned states.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Fact {
     pub needs: Option<u32>,
     pub leaves: StateAfter<u32>,
 }
 
-/// A sequential type, seen from the search: numbers only.
+/// The search's view of a sequential type, with states and calls interned as numbers.
 pub(super) trait Steps {
-    /// The state after a call in a state; `None` if it cannot have been done there.
+    /// Returns the state after a call, or `None` if the call is invalid in `state`.
     fn step(&mut self, state: u32, call: u32) -> Option<u32>;
-    /// What is known of a call in any state.
     fn fact(&self, call: u32) -> Fact;
-    /// Whether calls that leave more can lead from one state to another.
+    /// Returns whether calls with `Leaves::More` can lead from one state to another.
     fn leads(&self, from: u32, to: u32) -> bool;
-    /// Bytes held, about.
+    /// Returns the approximate memory use.
     fn bytes(&self) -> u64;
 }
 
-/// The states and calls met so far.
+/// The states, calls and transitions encountered so far.
 pub(super) struct Table<'a, S: Sequential> {
     object: &'a S,
     states: Interner<S::State>,
     calls: Interner<S::Call>,
     facts: Vec<Fact>,
-    /// By state and call, what follows.
+    /// Caches the next state, keyed by `state << 32 | call`.
     next: HashTable<(u64, u32)>,
-    /// Of all states.
+    /// The approximate total size of the interned states.
     bytes: u64,
 }
 
@@ -90,7 +89,6 @@ impl<'a, S: Sequential> Table<'a, S> {
         }
     }
 
-    /// The number of a state.
     pub fn state(&mut self, state: S::State) -> u32 {
         let size = self.object.size(&state) as u64;
         let (number, is_new) = self.states.number(state);
@@ -100,7 +98,6 @@ impl<'a, S: Sequential> Table<'a, S> {
         number
     }
 
-    /// The number of a call.
     pub fn call(&mut self, call: S::Call) -> u32 {
         let hint = self.object.hint(&call);
         let (number, is_new) = self.calls.number(call);

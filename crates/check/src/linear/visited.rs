@@ -4,21 +4,21 @@ use hashbrown::HashTable;
 
 use super::table::hash_of;
 
-/// The end of a list.
+/// Marks the end of a linked list in `Visited::spent`.
 const END: u32 = u32::MAX;
 
-/// Places: what has been done and what the objects hold, and which optional calls were spent on getting there.
+/// The visited configurations (`places`), each with the optional calls spent on reaching it.
 ///
-/// Who has spent less can do whatever else who has spent more can: so of places that differ in that alone, only those count of
-/// which none is contained in another.
+/// Spending fewer optional calls only leaves more choices. So a visit is redundant if an earlier one reached the same
+/// configuration with a subset of its optional calls.
 pub(super) struct Visited {
-    /// Numbers in a place, and in what was spent.
+    /// The lengths of one `place` slice and one `spent` slice.
     width: (usize, usize),
     places: Vec<u32>,
     table: HashTable<u32>,
-    /// By place, the last entry in `spent`.
+    /// For each configuration, its latest entry in `spent`.
     last: Vec<u32>,
-    /// The entry before, and what was spent.
+    /// Flattened linked lists. Each entry is the index of the previous entry, followed by the counts of spent calls.
     spent: Vec<u32>,
 }
 
@@ -28,7 +28,7 @@ impl Visited {
         Visited { width: (place, spent), places, table: HashTable::new(), last, spent: list }
     }
 
-    /// Notes a place. Tells whether it leads anywhere new, and how many entries that took to find out.
+    /// Records a visit. Returns whether it is worth exploring, and the number of entries scanned.
     pub fn visit(&mut self, place: &[u32], spent: &[u32]) -> (bool, u64) {
         let (wide, list) = self.width;
         let at = |places: &[u32], number: u32| {
@@ -68,7 +68,7 @@ impl Visited {
         (true, looked)
     }
 
-    /// Bytes held, about.
+    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (4 * (self.places.capacity() + self.last.capacity() + self.spent.capacity())
             + 5 * self.table.capacity()) as u64

@@ -18,7 +18,7 @@ use super::sources::contradiction;
 /// The budget for shrinking a contradiction; most are small already.
 const BUDGET: Budget = Budget { steps: 2_000_000, bytes: 1 << 26 };
 
-/// Why operations contradict a rule.
+/// Builds the evidence that `operations` violate `rule`.
 pub(super) fn of(
     history: &History,
     registers: &Registers,
@@ -62,7 +62,8 @@ pub(super) fn of(
     }
 }
 
-/// Takes away whatever is not needed, much at a time first: reads, then writes that nobody is left to read.
+/// Removes operations that the contradiction does not need, in chunks of halving size: first reads, then writes that
+/// are no longer read.
 fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) -> Registers {
     let mut meter = Meter::new(BUDGET);
     for is_write in [false, true] {
@@ -85,7 +86,7 @@ fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) ->
     registers.only(&operations)
 }
 
-/// A circle in which what one client did one after another is one step, and that ends with what cannot be.
+/// Rotates a cycle so that it ends with the impossible observation, and merges consecutive session steps.
 fn together(mut circle: Vec<Step>) -> Vec<Step> {
     let ends = |why: Reason| match why {
         Reason::Session => 0,
@@ -107,7 +108,7 @@ fn together(mut circle: Vec<Step>) -> Vec<Step> {
     steps
 }
 
-/// Says what operations did. They are places in the history.
+/// Describes operations in prose. Operations are given as indices into the history.
 struct OpFormatter<'a> {
     history: &'a History,
     notation: Notation,
@@ -135,7 +136,7 @@ impl OpFormatter<'_> {
         }
     }
 
-    /// `wrote 1 to x`, `read 1 from x`.
+    /// Returns a phrase such as `wrote 1 to x` or `read 1 from x`.
     fn access_text(&self, place: u32) -> String {
         let (value, key) = (self.value(place), self.key(place));
         if writes(self.operation(place)) == Some(true) {
@@ -199,7 +200,7 @@ impl OpFormatter<'_> {
         Edge { from, to, relation, key, text }
     }
 
-    /// What is wrong, in a sentence or two.
+    /// Summarizes the violation in a sentence or two.
     fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[Step], operations: &[u32]) -> String {
         let reader = circle.iter().find_map(|step| match step.why {
             Reason::Seen { read, .. } => Some(read),
@@ -250,7 +251,7 @@ impl OpFormatter<'_> {
     }
 }
 
-/// What a session guarantee would have promised, if it is a single one.
+/// Returns a sentence that states the violated guarantee, for monotonic reads and read-your-writes. Empty otherwise.
 fn missed(guarantees: Guarantees) -> &'static str {
     match guarantees {
         Guarantees { monotonic_reads: true, monotonic_writes: false, writes_follow_reads: false, .. } => {

@@ -4,19 +4,19 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::meter::{Exhausted, Meter};
 
-/// Why one operation is before another.
+/// The reason why one operation precedes another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
-    /// One client did both.
+    /// One client issued both operations, in this order.
     Session,
-    /// The second read what the first wrote.
+    /// The second operation read the value that the first wrote.
     Read,
-    /// A client read what the first wrote, and wrote the second after that.
+    /// A client saw the first write in `read`, and then issued the second write.
     WroteAfter { read: u32 },
-    /// A client that had seen the first read what the second wrote: the second is the younger. What the client had seen follows from
-    /// the first `known` steps of the graph.
+    /// A client had seen the first write when `read` returned the second, so the second is newer. The graph's first
+    /// `known` steps show that the client had seen the first write.
     Seen { read: u32, known: u32 },
-    /// The first read what was there at the beginning, so the second had not been written yet.
+    /// The first operation read the initial value, so it precedes the second, a write.
     Unwritten,
 }
 
@@ -27,13 +27,13 @@ pub(super) struct Step {
     pub why: Reason,
 }
 
-/// A set of operations for each node: those before it.
+/// For each node, a bit set of the operations that precede it.
 pub(super) struct Pasts {
     words: usize,
     rows: Vec<u64>,
-    /// What sets were before steps were supposed, by node.
+    /// The original rows of the nodes that tentative steps have changed, for rollback.
     saved: BTreeMap<u32, Vec<u64>>,
-    /// Nodes that have something new to hand on.
+    /// Nodes whose changes have yet to be propagated to their successors.
     news: BTreeSet<u32>,
 }
 
@@ -46,7 +46,8 @@ impl Pasts {
         self.row(node)[operation as usize / 64] >> (operation % 64) & 1 == 1
     }
 
-    /// Adds operations to those before a node; whether any was new.
+    /// Adds operations to a node's past, and returns whether any was new. If `is_tried`, saves the old row for
+    /// rollback.
     fn add(&mut self, node: u32, operations: &[u64], is_tried: bool) -> bool {
         let row = &mut self.rows[node as usize * self.words..][..self.words];
         if row.iter().zip(operations).all(|(had, new)| new & !had == 0) {
@@ -60,12 +61,14 @@ impl Pasts {
     }
 }
 
-/// Nodes are operations, and perhaps as many again: what the operation's client had seen by then.
+/// A graph with one node per operation. Optionally, a second node per operation stands for its client's view at that
+/// point.
 #[derive(Clone)]
 pub(super) struct Graph {
     operations: usize,
     pub steps: Vec<Step>,
-    /// Of each node the last step that leaves it, and of each step the one before it that leaves the same node.
+    /// Linked adjacency lists: `last` holds each node's latest outgoing step, and `earlier` links each step to the
+    /// previous one from the same node.
     last: Vec<u32>,
     earlier: Vec<u32>,
 }
@@ -83,12 +86,12 @@ impl Graph {
         self.steps.push(Step { from, to, why });
     }
 
-    /// Where a client's sight is kept: the node for what it had seen when it did an operation.
+    /// Returns the node for the client's view at the time of an operation.
     pub fn sight(&self, operation: u32) -> u32 {
         operation + (self.last.len() - self.operations) as u32
     }
 
-    /// The operation that a node is about.
+    /// Returns the operation that a node belongs to.
     pub fn operation(&self, node: u32) -> u32 {
         node % self.operations as u32
     }
@@ -100,7 +103,8 @@ impl Graph {
         })
     }
 
-    /// The nodes, each after those before it; then those that are in a circle or after one, and how many are not.
+    /// Sorts the nodes topologically, and appends those that are on or after a cycle. Also returns the length of the
+    /// sorted prefix.
     fn sorted(&self) -> (Vec<u32>, usize) {
         let mut entering = vec![0_u32; self.last.len()];
         for step in &self.steps {
@@ -123,7 +127,7 @@ impl Graph {
         (sorted, at)
     }
 
-    /// What is before each node, itself included where there is a circle.
+    /// Computes the transitive predecessors of each node. A node on a cycle precedes itself.
     pub fn pasts(&self, meter: &mut Meter) -> Result<Pasts, Exhausted> {
         let words = self.operations.div_ceil(64);
         meter.hold(self.last.len() * words * 8)?;
@@ -145,7 +149,7 @@ impl Graph {
         Ok(pasts)
     }
 
-    /// Whatever is before a node, and the node, is before those that come next. Names those for which that is new.
+    /// Adds a node and its past to the pasts of its successors. Calls `on_change` for each successor that changed.
     fn propagate(&self, node: u32, pasts: &mut Pasts, is_tried: bool, mut on_change: impl FnMut(u32)) {
         let mut row = pasts.row(node).to_vec();
         if (node as usize) < self.operations {
@@ -159,14 +163,14 @@ impl Graph {
         }
     }
 
-    /// Adds a step until [`Graph::forget`]; what follows from it is in the pasts after [`Graph::settle`].
+    /// Adds a tentative step. `settle` propagates its consequences, and `forget` removes it.
     pub fn suppose(&mut self, step: Step, pasts: &mut Pasts) {
         self.add(step.from, step.to, step.why);
         pasts.news.insert(step.from);
     }
 
-    /// Puts what follows from supposed steps into the pasts of operations up to one. Later ones can wait: much more may follow for them
-    /// until somebody asks. Whether there was news for any that was looked at already: one up to `looked`.
+    /// Propagates tentative steps to the pasts of operations up to `last`. Later operations are deferred, to batch
+    /// their updates. Returns whether the past of any operation up to `looked` changed.
     pub fn settle(
         &self,
         last: u32,
@@ -189,7 +193,7 @@ impl Graph {
         Ok(is_new)
     }
 
-    /// Takes back all steps but the first, which were not just supposed.
+    /// Removes the tentative steps, keeping the first `known` steps, and restores the pasts.
     pub fn forget(&mut self, known: usize, pasts: &mut Pasts) {
         while self.steps.len() > known
             && let (Some(step), Some(earlier)) = (self.steps.pop(), self.earlier.pop())
@@ -202,7 +206,7 @@ impl Graph {
         }
     }
 
-    /// A circle, if there is one; a short one, if there are few nodes to begin with.
+    /// Returns a cycle, if any. It is the shortest one if at most 64 nodes are on or after a cycle.
     pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<Step>>, Exhausted> {
         meter.spend(self.steps.len() + self.last.len())?;
         let (sorted, fine) = self.sorted();
@@ -214,7 +218,7 @@ impl Graph {
                 before[self.steps[step as usize].to as usize] = from;
             }
         }
-        // Each has a predecessor in the set, so following predecessors leads to a cycle.
+        // Each node in `left` has a predecessor in `left`, so following predecessors leads to a cycle.
         for _ in left {
             node = before[node as usize];
         }
@@ -231,7 +235,7 @@ impl Graph {
         Ok(shortest)
     }
 
-    /// A shortest way of one step or more that uses only the first steps.
+    /// Returns a shortest non-empty path that uses only the graph's first `known` steps.
     pub fn path(
         &self,
         from: u32,
@@ -266,13 +270,13 @@ impl Graph {
         Ok(Some(path))
     }
 
-    /// The operations that make some steps what they are: without any other, the steps would be there as well.
+    /// Returns a set of operations that suffices to derive `steps`.
     pub fn reasons(&self, steps: &[Step], meter: &mut Meter) -> Result<BTreeSet<u32>, Exhausted> {
         let mut operations = BTreeSet::new();
         let mut explained = BTreeSet::new();
         let mut left = steps.to_vec();
         while let Some(Step { from, to, why }) = left.pop() {
-            // What a client did between two things that it did is no reason.
+            // Session order is transitive, so a session's intermediate operations are not needed.
             if why != Reason::Session {
                 operations.extend([self.operation(from), self.operation(to)]);
             }

@@ -2,17 +2,15 @@
 
 use crate::judge::Budget;
 
-/// The budget is used up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Exhausted {
     Steps,
     Bytes,
 }
 
-/// How many words of sets of operations are scanned in the time that a step of a search takes.
+/// The number of bit-set words whose scan costs as much as one search step.
 const WORDS: u64 = 64;
 
-/// Counts what is left of a budget.
 pub(super) struct Meter {
     budget: Budget,
     words: u64,
@@ -23,18 +21,18 @@ impl Meter {
         Meter { budget, words: budget.steps.saturating_mul(WORDS) }
     }
 
-    /// Goes through some words.
+    /// Charges the budget for scanning `words` bit-set words.
     pub fn spend(&mut self, words: usize) -> Result<(), Exhausted> {
         self.words = self.words.checked_sub(words as u64).ok_or(Exhausted::Steps)?;
         Ok(())
     }
 
-    /// Whether so much memory may be held at a time.
+    /// Fails if `bytes` exceeds the memory budget.
     pub fn hold(&self, bytes: usize) -> Result<(), Exhausted> {
         if bytes as u64 > self.budget.bytes { Err(Exhausted::Bytes) } else { Ok(()) }
     }
 
-    /// The reason, in a clause.
+    /// Returns a clause that says which limit was exceeded.
     pub fn reason(&self, spent: Exhausted) -> String {
         match spent {
             Exhausted::Steps => format!("it takes more than {} steps to find out", self.budget.steps),

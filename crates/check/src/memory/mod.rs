@@ -1,12 +1,16 @@
-//! Registers, judged by an order for each process: causal consistency in its three forms, PRAM, and the session guarantees.
+//! Checks register histories against the three forms of causal consistency, PRAM, and the session guarantees.
 //!
-//! Nobody needs to agree on one order of everything here, so a history is not explained by one. The question is whether
-//! each client could see what it saw, given what it had seen before; `rules` says how, model by model, with its sources.
-//! That is decided in polynomial time where it is known which write each read saw. Where a value was written more than once
-//! to a key it is not, and any choice will do that explains the history: `sources` searches for one, within the budget.
+//! These models need no single total order. Instead, each client's reads must be consistent with its earlier
+//! observations; `rules` has the definitions and citations. The check takes polynomial time if it is known which write
+//! each read saw. If a value was written to a key more than once, `sources` searches within the budget for an
+//! assignment of reads to writes that explains the history.
 //!
-//! Two things are the same for all models. A write of which nobody knows whether it happened did so if somebody read it, and what its
-//! client did later need not come after it; what failed did not happen. A value that nobody wrote is never right to read.
+//! In all models:
+//!
+//! - A write with an unknown outcome took effect if a client read it. Later operations of the writer need not follow
+//!   it.
+//! - A failed operation did not take effect.
+//! - Reading a value that was never written is a violation.
 
 mod evidence;
 mod graph;
@@ -27,7 +31,7 @@ use meter::{Exhausted, Meter};
 use registers::Registers;
 use rules::{Guarantees, ResolvedHistory, Rule};
 
-/// Holds a history of registers to models of this module, each by its own search.
+/// Checks a register history against each requested model, with a separate search for each.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     if question.models.is_empty() {
         return Ok(Report::default());
@@ -56,7 +60,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The phenomena that go with these verdicts, as far as they are about models of this module.
+    /// Returns the anomalies behind these verdicts. Ignores models that this module does not check.
     pub fn anomalies(&self, verdicts: &[(Model, Verdict)], budget: Budget) -> Vec<&'static str> {
         let own = verdicts.iter().filter(|(model, _)| rule(*model).is_some());
         let mut anomalies: BTreeSet<_> = own.filter_map(|(_, verdict)| verdict.anomaly()).collect();
@@ -68,7 +72,7 @@ impl<'a> Checker<'a> {
         };
         let has_none = holds(Model::CausalMemory) && holds(Model::CausalConvergence);
         if verdicts.iter().any(is_causal) && !has_none {
-            // Beside the one that each verdict rests on; without them the report is right as well.
+            // Add the bad patterns that no verdict names. They are optional, so running out of budget is fine.
             anomalies.extend(patterns(&self.registers, &mut Meter::new(budget)).unwrap_or_default());
         }
         anomalies.into_iter().collect()
@@ -107,7 +111,7 @@ fn hold(history: &History, registers: &Registers, rule: Rule, budget: Budget) ->
     }
 }
 
-/// All bad patterns of the causal models, where it is known who read what.
+/// Returns all bad patterns of the causal models that occur. Returns none if a read has several possible sources.
 fn patterns(registers: &Registers, meter: &mut Meter) -> Result<Vec<&'static str>, Exhausted> {
     let options = registers.sources();
     if options.iter().any(|options| options.len() > 1) {

@@ -10,37 +10,38 @@ use crate::judge::BadHistory;
 /// A write that took effect or may have, or a read that was answered.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Access {
-    /// Its place in the history.
+    /// The index of the operation in the history.
     pub place: u32,
     pub process: u32,
     pub is_write: bool,
     pub key: u32,
-    /// What was written or read; equal numbers are equal values.
+    /// The value written or read, interned as a number.
     value: u32,
     began: u32,
-    /// When its client heard of it; never, if it did not. What the client did until then need not come after it.
+    /// The position of the response, or `NEVER`. Only operations that the client began later follow this one in session
+    /// order.
     ended: u32,
 }
 
 const NEVER: u32 = u32::MAX;
 
 impl Access {
-    /// Whether one client did both, and this one first.
+    /// Returns whether this access precedes `other` in the same client's session.
     pub fn is_before(&self, other: &Access) -> bool {
         self.process == other.process && self.ended < other.began
     }
 }
 
-/// Reads and writes in the order in which they began. In the modules around this one an operation is a place in this list.
+/// Reads and writes in invocation order. The `memory` modules identify an operation by its index in `accesses`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Registers {
     pub accesses: Vec<Access>,
     pub processes: usize,
-    /// By key, what was there at the beginning.
+    /// The interned initial value of each key.
     pub initial: Vec<u32>,
 }
 
-/// Whether an operation writes; `None` if a register does not have it.
+/// Returns whether an operation is a write, or `None` if it is not a register operation.
 pub(super) fn writes(operation: &Operation) -> Option<bool> {
     match operation.f.as_str() {
         "read" | "get" => Some(false),
@@ -50,7 +51,7 @@ pub(super) fn writes(operation: &Operation) -> Option<bool> {
 }
 
 impl Registers {
-    /// Reads a history. An `initial` with keys has a value for each.
+    /// Converts a history. If `initial` is a map, it holds the initial value of each key.
     pub fn new(history: &History, initial: Option<&Value>) -> Result<Registers, BadHistory> {
         check(history)?;
         let mut keys = BTreeMap::new();
@@ -89,20 +90,20 @@ impl Registers {
         Ok(registers)
     }
 
-    /// Takes out writes that may not have happened and that nobody has read: that they did not happen explains as much.
+    /// Removes unread writes with an unknown outcome: it is safe to assume that they never took effect.
     fn forget_unread(&mut self) {
         let reads = self.accesses.iter().filter(|access| !access.is_write);
         let read: BTreeSet<(u32, u32)> = reads.map(|read| (read.key, read.value)).collect();
         self.accesses.retain(|access| access.ended != NEVER || read.contains(&(access.key, access.value)));
     }
 
-    /// Some of the operations, as a history of their own.
+    /// Returns the sub-history of the given operations.
     pub fn only(&self, operations: &BTreeSet<u32>) -> Registers {
         let accesses = operations.iter().map(|&operation| self.accesses[operation as usize]).collect();
         Registers { accesses, processes: self.processes, initial: self.initial.clone() }
     }
 
-    /// Whether any read in a history returned what an operation of this one wrote.
+    /// Returns whether any read in `by` returned the value of `write`, which is an index into `self`.
     pub fn is_read(&self, write: u32, by: &Registers) -> bool {
         let write = self.accesses[write as usize];
         by.reads().any(|(_, read)| (read.key, read.value) == (write.key, write.value))
@@ -116,8 +117,8 @@ impl Registers {
         self.operations().filter(|(_, access)| !access.is_write)
     }
 
-    /// Which writes each operation may have read from, if it is a read; `None` stands for the value from the beginning. What is likely
-    /// comes first: the youngest write that had begun when the read ended.
+    /// Returns, for each read, the writes that it may have read from (`None` is the initial value). The most likely
+    /// comes first: the latest write that began before the read ended.
     pub fn sources(&self) -> Vec<Vec<Option<u32>>> {
         let mut writes: BTreeMap<(u32, u32), Vec<u32>> = BTreeMap::new();
         for (write, access) in self.operations().filter(|(_, access)| access.is_write) {
@@ -140,7 +141,7 @@ impl Registers {
     }
 }
 
-/// Whether every operation is one of a register, and what is said of its client and its times can be.
+/// Checks that every operation is a register operation, with a valid client and valid positions.
 fn check(history: &History) -> Result<(), BadHistory> {
     let mut began = None;
     for operation in &history.operations {
@@ -169,10 +170,11 @@ fn check(history: &History) -> Result<(), BadHistory> {
     Ok(())
 }
 
-/// What each client did last, so far.
+/// Tracks each client's latest operations, to build the session order.
 pub(super) struct Sessions<'a> {
     registers: &'a Registers,
-    /// By client, what others of its operations may still have to come after. It is one, or none, if the client does one at a time.
+    /// For each client, the operations that may still directly precede a later one. There are several only if its
+    /// operations overlap.
     last: Vec<Vec<u32>>,
 }
 
@@ -181,7 +183,7 @@ impl<'a> Sessions<'a> {
         Sessions { registers, last: vec![Vec::new(); registers.processes] }
     }
 
-    /// What an operation's client did right before it.
+    /// Returns the direct predecessors of an operation in session order.
     pub fn before(&mut self, operation: u32) -> Vec<u32> {
         let access = |operation: u32| &self.registers.accesses[operation as usize];
         let last = &mut self.last[access(operation).process as usize];

@@ -1,20 +1,22 @@
 //! Each model's ordering constraints, given the reads-from relation.
 //!
-//! All of them are one idea. A graph says what a client had *seen* when it read something: [`Reason::Session`] and [`Reason::Read`], as far as the
-//! model minds them. If it had seen two writes to a key and read the second, the first is the older ([`Reason::Seen`]). The
-//! history is as the model allows if nothing then comes before itself, and nobody who had seen a write to a key read that nothing was there.
+//! All models share one scheme. A graph of the session and reads-from edges that the model respects determines the
+//! writes that are *visible* to each read. A read orders every other visible write to its key before the write that it
+//! returned (`Reason::Seen`). The history is valid if this creates no cycle, and no read returns the initial value
+//! although a write to its key is visible.
 //!
-//! | model | seen is | whose reads order writes, together |
+//! | model | visibility | reads that must agree on the write order |
 //! |---|---|---|
-//! | CC | what happened before: sessions and reads, Lamport's order | nobody's; each read for itself |
-//! | CCv | the same | everybody's |
-//! | CM | the same, and what follows from the order of writes | one client's, for each client |
-//! | PRAM | the same, but only this client's reads count | one client's, for each client |
-//! | session guarantees | the same, of sessions only the pairs that they are about | one client's, for each client |
+//! | CC | happened-before: session order and reads-from | none: each read is checked alone |
+//! | CCv | as in CC | all reads |
+//! | CM | as in CC, plus the derived write order | the reads of one client |
+//! | PRAM | as in CM, but with only this client's reads | the reads of one client |
+//! | session guarantees | only the session edges that the guarantees cover | the reads of one client |
 //!
-//! For CC, CM and CCv these are the bad patterns of Bouajjani, Enea, Guerraoui and Hamza, *On Verifying Causal Consistency* (POPL 2017),
-//! section 5, with their names. The session guarantees are those of Terry et al., *Session Guarantees for Weakly Consistent Replicated
-//! Data* (PDIS 1994): each is about one of the four ways in which one operation of a client can follow another.
+//! For CC, CM and CCv, violations are the bad patterns of Bouajjani, Enea, Guerraoui and Hamza, *On Verifying Causal
+//! Consistency* (POPL 2017), section 5, under the same names. The session guarantees are from Terry et al., *Session
+//! Guarantees for Weakly Consistent Replicated Data* (PDIS 1994): one for each way in which a client's read or write
+//! can follow a read or write.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,43 +25,40 @@ use super::graph::{Graph, Pasts, Reason, Step};
 use super::meter::{Exhausted, Meter};
 use super::registers::{Access, Registers, Sessions};
 
-/// What a history is held to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Rule {
-    /// CC.
+    /// Causal consistency (CC).
     Causal,
-    /// CCv.
+    /// Causal convergence (CCv).
     Convergence,
-    /// CM.
+    /// Causal memory (CM).
     Memory,
     Pram,
     Sessions(Guarantees),
 }
 
-/// Session guarantees, all held by one order of writes for each client that reads.
+/// A set of session guarantees. For each reading client, a single write order must satisfy all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Guarantees {
     /// A read sees what earlier reads saw.
     pub monotonic_reads: bool,
-    /// A client that sees a write sees the writer's earlier writes before it.
+    /// A client that sees a write also sees the writer's earlier writes, ordered before it.
     pub monotonic_writes: bool,
     /// A read sees its client's earlier writes.
     pub read_your_writes: bool,
-    /// A client that sees a write sees, before it, everything the writer had read by then.
+    /// A client that sees a write also sees the writes that its writer had read, ordered before it.
     pub writes_follow_reads: bool,
 }
 
-/// Which write each operation read, if it is a read and did not find the value from the beginning.
+/// The write that each operation read from. `None` for writes, and for reads of the initial value.
 pub(super) type Sources = [Option<u32>];
 
-/// A contradiction.
 #[derive(Clone, Debug)]
 pub(super) struct Clash {
     /// The bad pattern, if the model has names for them.
     pub pattern: Option<&'static str>,
-    /// A circle of things that each come before the next.
     pub circle: Vec<Step>,
-    /// The operations without which it would not be.
+    /// The operations that cause the contradiction.
     pub operations: BTreeSet<u32>,
 }
 
@@ -81,7 +80,7 @@ impl Clash {
 pub(super) struct ResolvedHistory<'a> {
     registers: &'a Registers,
     sources: &'a Sources,
-    /// By key, as sets like those of [`Pasts`].
+    /// For each key, a bit set of its writes, laid out like a row of `Pasts`.
     writes: Vec<Vec<u64>>,
 }
 
@@ -102,7 +101,7 @@ impl<'a> ResolvedHistory<'a> {
         Ok(ResolvedHistory { registers, sources, writes })
     }
 
-    /// The first contradiction that there is to a rule.
+    /// Returns the first violation of `rule`, if any.
     pub fn clash(&self, rule: Rule, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         match rule {
             Rule::Causal => Ok(self.causal(meter)?.into_iter().next()),
@@ -119,7 +118,8 @@ impl<'a> ResolvedHistory<'a> {
         }
     }
 
-    /// The bad patterns of all three causal models that there are, as Bouajjani et al. define them: those of CM where there is none of CC.
+    /// Returns the bad patterns (Bouajjani et al.) of CC, CCv and CM that occur. Looks for those of CM only if CC
+    /// holds.
     pub fn patterns(&self, meter: &mut Meter) -> Budgeted<Vec<&'static str>> {
         let mut clashes = self.causal(meter)?;
         let memory = if clashes.is_empty() { self.memory(meter)? } else { None };
@@ -128,12 +128,12 @@ impl<'a> ResolvedHistory<'a> {
         Ok(clashes.into_iter().filter_map(|clash| clash.pattern).collect())
     }
 
-    /// The clients that read, each once.
     fn readers(&self) -> BTreeSet<u32> {
         self.registers.reads().map(|(_, read)| read.process).collect()
     }
 
-    /// What happened before what (Lamport's order, the causal order of the paper): what a client did one after another, and what it read.
+    /// Builds the happened-before graph (the paper's causal order): session order, plus reads-from edges for the
+    /// clients that `counts` accepts.
     pub fn happened_before(&self, counts: impl Fn(u32) -> bool) -> Graph {
         let nodes = self.registers.accesses.len();
         let mut graph = Graph::new(nodes, nodes);
@@ -150,13 +150,13 @@ impl<'a> ResolvedHistory<'a> {
         graph
     }
 
-    /// What a read says of the order of writes, given what its client had seen: of those to its key the youngest, which are older than the
-    /// one that it read; or, if it found nothing, should not have been there at all.
+    /// Returns the constraints that a read implies: the latest visible writes to its key precede the write that it
+    /// returned. If it returned the initial value, the read must precede those writes instead.
     fn orders(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
         self.orders_of(read, self.visible_writes(read, graph, pasts), graph, pasts)
     }
 
-    /// The writes to its key, but for the one that it read, that a read's client had seen.
+    /// Returns the bit set of writes to a read's key that are visible to it, except the write that it returned.
     fn visible_writes(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<u64> {
         let key = self.registers.accesses[read as usize].key;
         let sight = pasts.row(graph.sight(read));
@@ -176,7 +176,7 @@ impl<'a> ResolvedHistory<'a> {
                 let bit = visible[word].ilog2();
                 visible[word] &= !(1 << bit);
                 let write = word as u32 * 64 + bit;
-                // Those before it are before whatever it is before.
+                // Skip this write's predecessors: transitivity covers them.
                 for (left, past) in visible[..=word].iter_mut().zip(pasts.row(write)) {
                     *left &= !past;
                 }
@@ -193,7 +193,7 @@ impl<'a> ResolvedHistory<'a> {
         steps
     }
 
-    /// The contradiction in a step that closes a circle with what there is.
+    /// Builds the contradiction for a step that closes a cycle in `graph`.
     fn closes(
         &self,
         step: Step,
@@ -207,7 +207,7 @@ impl<'a> ResolvedHistory<'a> {
         Clash::new(pattern, graph, circle, meter)
     }
 
-    /// The bad patterns of CC, each once.
+    /// Returns one example of each bad pattern of CC that occurs.
     fn causal(&self, meter: &mut Meter) -> Budgeted<Vec<Clash>> {
         let graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
@@ -230,7 +230,7 @@ impl<'a> ResolvedHistory<'a> {
         Ok(found.into_values().collect())
     }
 
-    /// What CCv forbids beyond CC: that what reads say of the order of writes goes round in a circle.
+    /// Looks for the pattern that CCv forbids beyond CC: a cycle in the write order implied by all reads.
     fn convergence(&self, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let mut graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
@@ -243,7 +243,7 @@ impl<'a> ResolvedHistory<'a> {
         circle.map(|circle| Clash::new(Some("CyclicCF"), &graph, circle, meter)).transpose()
     }
 
-    /// What CM forbids beyond CC.
+    /// Looks for the patterns that CM forbids beyond CC.
     fn memory(&self, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let mut graph = self.happened_before(|_| true);
         let mut pasts = graph.pasts(meter)?;
@@ -273,8 +273,11 @@ impl<'a> ResolvedHistory<'a> {
         self.registers.reads().filter(move |(_, read)| read.process == process).map(|(read, _)| read)
     }
 
-    /// Whether one order of all writes and of a client's own reads explains these; the graph and the pasts are then as before. What its reads say of the order of writes is something
-    /// that it has seen, too, from which more follows, until nothing does (HB of the paper, at the client's last operation).
+    /// Checks that a single order of all writes and one client's `reads` explains those reads. If so, restores `graph`
+    /// and `pasts` and returns `None`.
+    ///
+    /// Each derived write order can make more writes visible, so this iterates to a fixed point (the paper's HB
+    /// relation at the client's last operation).
     pub fn view(
         &self,
         reads: &[u32],
@@ -285,7 +288,7 @@ impl<'a> ResolvedHistory<'a> {
     ) -> Budgeted<Option<Clash>> {
         let known = graph.steps.len();
         for &read in reads {
-            // Under PRAM it counts only here what a client read.
+            // Under PRAM the graph has no reads-from edges, so add this client's here.
             if let Some(write) = self.sources[read as usize].filter(|&write| !pasts.has(read, write)) {
                 graph.suppose(Step { from: write, to: read, why: Reason::Read }, pasts);
             }
@@ -310,7 +313,7 @@ impl<'a> ResolvedHistory<'a> {
                     }
                 }
             }
-            // What was read before it was written may tell earlier reads something, too.
+            // A read of a later write can also change the pasts of earlier reads.
             is_new |= graph.settle(u32::MAX, looked, pasts, meter)?;
         }
         if graph.steps[known..].iter().any(|step| pasts.has(step.to, step.to)) {
@@ -332,7 +335,8 @@ impl<'a> ResolvedHistory<'a> {
         let pasts = graph.pasts(meter)?;
         for process in self.readers() {
             let mut view = None;
-            // By key, the client's last read, and what is older than what it read. With monotonic reads that is still seen and says the rest.
+            // For each key, the client's last read and the writes already ordered before its source. With monotonic
+            // reads, later reads can skip those writes.
             let mut older: BTreeMap<u32, (Access, Vec<u64>)> = BTreeMap::new();
             for (read, access) in self.registers.reads().filter(|(_, read)| read.process == process) {
                 let visible = self.visible_writes(read, &graph, &pasts);
@@ -361,12 +365,13 @@ impl<'a> ResolvedHistory<'a> {
         Ok(None)
     }
 
-    /// What follows from session guarantees: between operations, what every order of writes must keep; and apart from that, in a second node
-    /// for each operation, what its client had seen by then.
+    /// Builds the graph for session guarantees. Edges between operations constrain every write order. A second node per
+    /// operation tracks the writes visible to its client at that point.
     fn implied(&self, guarantees: Guarantees) -> Graph {
         let Guarantees { monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads } =
             guarantees;
-        // Who reads their writes minds the order of their own only; that of others contradicts nothing that follows from that.
+        // Read-your-writes needs only the order of the reader's own writes. Keeping the other clients' write orders too
+        // adds no contradiction.
         let keeps_writes = monotonic_writes || read_your_writes;
         let count = self.registers.accesses.len();
         let mut graph = Graph::new(count, 2 * count);
@@ -405,8 +410,8 @@ impl<'a> ResolvedHistory<'a> {
         graph
     }
 
-    /// Writes follow reads: what a client wrote after a read comes after what it had read. But a write does not come after itself, even
-    /// where its own client read it before.
+    /// Adds the edges for writes-follow-reads: the client's writes after `read` follow `write`, the source of that
+    /// read. If `write` is itself one of them, it is not ordered after itself.
     fn follow(&self, write: u32, read: u32, graph: &mut Graph) {
         let is_before = |operation: u32| {
             let access = |operation: u32| &self.registers.accesses[operation as usize];

@@ -1,8 +1,8 @@
 //! Searches for a reads-from relation that satisfies a rule when a value was written more than once.
 //!
-//! [`Search`] makes the choices. Every contradiction teaches which choices cannot be made together (a nogood). If all choices for a read are forbidden, given earlier ones,
-//! what forbids them taken together is a nogood of the earlier ones. The search ends when all choices satisfy what was learned and
-//! there is no contradiction, or when there is one that depends on no choice. (Ginsberg, *Dynamic Backtracking*, JAIR 1993.)
+//! `Search` picks a source for each read. Every contradiction yields a *nogood*: a set of choices that cannot be
+//! combined. If nogoods exclude all options of a read, their union becomes a nogood on the earlier choices. The search
+//! ends when there is no contradiction, or when one depends on no choice (Ginsberg, *Dynamic Backtracking*, JAIR 1993).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use super::registers::Registers;
 use super::rules::{Clash, ResolvedHistory, Rule};
 use super::views;
 
-/// What contradicts a rule, whatever each read may have read: operations that do so without any other. `None`: nothing does.
+/// Returns a set of operations that violates `rule` under every reads-from relation, or `None` if the rule holds.
 pub(super) fn contradiction(
     registers: &Registers,
     rule: Rule,
@@ -44,19 +44,18 @@ pub(super) fn contradiction(
     Ok(None)
 }
 
-/// How much is remembered for a guess, at most: values of writes times keys.
+/// The size limit for `guess`, in operations × keys.
 const GUESS: usize = 1 << 24;
 
-/// A guess that is often right where a system keeps copies: each read returned what its client knew to be the last value,
-/// or if it did not, the oldest write that was news to it. A read that learns as little as possible is least likely to
-/// contradict others.
+/// Guesses the source of each read: the latest write that its client knew of, or else the oldest matching write after
+/// that. This is often right for replicated stores, and a read that learns little is unlikely to contradict others.
 fn guess(registers: &Registers, options: &[Vec<Option<u32>>]) -> Vec<usize> {
     let mut chosen = vec![0; options.len()];
     let keys = registers.initial.len();
     if options.iter().all(|options| options.len() < 2) || keys * options.len() > GUESS {
         return chosen;
     }
-    // By client, and for each write: by key, the youngest write known, by its place and one.
+    // The latest known write to each key (its index + 1), for each client and as of each write.
     let mut clients = vec![vec![0; keys]; registers.processes];
     let mut known: Vec<Vec<u32>> = Vec::with_capacity(options.len());
     for (operation, access) in registers.operations() {
@@ -87,13 +86,14 @@ struct Nogood {
     operations: BTreeSet<u32>,
 }
 
-/// Things to choose, each from its options, and what was learned about that. A write, for one, has none.
+/// A backtracking search that picks one option per variable and learns nogoods. A variable may have no options, as a
+/// write does.
 pub(super) struct Search {
     options: Vec<Vec<Option<u32>>>,
     chosen: Vec<usize>,
-    /// By the last choice that they are about.
+    /// The nogoods, keyed by their last variable.
     learned: BTreeMap<u32, Vec<Nogood>>,
-    /// How large that is.
+    /// The total size of the learned nogoods.
     size: usize,
 }
 
@@ -104,19 +104,17 @@ impl Nogood {
 }
 
 impl Search {
-    /// Chooses the first option of each.
     pub fn new(options: Vec<Vec<Option<u32>>>) -> Search {
         Search { chosen: vec![0; options.len()], options, learned: BTreeMap::new(), size: 0 }
     }
 
-    /// What is chosen now.
     pub fn sources(&self) -> Vec<Option<u32>> {
         let chosen = self.options.iter().zip(&self.chosen);
         chosen.map(|(options, &chosen)| options.get(chosen).copied().flatten()).collect()
     }
 
-    /// Makes other choices, so that some do not contradict each other, nor any from before. If there are none, returns all operations that
-    /// are needed to see it.
+    /// Records that the current values of `choices` conflict, and picks values that avoid all nogoods. If that is
+    /// impossible, returns the operations that prove it.
     pub fn learn(
         &mut self,
         choices: &[u32],
@@ -133,13 +131,13 @@ impl Search {
             self.size += nogood.size();
             meter.hold(self.size * 32)?;
             self.learned.entry(last).or_default().push(nogood);
-            // Whatever was chosen after the last may be forbidden now that another option is chosen there.
+            // Changing the choice for `last` may invalidate the later choices.
             let Some(forbidden) = self.choose_from(last, meter)? else { return Ok(None) };
             nogood = forbidden;
         }
     }
 
-    /// Chooses from one on what nothing learned forbids; returns why that cannot be.
+    /// Picks an allowed option for each variable from `first` on. If a variable has none, returns the resulting nogood.
     fn choose_from(&mut self, first: u32, meter: &mut Meter) -> Result<Option<Nogood>, Exhausted> {
         let reads: Vec<u32> = self.learned.range(first..).map(|(&read, _)| read).collect();
         for read in reads {
@@ -169,7 +167,7 @@ impl Search {
         Ok(None)
     }
 
-    /// What was learned that forbids an option, given earlier choices.
+    /// Returns a nogood that excludes an option, given the earlier choices.
     fn forbids(&self, read: u32, option: usize, meter: &mut Meter) -> Result<Option<&Nogood>, Exhausted> {
         let learned = self.learned.get(&read).map_or(&[][..], |learned| learned);
         meter.spend(16 * learned.len())?;

@@ -1,10 +1,12 @@
 //! An exact check of causal memory when values were written more than once.
 //!
-//! The definition (Bouajjani et al. 2017, section 3.3) asks for one causal order, and for a sequence for each read that explains it and what
-//! its client had read before. Which write explains an earlier read may differ from one sequence to the next: what a client learns later can
-//! show that it cannot have been this one, and give it another of the same value. So there is a choice for each read in each of these views, and
-//! whatever a view uses happened before the read that it is for. With one write for each read, once and for all, some histories would be wrong
-//! that are not; they are rare, and this is only asked when nothing simpler decides.
+//! The definition (Bouajjani et al. 2017, section 3.3) requires one causal order and, for each read, a sequence (a
+//! *view*) that explains that read and its client's earlier reads. Different views may explain the same read by
+//! different writes of the same value. So the search picks a source for each read in each view, and every source in a
+//! view happens before the view's own read.
+//!
+//! Fixing one source per read would reject some valid histories. They are rare, so this check runs only when simpler
+//! ones cannot decide.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +16,8 @@ use super::registers::{Access, Registers};
 use super::rules::{ResolvedHistory, Rule};
 use super::sources::{Search, contradiction};
 
-/// Whether a history is causal memory although no one choice of writes for its reads shows it. Some of its operations contradict each other
-/// under any such choice.
+/// Returns whether a history satisfies causal memory, given that `operations` conflict under every fixed reads-from
+/// relation.
 pub(super) fn explain(
     registers: &Registers,
     operations: &BTreeSet<u32>,
@@ -26,11 +28,11 @@ pub(super) fn explain(
             return Ok(false);
         }
     }
-    // If they do so here as well, that is enough; if not, something else may.
+    // Try the conflicting operations first: if they fail, so does the whole history.
     Ok(Views::new(&registers.only(operations)).hold(meter)? && Views::new(registers).hold(meter)?)
 }
 
-/// A read, as it is explained when its client reads something, then or later.
+/// A read as it appears in the view of `at`, which is the same read or a later one of the same client.
 #[derive(Clone, Copy)]
 struct ReadInView {
     read: u32,
@@ -67,7 +69,7 @@ impl Views<'_> {
         Ok(true)
     }
 
-    /// What contradicts itself under some choices.
+    /// Returns a conflict under the chosen sources, if any.
     fn clash(&self, sources: &[Option<u32>], meter: &mut Meter) -> Result<Option<Conflict>, Exhausted> {
         let nothing = vec![None; self.registers.accesses.len()];
         let mut graph = ResolvedHistory::new(self.registers, &nothing, meter)?.happened_before(|_| false);
@@ -96,7 +98,8 @@ impl Views<'_> {
         Ok(None)
     }
 
-    /// What was chosen for some operations: for what happened before them, and in the view that failed.
+    /// Collects the choices behind a conflict: those in the views of `operations`, and those for their reads in the
+    /// failed `view`.
     fn blame(&self, operations: BTreeSet<u32>, view: Option<u32>) -> Conflict {
         let is_used = |choice: &ReadInView| {
             operations.contains(&choice.at) || Some(choice.at) == view && operations.contains(&choice.read)

@@ -1,9 +1,10 @@
-//! Translates EDN values to JSON so that two are equal there exactly if they are equal in EDN.
+//! Translates EDN values to JSON so that equal values stay equal and distinct values stay distinct.
 //!
-//! JSON has no keywords, symbols, characters or sets, and only texts as keys. The reader marks these. Once the whole history
-//! is known, each gets the plainest form that nothing else in it has:
+//! JSON has no keywords, symbols, characters or sets, and only string keys. The parser marks such values. Once the
+//! whole history
+//! is known, each gets the plainest form that no other value in the history has:
 //!
-//! | EDN | usually | if the history has that, too |
+//! | EDN | usually | on a collision |
 //! |---|---|---|
 //! | `:a`, `\a`, `#uuid "a"` | `"a"` | `":a"`, `"\\a"`, `"#uuid a"` |
 //! | the symbol `a`, the key `1`, `1/2` | `"a"`, `"1"`, `"1/2"` | `"'a"`, `"'1"`, `"'1/2"` |
@@ -20,24 +21,24 @@ use serde_json::{Value, json};
 use crate::history::Operation;
 use crate::value::SET;
 
-/// Begins a text that stands for something else; its spelling in EDN follows.
+/// The prefix of a string that encodes another EDN value. The value's EDN spelling follows.
 const MARK: char = '\0';
-/// The last element of a list that stands for a set.
+/// Appended to a list to mark it as a set.
 const END_OF_SET: &str = "\0";
 
-/// A keyword, symbol or other atom that JSON lacks, by its spelling.
+/// Encodes a keyword, symbol or other atom that JSON lacks.
 pub(super) fn atom(spelling: &str) -> String {
     let mut marked = String::with_capacity(spelling.len() + 1);
     marked.push(MARK);
     marked + spelling
 }
 
-/// A text, which must not be taken for a marked one.
+/// Encodes a string, escaping it if it starts with `MARK`.
 pub(super) fn text(text: String) -> String {
     if text.starts_with(MARK) { atom(&format!("\"{text}")) } else { text }
 }
 
-/// A text with a tag, or a map with a namespace. Of other values the tag is dropped: Jepsen tags its records.
+/// Encodes a tagged string or a namespaced map. Drops the tag of any other value, since Jepsen tags its records.
 pub(super) fn tagged(tag: &str, value: Value) -> Value {
     match value {
         Value::String(text) if !text.starts_with(MARK) => atom(&format!("{tag} {text}")).into(),
@@ -69,7 +70,6 @@ pub(super) fn set(mut elements: Vec<Value>) -> Value {
     Value::Array(elements)
 }
 
-/// A value as the key of a map.
 pub(super) fn key(value: Value) -> String {
     if let Value::String(text) = value {
         return text;
@@ -79,7 +79,7 @@ pub(super) fn key(value: Value) -> String {
     spelling
 }
 
-/// Writes a value. Keys within it are not quoted again, or each level would double their length.
+/// Appends a value's spelling to `to`. Nested keys are not quoted again, or each level would double their length.
 fn spell(value: &Value, to: &mut String) {
     let spell_text = |text: &str, to: &mut String| match text.strip_prefix(MARK) {
         Some(spelling) if !spelling.starts_with('"') => to.push_str(spelling),
@@ -111,12 +111,12 @@ fn spell(value: &Value, to: &mut String) {
     }
 }
 
-/// The elements of a set, if these values stand for one.
+/// Returns the elements if `values` encodes a set.
 pub(super) fn set_elements(values: &[Value]) -> Option<&[Value]> {
     values.split_last().filter(|(last, _)| **last == END_OF_SET).map(|(_, elements)| elements)
 }
 
-/// A total order in which only equal values are level.
+/// A total order on values, consistent with equality.
 fn order(one: &Value, other: &Value) -> Ordering {
     let rank = |value: &Value| match value {
         Value::Null => (0, 0),
@@ -145,7 +145,7 @@ fn first_difference(mut orders: impl Iterator<Item = Ordering>) -> Ordering {
     orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
 }
 
-/// The usual form of an atom.
+/// Returns an atom's spelling without its prefix or tag.
 fn name(spelling: &str) -> &str {
     match spelling.split_once(' ') {
         Some((tag, text)) if tag.starts_with('#') && !tag.starts_with("#{") => text,
@@ -153,7 +153,7 @@ fn name(spelling: &str) -> &str {
     }
 }
 
-/// A text or an atom in its usual form.
+/// Strips the mark and prefix from an encoded atom. Other strings are unchanged.
 pub(super) fn plain_text(mut text: String) -> String {
     if let Some(spelling) = text.strip_prefix(MARK) {
         text.drain(..text.len() - name(spelling).len());
@@ -161,12 +161,12 @@ pub(super) fn plain_text(mut text: String) -> String {
     text
 }
 
-/// Gives a value its usual form: for values that are never compared.
+/// Removes all marks without resolving collisions. Use it only for values that are never compared.
 pub(super) fn plain(value: &mut Value) {
     Forms::default().apply(value);
 }
 
-/// Gives the arguments and results of operations their final form.
+/// Replaces the marked values in all arguments and results with their final JSON form.
 pub(super) fn settle(operations: &mut [Operation]) {
     let values = || operations.iter().flat_map(|operation| [&operation.asked, &operation.told]);
     let mut census = Census::default();
@@ -182,10 +182,9 @@ pub(super) fn settle(operations: &mut [Operation]) {
     }
 }
 
-/// What the values of a history contain.
 #[derive(Default)]
 struct Census<'a> {
-    /// With their marks.
+    /// The distinct atoms, including their `MARK` prefix.
     atoms: BTreeSet<&'a str>,
     has_sets: bool,
     texts: BTreeSet<&'a str>,
@@ -207,7 +206,8 @@ impl<'a> Census<'a> {
         }
     }
 
-    /// Returns a hash of the value for which a set is the list of its elements.
+    /// Collects the strings and list hashes in a value. Returns the value's hash, treating a set as the list of its
+    /// elements.
     fn count_plain(&mut self, value: &'a Value) -> u64 {
         match value {
             Value::String(text) if !self.atoms.is_empty() => _ = self.texts.insert(text),
@@ -255,9 +255,9 @@ fn mix(sum: u64, part: impl Hash) -> u64 {
 /// The final forms of a history's marked values.
 #[derive(Default)]
 struct Forms {
-    /// By marked spelling. A value without an entry keeps its usual form.
+    /// Maps each marked spelling to its final form. An atom without an entry gets its plain name.
     atoms: BTreeMap<String, String>,
-    /// The hashes of lists, in order. Equal sets have equal hashes, so a collision only costs the plain form.
+    /// The sorted hashes of all lists. A hash collision is harmless: the set merely gets the verbose `#set` form.
     lists: Vec<u64>,
 }
 
@@ -269,7 +269,7 @@ impl Forms {
         }
     }
 
-    /// Returns the hash that [`Census::count_plain`] has for the value.
+    /// Converts a value to its final form. Returns the same hash as `Census::count_plain`.
     fn apply(&self, value: &mut Value) -> u64 {
         match value {
             Value::Array(values) => {

@@ -10,17 +10,15 @@ use super::faults::Faults;
 use super::{BadFile, Fault, File, Format, MAX_VALUES, atoms, completions, finals, shown, tuples};
 use crate::history::{History, OpStatus, Operation};
 
-/// A client so far.
 struct Client {
-    /// Its place among the processes.
+    /// An index into `History::processes`.
     process: u32,
-    /// The operation that it has not ended, if it has one.
+    /// The index of the client's pending operation.
     open: Option<usize>,
-    /// Whether it was told that nobody knows what becomes of that.
+    /// Whether the pending operation ended with `info` (unknown outcome).
     is_lost: bool,
 }
 
-/// A history that is being read.
 #[derive(Default)]
 pub(super) struct HistoryBuilder {
     history: History,
@@ -29,16 +27,16 @@ pub(super) struct HistoryBuilder {
     faults: Faults,
     /// The operations that are marked as final.
     finals: Vec<usize>,
-    /// Events met, those of no client included.
+    /// The number of events so far, including faults.
     events: u64,
-    /// Values met, about.
+    /// The approximate number of values parsed so far.
     values: usize,
-    /// Why an operation that ended without having begun could not be read, where that was the first event of all: a file that
-    /// has ends alone can be.
+    /// A deferred error, set if the first client event is a completion. A file with only completions is valid, so the
+    /// error is raised only if an invocation follows.
     alone: Option<BadFile>,
-    /// Whether values come from the reader of EDN, with its marks.
+    /// Whether values come from the EDN parser, and so carry the marks of `atoms`.
     is_edn: bool,
-    /// Whether the file has nothing but operations as a log writes them: Jepsen's `history.txt`.
+    /// Whether the operation lines have no logger prefix, as in Jepsen's `history.txt`.
     pub(super) is_bare_log: bool,
 }
 
@@ -51,7 +49,7 @@ impl HistoryBuilder {
         self.events > 0
     }
 
-    /// Counts values before they are made.
+    /// Counts `values` against the `MAX_VALUES` limit.
     pub(super) fn spend(&mut self, line: u32, values: usize) -> Result<(), BadFile> {
         self.values = self.values.saturating_add(values);
         if self.values <= MAX_VALUES {
@@ -63,7 +61,7 @@ impl HistoryBuilder {
         ))
     }
 
-    /// Takes the next event, by its fields' names: `process`, `type`, `f`, `key`, `value`, `index`, `time`.
+    /// Processes the next event, given its fields: `process`, `type`, `f`, `key`, `value`, `index`, `time`.
     pub(super) fn event(&mut self, line: u32, fields: Map<String, Value>) -> Result<(), BadFile> {
         let place = self.events;
         self.events += 1;
@@ -107,12 +105,12 @@ impl HistoryBuilder {
         });
     }
 
-    /// An operation ends: the one that its client began, or one of which the file has nothing else.
+    /// Completes the client's pending operation. In a file with only completions, creates the operation first.
     fn ends(&mut self, event: Event, outcome: OpStatus, line: u32, place: u64) -> Result<(), BadFile> {
         let at = self.history.times.len() as u32;
         let answer = match outcome {
             OpStatus::Ok => event.value.clone(),
-            // Why it failed. Jepsen writes that in the place of what was read.
+            // The error. For a read, Jepsen writes it in place of the value.
             OpStatus::Fail => match &event.error {
                 Some(error) => Value::String(error.clone()),
                 None if event.f.as_deref().is_none_or(|f| f == "read") => event.value.clone(),
@@ -148,7 +146,7 @@ impl HistoryBuilder {
         })
     }
 
-    /// The place of a client that begins an operation, which must be its only one.
+    /// Opens an operation and returns its client's index. Fails if the client already has one pending.
     fn begin(&mut self, event: &Event) -> Result<u32, String> {
         let operation = self.history.operations.len();
         let client = self.client(&event.process);
@@ -165,7 +163,7 @@ impl HistoryBuilder {
         ))
     }
 
-    /// The operation that a client ends, which must be the one that it began.
+    /// Returns the pending operation that `event` completes. Fails if there is none, or if it does not match.
     fn end(&mut self, event: &Event, outcome: OpStatus) -> Result<&mut Operation, String> {
         let f = event.f.as_deref();
         let ends = || match f {
@@ -191,7 +189,7 @@ impl HistoryBuilder {
         Ok(operation)
     }
 
-    /// All that there was.
+    /// Post-processes the history, and returns it with the faults and warnings.
     pub(super) fn finish(mut self) -> (File, Vec<Fault>, Vec<String>) {
         let mut notes = Vec::from_iter(tuples::split(&mut self.history));
         if self.is_edn {
@@ -213,7 +211,6 @@ impl HistoryBuilder {
     }
 }
 
-/// An operation as it can stand in a sentence.
 fn what(f: &str, key: Option<&str>) -> String {
     match key {
         Some(key) => format!("`{}` of `{}`", shown(f), shown(key)),

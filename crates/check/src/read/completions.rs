@@ -5,10 +5,10 @@ use serde_json::Value;
 use super::{Fault, File};
 use crate::history::{History, OpStatus, Operation};
 
-/// Gives each operation the earliest beginning that it can have had: when its client's last one had ended.
+/// Gives each operation its earliest possible invocation: right after its client's previous operation ended. This adds
+/// no real-time order that the file does not show.
 ///
-/// So nobody is said to have waited for anybody who did not, and no order is claimed that the file does not show.
-/// [`Operation::began`] and [`Operation::ended`] both hold the place of the one line that there is.
+/// On entry, `began` and `ended` both hold the position of the operation's only event.
 pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
     let history = &mut file.history;
     let lines = std::mem::take(&mut history.times);
@@ -28,7 +28,7 @@ pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
         history.times.push(None);
     };
     first.into_iter().for_each(|place| begins(history, place));
-    // For each line, how many beginnings and ends come before it.
+    // For each line, the number of invocations and responses before it.
     let mut before = Vec::new();
     for (time, place) in lines.into_iter().zip(at_line) {
         before.push(history.times.len() as u32);

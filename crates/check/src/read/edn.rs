@@ -1,15 +1,15 @@
-//! EDN, as far as histories have it, and Jepsen's histories in it.
+//! Parses Jepsen's EDN histories.
 //!
-//! Values become those of JSON, with marks for what that lacks: see [`atoms`]. The syntax is that of
-//! <https://github.com/edn-format/edn>. The maintained crate, `clojure-reader` 0.6, does not decode escapes in texts and has no
-//! limits of depth or size: hence our own reader.
+//! Values are converted to JSON, with marks for the types that JSON lacks (see `atoms`). The syntax follows
+//! <https://github.com/edn-format/edn>. We have our own parser because the maintained crate, `clojure-reader` 0.6, does
+//! not decode string escapes and has no depth or size limits.
 
 use serde_json::{Map, Number, Value};
 
 use super::builder::HistoryBuilder;
 use super::{BadFile, MAP_VALUES, MAX_VALUES, atoms, cut_note, is_one_record, newlines, shown};
 
-/// How deep values may stand in one another: as deep as in JSON.
+/// The maximum nesting depth, the same as for JSON.
 const MAX_DEPTH: u32 = 127;
 
 /// Reads events, one after another or all in one vector or list. Returns a warning if the text is cut short.
@@ -57,7 +57,7 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
     }
 }
 
-/// The fields of an event by their plain names. Only its `value` keeps its marks: nothing else is compared.
+/// Removes the marks from an event's fields, except from `value`, whose contents the checkers compare.
 fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
     // The event itself may have a namespace: `#:op{:process 0, …}`.
     let has_process = || fields.keys().any(|name| name.ends_with(":process"));
@@ -75,23 +75,21 @@ fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
     fields.into_iter().map(field).collect()
 }
 
-/// A text that is read value by value.
 pub(super) struct Reader<'a> {
     text: &'a str,
     at: usize,
-    /// The place up to which lines are counted, and the line there.
+    /// The byte offset up to which lines have been counted, and the line number there.
     counted: (usize, u32),
-    /// Values read, about.
+    /// The approximate number of values parsed.
     pub(super) values: usize,
 }
 
 impl<'a> Reader<'a> {
-    /// The line is that on which the text begins.
+    /// `line` is the number of the text's first line.
     pub(super) fn new(text: &'a str, line: u32) -> Reader<'a> {
         Reader { text, at: 0, counted: (0, line), values: 0 }
     }
 
-    /// The text that is not read yet.
     pub(super) fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }
@@ -110,7 +108,7 @@ impl<'a> Reader<'a> {
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// Goes on to where something is said: behind space, commas and comments.
+    /// Skips whitespace, commas and comments.
     fn skip(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
@@ -122,7 +120,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The next value; `None`: a bracket closes, or the text ends.
+    /// Parses the next value. Returns `None` at a closing bracket or the end of the text.
     pub(super) fn value(&mut self, depth: u32) -> Result<Option<Value>, BadFile> {
         if depth > MAX_DEPTH {
             return Err(self.bad(format!("more than {MAX_DEPTH} values stand in one another")));
@@ -146,14 +144,14 @@ impl<'a> Reader<'a> {
                         self.must(depth, || "`#_`".to_owned())?;
                         continue;
                     }
-                    // A set; and a pattern, which histories have only in what went wrong.
+                    // A set or a regex. Histories contain regexes only in errors.
                     Some(b'{' | b'"') => {
                         self.at += 1;
                         if self.peek() == Some(b'{') { atoms::set(self.list(depth)?) } else { self.string()? }
                     }
                     _ => {
                         let tag = self.token();
-                        // `##NaN` and `##Inf` are values; other tags stand before one.
+                        // `##NaN` and `##Inf` are values themselves; other tags precede a value.
                         if tag.starts_with("##") {
                             atoms::atom(tag).into()
                         } else {
@@ -166,13 +164,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The value that must follow something.
+    /// Parses a required value. `what` names the preceding token in the error message.
     fn must(&mut self, depth: u32, what: impl Fn() -> String) -> Result<Value, BadFile> {
         let value = self.value(depth + 1)?;
         value.ok_or_else(|| self.bad(format!("nothing follows {}; a value must", what())))
     }
 
-    /// What stands between a bracket and its other half.
+    /// Parses the values between a pair of brackets.
     fn list(&mut self, depth: u32) -> Result<Vec<Value>, BadFile> {
         let (open, line) = (self.text.as_bytes()[self.at], self.line());
         self.at += 1;
@@ -199,7 +197,7 @@ impl<'a> Reader<'a> {
         Ok(Value::Object(fields))
     }
 
-    /// The other half of a bracket, which was opened on a line.
+    /// Consumes the bracket that closes `open`, which is on line `line`.
     fn close(&mut self, open: u8, line: u32) -> Result<(), BadFile> {
         let close = match open {
             b'(' => b')',
@@ -252,7 +250,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The character behind `\u`. Beyond 16 bits it is written as two halves.
+    /// Parses the digits after `\u`, and the second half of a surrogate pair if one follows.
     fn unicode(&mut self) -> Result<char, BadFile> {
         let Some(code) = hexadecimal(self.rest()) else {
             if self.rest().trim_end().len() < 4 {
@@ -270,7 +268,7 @@ impl<'a> Reader<'a> {
         Ok(single(code))
     }
 
-    /// `\a`, `\newline`, `\u00e9`.
+    /// Parses a character literal such as `\a`, `\newline` or `\u00e9`.
     fn character(&mut self) -> Value {
         let from = self.at + 1;
         self.at = from + self.text[from..].chars().next().map_or(0, char::len_utf8);
@@ -286,7 +284,7 @@ impl<'a> Reader<'a> {
         atoms::atom(&character.map_or_else(|| format!("\\{name}"), |it| format!("\\{it}"))).into()
     }
 
-    /// What stands here up to space or a bracket.
+    /// Consumes the text up to the next whitespace or delimiter.
     fn token(&mut self) -> &'a str {
         let rest = &self.text[self.at..];
         let is_over = |byte: u8| is_space(byte) || b",;\"()[]{}".contains(&byte);
@@ -300,18 +298,18 @@ fn is_space(byte: u8) -> bool {
     byte.is_ascii_whitespace() || byte == 0x0b
 }
 
-/// The number in the first four characters.
 fn hexadecimal(text: &str) -> Option<u16> {
     u16::from_str_radix(text.get(..4)?, 16).ok()
 }
 
-/// A character of 16 bits. Half a pair is none, and gets its own place at the end of the private use area.
+/// Converts a UTF-16 code unit. Each lone surrogate maps to its own character at the end of the private use area.
 fn single(code: u16) -> char {
     let code = u32::from(code);
     char::from_u32(code).or_else(|| char::from_u32(code + 0x10_2000)).unwrap_or(char::REPLACEMENT_CHARACTER)
 }
 
-/// A list. In a step of a transaction, `[:r x 1]`, the first word is no value but says what is done.
+/// Builds a list. In a transaction step such as `[:r x 1]`, unmarks the first keyword, which names the function and is
+/// not data.
 fn step(mut values: Vec<Value>) -> Value {
     if let [Value::String(f), _, _] = &mut values[..]
         && matches!(f.get(1..), Some(":r" | ":w" | ":append" | ":read" | ":write"))
@@ -321,7 +319,7 @@ fn step(mut values: Vec<Value>) -> Value {
     Value::Array(values)
 }
 
-/// `nil`, a keyword, a number, a symbol.
+/// Parses `nil`, a boolean, a keyword, a number or a symbol.
 fn atom(token: &str) -> Value {
     let digits = token.strip_prefix(['+', '-']).unwrap_or(token);
     match token {
@@ -331,7 +329,7 @@ fn atom(token: &str) -> Value {
         _ if !digits.starts_with(|c: char| c.is_ascii_digit()) => atoms::atom(token).into(),
         _ => match number(token) {
             Some(number) => number.into(),
-            // A whole number beyond 64 bits is the same with its `N` and without.
+            // An integer beyond 64 bits is the same value with or without the `N` suffix.
             None if digits.bytes().all(|byte| byte.is_ascii_digit()) => {
                 atoms::atom(&format!("{token}N")).into()
             }
@@ -340,7 +338,7 @@ fn atom(token: &str) -> Value {
     }
 }
 
-/// A number, if JSON has it: whole ones exactly or not at all.
+/// Parses a number. Returns `None` rather than rounding an integer that does not fit in 64 bits.
 fn number(token: &str) -> Option<Number> {
     let whole = token.strip_suffix('N').unwrap_or(token);
     if let Ok(number) = whole.parse::<i64>() {
@@ -350,6 +348,6 @@ fn number(token: &str) -> Option<Number> {
         return Some(number.into());
     }
     let is_whole = !token.contains(['.', 'e', 'E']);
-    // Adding zero makes -0.0 the 0.0 that it equals.
+    // Adding zero normalizes -0.0 to 0.0.
     token.parse::<f64>().ok().filter(|_| !is_whole).and_then(|float| Number::from_f64(float + 0.0))
 }

@@ -1,6 +1,6 @@
 //! Parses Jepsen log lines: a logger prefix before the process, then EDN values.
 //!
-//! A whole log has other lines too, and an error may go on over several. Those hold no operation, and are counted.
+//! Lines without an operation, such as the rest of a multi-line error, are skipped and counted.
 
 use serde_json::{Map, Value};
 
@@ -10,7 +10,7 @@ use super::{BadFile, atoms, cut_note, shown};
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
-/// Reads the operations of a log, and says how many lines hold none, and whether the last is cut short.
+/// Parses the operations in a log. Returns warnings about skipped lines and a truncated last line.
 pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Vec<String>, BadFile> {
     let (mut operations, mut others) = (0u32, 0u32);
     let (mut first, mut is_maelstrom, mut is_recovering) = (None, false, false);
@@ -44,7 +44,8 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Vec<Strin
         have_values &= has_value;
         builder.is_bare_log &= line[..from].trim().is_empty();
         let (mut fields, values) = read?;
-        // A number or a word does not show where it ends. People leave out the last line end too, so the line counts.
+        // Without a final newline, a trailing number or word may be truncated. Handwritten files often lack that
+        // newline, so keep the line and only warn.
         let has_open_end =
             line.ends_with(char::is_alphanumeric) && fields.get("value").is_some_and(|it| !it.is_null());
         if unfinished == Some(number) && has_open_end && fields.get("type").is_some_and(|kind| kind == "ok") {
@@ -75,7 +76,8 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Vec<Strin
     Ok(left_out.into_iter().chain(cut).collect())
 }
 
-/// Whether Maelstrom logs here that its final reads come next. The test map at the head of a log has the words in quotes.
+/// Returns whether this Maelstrom log line announces the final reads. Ignores the quoted copy of the phrase in the test
+/// map at the top of the log.
 fn is_recovery(line: &str) -> bool {
     line.trim_end()
         .trim_end_matches('.')
@@ -83,7 +85,7 @@ fn is_recovery(line: &str) -> bool {
         .is_some_and(|before| !before.ends_with('"'))
 }
 
-/// The fields of an operation, and how many values they hold.
+/// Parses an operation's fields. Also returns the number of values parsed.
 fn fields(line: &str, number: u32) -> Result<(Map<String, Value>, usize), BadFile> {
     let (mut reader, mut fields) = (Reader::new(line, number), Map::new());
     for name in ["process", "type", "f", "value"] {
@@ -113,14 +115,13 @@ fn plain(mut value: Value) -> Value {
     value
 }
 
-/// Whether a line of a text holds an operation.
 pub(super) fn has_operation(text: &str) -> bool {
     text.lines().any(|line| process(line).is_some())
 }
 
-/// Where the process stands: before the type, and then comes what is done.
+/// Returns the byte offset of the process, if the line contains `PROCESS :type :f`.
 fn process(line: &str) -> Option<usize> {
-    // Most lines of a log have nothing of it.
+    // Fast path: a line without a colon holds no operation.
     let is_wanted = |word: &&str| TYPES.contains(word);
     if !line.contains(':') {
         return None;

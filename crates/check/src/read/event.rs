@@ -6,24 +6,21 @@ use serde_json::{Map, Value};
 use super::shown;
 use crate::history::OpStatus;
 
-/// An operation begins or ends, or somebody does something to the system from outside.
+/// An invocation, a completion, or an injected fault.
 pub(super) struct Event {
     /// The client's number, or a name.
     pub(super) process: EcoString,
     pub(super) kind: Kind,
-    /// What is done; `None`: the event does not say.
     pub(super) f: Option<EcoString>,
     pub(super) key: Option<EcoString>,
     pub(super) value: Value,
     pub(super) index: Option<u64>,
     pub(super) time: Option<u64>,
-    /// The error, if the file gives one.
     pub(super) error: Option<String>,
-    /// Whether it is a read that must see all that was done before (Maelstrom's `:final? true`).
+    /// Whether this is a final read, which must see all earlier writes (Maelstrom's `:final? true`).
     pub(super) is_final: bool,
 }
 
-/// Which of the two, and with what outcome.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Begins,
@@ -31,7 +28,6 @@ pub(super) enum Kind {
 }
 
 impl Event {
-    /// Reads the fields of an event by their names.
     pub(super) fn new(fields: Map<String, Value>) -> Result<Event, String> {
         let has_colon = fields.get("type").and_then(Value::as_str).is_some_and(|kind| kind.starts_with(':'));
         let mut fields = if has_colon || fields.contains_key(":process") { plain(fields) } else { fields };
@@ -60,7 +56,7 @@ impl Event {
         let value = fields.remove("value").unwrap_or_default();
         let f = match fields.get("f") {
             Some(Value::String(f)) if !f.is_empty() => Some(f.as_str().into()),
-            // Elle's histories hold transactions alone, and need not say so.
+            // Elle's histories contain only transactions, and may omit `f`.
             None | Some(Value::Null) if is_transaction(&value) => Some("txn".into()),
             None | Some(Value::Null) if kind != Kind::Begins => None,
             None | Some(Value::Null) if value.as_array().is_some_and(Vec::is_empty) => Some("txn".into()),
@@ -87,14 +83,15 @@ impl Event {
         Ok(Event { process, kind, f, key, value, index, time, error, is_final })
     }
 
-    /// Whether this is done by a client: one has a number, or begins something and hears what became of it.
+    /// Returns whether this event comes from a client. Numbered processes are clients; named ones are too, except for
+    /// `nemesis` and for `info` events.
     pub(super) fn is_of_client(&self) -> bool {
         let is_number = self.process.bytes().all(|byte| byte.is_ascii_digit());
         is_number || self.process != "nemesis" && self.kind != Kind::Ends(OpStatus::Unknown)
     }
 }
 
-/// Steps such as `["r", "x", null]`.
+/// Returns whether a value is a non-empty list of steps such as `["r", "x", null]`.
 pub(crate) fn is_transaction(value: &Value) -> bool {
     let is_step = |step: &Value| {
         let step = step.as_array().map(Vec::as_slice).unwrap_or_default();
@@ -103,7 +100,7 @@ pub(crate) fn is_transaction(value: &Value) -> bool {
     value.as_array().is_some_and(|steps| !steps.is_empty() && steps.iter().all(is_step))
 }
 
-/// Keywords whose colon was taken for a part of them, as some translations of EDN to JSON do, as they are meant.
+/// Strips the leading colon that some EDN-to-JSON converters leave on keywords.
 fn plain(fields: Map<String, Value>) -> Map<String, Value> {
     let name = |text: &str| text.strip_prefix(':').unwrap_or(text).to_owned();
     fn value(of: Value) -> Value {
@@ -116,7 +113,7 @@ fn plain(fields: Map<String, Value>) -> Map<String, Value> {
     fields.into_iter().map(|(key, of)| (name(&key), value(of))).collect()
 }
 
-/// A number that need not be there. Jepsen writes -1 where there is none.
+/// Parses an optional non-negative integer field. Jepsen writes -1 for a missing value.
 fn number(fields: &Map<String, Value>, name: &str) -> Result<Option<u64>, String> {
     match fields.get(name) {
         None | Some(Value::Null) => Ok(None),
@@ -127,7 +124,7 @@ fn number(fields: &Map<String, Value>, name: &str) -> Result<Option<u64>, String
     }
 }
 
-/// A whole number, which a program may have written as `1.0` or as text.
+/// Parses an integer, which may be written as `1.0` or as a string.
 fn whole(value: &Value) -> Option<i128> {
     if let Value::String(text) = value {
         return text.trim().parse::<i64>().ok().map(i128::from);
@@ -137,7 +134,6 @@ fn whole(value: &Value) -> Option<i128> {
     number.or_else(|| float().map(|number| number as i128))
 }
 
-/// What a field is, as it can stand in a sentence.
 fn field(fields: &Map<String, Value>, name: &str) -> String {
     fields.get(name).map_or("missing".to_owned(), quoted)
 }

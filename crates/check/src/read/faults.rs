@@ -7,37 +7,35 @@ use serde_json::Value;
 
 use super::event::Event;
 
-/// Something that was done to the system from outside, from when to when.
+/// An injected fault, with its start and end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// Who did it: `nemesis`.
+    /// The process that injected the fault, usually `nemesis`.
     pub by: EcoString,
-    /// What it was, with its details where the file has them: `start-partition ["isolated",…]`.
+    /// The fault's name, with any details from the file: `start-partition ["isolated",…]`.
     pub what: String,
-    /// How many beginnings and ends of operations had been observed when it began.
+    /// The number of invocations and responses observed before the fault began.
     pub began: u32,
-    /// The same when it was over; `None`: it never was.
+    /// The number of invocations and responses observed before the fault ended. `None` if it never ended.
     pub ended: Option<u32>,
-    /// When it began and when it was over, in ns, as far as that is known.
+    /// The start and end times in ns, if known.
     pub times: [Option<u64>; 2],
 }
 
-/// Faults while a file is read.
 #[derive(Default)]
 pub(super) struct Faults {
-    /// Each event, and how many observations came before it.
+    /// Each fault event, with the number of invocations and responses before it.
     events: Vec<(Event, u32)>,
 }
 
 impl Faults {
-    /// Takes an event that came after this many observations.
+    /// Records a fault event that follows `position` invocations and responses.
     pub fn event(&mut self, event: Event, position: u32) {
         self.events.push((event, position));
     }
 
-    /// All faults.
     pub fn finish(self) -> Vec<Fault> {
-        /// A nemesis has few kinds of operation. Comparing more than these would be slow.
+        /// Limits the pairwise comparison of event names, for speed. A real nemesis has far fewer.
         const KINDS: usize = 200;
         let names: BTreeSet<&EcoString> =
             self.events.iter().filter_map(|(event, _)| event.f.as_ref()).collect();
@@ -49,7 +47,7 @@ impl Faults {
     }
 }
 
-/// At most so many faults wait for the event that ends them.
+/// The maximum number of faults that are open at once.
 const MAX_OPEN: usize = 64;
 
 /// Pairs each fault with the event that ends it.
@@ -58,16 +56,15 @@ struct Pairing {
     /// The names of faults that last until another event ends them.
     lasting: BTreeSet<EcoString>,
     all: Vec<Fault>,
-    /// What each is called.
     names: Vec<EcoString>,
-    /// Those that are not over.
+    /// The faults that have not ended, as indices into `all`.
     open: Vec<usize>,
-    /// The one that ended last, and by what.
+    /// The fault that ended last, and the name of the event that ended it.
     last: Option<(usize, EcoString)>,
 }
 
 impl Pairing {
-    /// Takes what somebody did after so many observations. Jepsen tells of each thing twice: when it is begun and when it is done.
+    /// Processes a nemesis event. Jepsen logs each action twice: when it starts and when it completes.
     fn event(&mut self, event: Event, position: u32) {
         let f = event.f.unwrap_or_default();
         let details = Some(event.value).filter(|value| !value.is_null());
@@ -80,7 +77,7 @@ impl Pairing {
             self.last = Some((last, f));
             return;
         }
-        // The second time.
+        // This is the second entry for the action that ended the last fault.
         if let Some((place, _)) = self.last.take().filter(|(_, by)| *by == f) {
             return ended(&mut self.all[place]);
         }
@@ -100,7 +97,7 @@ impl Pairing {
             times: [event.time, None],
         };
         describe(&mut fault, &f, details);
-        // Every event looks at all open faults. No nemesis has so many at once: the oldest stays as it is.
+        // Every event scans all open faults, so stop tracking the oldest. No real nemesis has this many.
         if self.open.len() >= MAX_OPEN {
             let oldest = self.open.remove(0);
             self.leave(oldest);
@@ -110,7 +107,7 @@ impl Pairing {
         self.names.push(f);
     }
 
-    /// No event ends this fault. One that has no duration ends when it begins.
+    /// Finalizes a fault that no event ends. An instantaneous fault ends when it begins.
     fn leave(&mut self, place: usize) {
         let fault = &mut self.all[place];
         if !self.lasting.contains(&self.names[place]) {
@@ -118,7 +115,6 @@ impl Pairing {
         }
     }
 
-    /// All faults.
     fn finish(mut self) -> Vec<Fault> {
         std::mem::take(&mut self.open).into_iter().for_each(|place| self.leave(place));
         self.all

@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 
 use crate::history::{FINAL, History, OpStatus, Operation};
 
-/// Maelstrom waits 10 s before its final reads. So long a silence, in ns, counts as that.
+/// The minimum pause, in ns, that indicates final reads. Maelstrom waits 10 s before them.
 const RECOVERY: u64 = 9_000_000_000;
 
-/// Marks the operations at these places as final. Without any, guesses the final reads and returns a note.
+/// Marks the operations at the indices in `marked` as final. If none are marked, guesses the final reads and returns a
+/// warning.
 pub(super) fn mark(history: &mut History, marked: &[usize], is_bare_log: bool) -> Option<String> {
     let has = |f: &str| history.operations.iter().any(|operation| operation.f == f);
     let (guessed, after) = match () {
@@ -31,7 +32,7 @@ pub(super) fn mark(history: &mut History, marked: &[usize], is_bare_log: bool) -
     })
 }
 
-/// A warning for a log whose verdict may depend on marks that its notation lacks.
+/// Returns a warning if a log's verdict may depend on final-read marks, which the log format lacks.
 pub(super) fn missing(history: &History) -> Option<String> {
     let has = |f: &str| history.operations.iter().any(|operation| operation.f == f);
     let note =
@@ -52,13 +53,16 @@ fn last_reads(history: &History) -> Vec<usize> {
     last.into_values().filter(|&place| history.operations[place].f == "read").collect()
 }
 
-/// The reads with which a history ends as Maelstrom ends it: when all else is over, every client reads once. Other tests may end so
-/// by chance. So the history must show the silence before these reads, or be a `history.txt`, which has no times.
+/// Returns the final reads if the history ends as a Maelstrom test does: every client reads once after all other
+/// operations.
+///
+/// Other tests may end that way by chance, so this also requires the pause before the reads, except in a `history.txt`,
+/// which has no times.
 fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let operations = &history.operations;
     let mut last: BTreeMap<u32, usize> =
         operations.iter().enumerate().map(|(place, operation)| (operation.process, place)).collect();
-    // After an unknown outcome a client goes on as another process.
+    // After an unknown outcome, the client continues under a new process number.
     last.retain(|_, place| operations[*place].outcome != OpStatus::Unknown);
     let first = last.values().map(|&place| operations[place].began).min()?;
     let is_closing = |place: usize, operation: &Operation| {

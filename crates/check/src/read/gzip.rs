@@ -1,4 +1,4 @@
-//! Files packed with gzip.
+//! Decompresses gzip files.
 
 use std::borrow::Cow;
 use std::io::Read;
@@ -7,10 +7,10 @@ use flate2::read::MultiGzDecoder;
 
 use super::{BadFile, MAX_BYTES};
 
-/// With what a packed file begins (RFC 1952, section 2.3.1).
+/// RFC 1952, section 2.3.1.
 const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// What is in a file, unpacked if it is packed: one byte more than may be read at most, whatever a small file unpacks to.
+/// Decompresses `bytes` if they are gzipped. Stops one byte past `MAX_BYTES`, to guard against decompression bombs.
 pub(super) fn unpack(bytes: &[u8]) -> Result<Cow<'_, [u8]>, BadFile> {
     if !bytes.starts_with(&MAGIC) {
         return Ok(bytes.into());

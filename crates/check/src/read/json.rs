@@ -1,4 +1,4 @@
-//! JSON objects, one a line, or all in one array.
+//! Parses JSON histories: one object per line, or all in one array.
 
 use std::ops::Range;
 
@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::builder::HistoryBuilder;
 use super::{BadFile, MAP_VALUES, cut_note, is_one_record, newlines, open_note, shown};
 
-/// What an event looks like, for those whose event does not.
+/// A sample event for error messages.
 const EXAMPLE: &str = r#"{"process":0,"type":"invoke","f":"read","value":null}"#;
 
 /// Reads events. Returns a warning if the text is cut short.
@@ -35,20 +35,20 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
     Ok(None)
 }
 
-/// Whether the rest of a history is the beginning of one more event.
+/// Returns whether `rest` is a truncated last event.
 fn is_cut(rest: &str, builder: &HistoryBuilder) -> bool {
-    // Half a number would count as a wrong one.
+    // Trim a partial number, which would be reported as a syntax error rather than as the end of input.
     let rest = rest.trim_end().trim_end_matches(['.', 'e', 'E', '+', '-']);
     let ends_early = || serde_json::from_str::<IgnoredAny>(rest).is_err_and(|error| error.is_eof());
     builder.has_events() && is_one_record(rest) && ends_early()
 }
 
-/// Whether an object begins on a line, and the line ends between two of its fields.
+/// Returns whether a line starts an object that continues on the next line.
 fn is_open(line: &str) -> bool {
     line.trim_start().starts_with('{') && line.trim_end().ends_with(['{', ',', '['])
 }
 
-/// How long the object is with which a text begins, up to the end of its last line.
+/// Returns the byte length of the first object in `text`, including the rest of its last line.
 fn object(text: &str) -> Option<usize> {
     let begin = text.find('{')? + 1;
     let mut end = begin;
@@ -69,7 +69,7 @@ fn array(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, Bad
     let opened = 1 + newlines(&text.as_bytes()[..at]);
     let mut line = opened;
     loop {
-        // Behind the bracket or the comma.
+        // Skip the bracket or the comma.
         at += 1;
         let begin = text.len() - text[at..].trim_start().len();
         line += newlines(&text.as_bytes()[at..begin]);
@@ -102,7 +102,8 @@ fn array(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, Bad
     Err(BadFile::at(line, format!("`{}` stands behind the end of the history", shown(rest))))
 }
 
-/// How long the first element of an array is: up to the comma or bracket behind it, or to the end of the text.
+/// Returns the byte length of the first element: up to the next top-level comma or closing bracket, or to the end of
+/// the text.
 fn length(text: &str) -> usize {
     let (mut depth, mut is_quoted, mut is_escaped) = (0u32, false, false);
     for (at, byte) in text.bytes().enumerate() {
@@ -120,10 +121,10 @@ fn length(text: &str) -> usize {
     text.len()
 }
 
-/// Reads the event that stands at a place of a text, where it begins on this line.
+/// Parses the event in `whole[at]`, which starts on line `line`.
 fn event(whole: &str, at: Range<usize>, line: u32, builder: &mut HistoryBuilder) -> Result<(), BadFile> {
     let (begin, text) = (at.start, &whole[at]);
-    // Before anything is made of it: what it will take.
+    // Estimate the number of values before parsing allocates them.
     let count = |byte| text.bytes().filter(|&other| other == byte).count();
     builder.spend(line, count(b',') + MAP_VALUES * count(b'{').saturating_sub(1))?;
     match serde_json::from_str(text) {

@@ -1,4 +1,4 @@
-//! Jepsen's independent keys: a test of many objects at once has `[key value]` wherever one of a single object has the value.
+//! Jepsen's independent keys: a test of many objects writes `[key value]` in place of each value.
 
 use ecow::EcoString;
 use serde_json::Value;
@@ -7,10 +7,11 @@ use super::atoms;
 use super::event::is_transaction;
 use crate::history::{History, OpStatus, Operation};
 
-/// Takes keys out of values, if every operation has one there. Returns a warning if only some have.
+/// Splits `[key value]` pairs into key and value, if every operation has such a pair. Returns a warning if only some
+/// do.
 ///
-/// A file does not say whether `[1 2]` is a key and a value. It counts as such if every operation begins with a pair, reads
-/// included, and either the answers repeat the key or a read asks for `[key nil]`.
+/// A file does not say whether `[1 2]` is a key and a value. It counts as such if every operation begins with a pair,
+/// reads included, and either the answers repeat the key or a read asks for `[key nil]`.
 pub(super) fn split(history: &mut History) -> Option<String> {
     let operations = &mut history.operations;
     let Some(without) = operations.iter().find(|operation| key(operation).is_none()) else {
@@ -45,7 +46,7 @@ fn reads_key(operation: &Operation) -> bool {
     matches!(&*operation.f, "read" | "get") && key(operation).is_some() && operation.asked[1].is_null()
 }
 
-/// Whether the key is a text or a number, and the answer has it too.
+/// Returns whether the key is a string or a number, and a successful result repeats it.
 fn repeats_plain_key(operation: &Operation) -> bool {
     let is_plain = operation.asked[0].is_string() || operation.asked[0].is_number();
     is_plain && (operation.outcome != OpStatus::Ok || answers_with_key(operation))

@@ -1,13 +1,13 @@
 //! Parses transactions from their text.
 //!
-//! A client may write what it computes from what it has read (`w x +10`), read all items that match a predicate (`r t*`), and do
-//! things that touch no item. A history knows reads and writes of items alone, so:
+//! A client may write a computed value (`w x +10`), read all items that match a predicate (`r t*`), and run steps that
+//! touch no item. A history has only reads and writes of single items, so:
 //!
-//! - What was computed is in the answer. Where none came it is what others read and nobody else wrote, if there is such a thing:
-//!   what nobody read makes no difference. If it may be a value that was read before another wrote it, or after another
-//!   overwrote it, the history cannot be judged.
-//! - A predicate is a read of every item that matches it, those included that are not there yet (Adya, *Weak Consistency*, 1999,
-//!   §4.3: it reads the unborn version of these). So a phantom is an item that was read before it was written.
+//! - A computed value is taken from the response. Without a response, it is inferred as a value that was read but has
+//!   no other writer; an unread write is irrelevant. If it may duplicate a value that was read before its known write,
+//!   or after being overwritten, the history cannot be checked.
+//! - A predicate read becomes a read of every matching item, including those that do not exist yet (their *unborn*
+//!   version in Adya, *Weak Consistency*, 1999, §4.3). So a phantom is an item that was read before it was written.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,17 +16,17 @@ use serde_json::{Value, json};
 use super::value_of;
 use crate::history::{OpStatus, Operation};
 
-/// The steps of a transaction that touch items, as its client was asked for them: `r x, w y 2, append z 3`.
+/// Parses the steps of a request such as `r x, w y 2, append z 3`. Skips steps that touch no item.
 pub(super) fn requested_steps(text: &str) -> Value {
-    // Values are texts. A number is what the client adds, until `complete` replaces it.
+    // Real values are strings. A number stands for an increment, until `complete` replaces it.
     steps(text, |value| match value.starts_with(['+', '-']) {
         true => value.parse::<i64>().map_or(Value::Null, Value::from),
         false => value_of(value),
     })
 }
 
-/// The same, as its client was told. What was read of a list stands in brackets, `r z [1 2]`, and so do the items that match a
-/// predicate, `r t* [t1=4 t2=3]`.
+/// Parses the steps of a response. Brackets enclose the result of a list read, `r z [1 2]`, or of a predicate read, `r
+/// t* [t1=4 t2=3]`.
 pub(super) fn returned_steps(text: &str) -> Value {
     steps(text, value_of)
 }
@@ -52,12 +52,12 @@ fn steps(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
     text.split(',').filter_map(step).collect()
 }
 
-/// The elements of a list: `[1 2 3]`.
+/// Parses a list such as `[1 2 3]`.
 fn elements(text: &str) -> Value {
     text.trim_matches(['[', ']']).split_whitespace().map(Value::from).collect()
 }
 
-/// The items that match a predicate, by their keys: `[t1=4 t2=[1 2]]`.
+/// Parses the result of a predicate read, such as `[t1=4 t2=[1 2]]`, into a map.
 fn matching(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
     let mut rest = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or_default();
     let mut items = serde_json::Map::new();
@@ -70,7 +70,7 @@ fn matching(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
     Value::Object(items)
 }
 
-/// Puts in what only all transactions together tell.
+/// Expands predicate reads and fills in computed values. Both need the whole history.
 pub(super) fn complete(operations: &mut [Operation]) {
     if operations.iter().all(|operation| operation.f != "txn") {
         return;
@@ -94,7 +94,7 @@ pub(super) fn complete(operations: &mut [Operation]) {
     guess(operations);
 }
 
-/// A write whose value its client computed, and nobody was told.
+/// Returns whether a step writes a computed value that is still unknown.
 fn is_computed(step: &Value) -> bool {
     step[0] == "w" && (step[2].is_null() || step[2].is_number())
 }
@@ -104,7 +104,7 @@ fn all_steps(operations: &[Operation]) -> impl Iterator<Item = &Value> {
     texts.filter_map(Value::as_array).flatten()
 }
 
-/// Every item by its key, and whether it is a list.
+/// Maps every key to whether it holds a list.
 fn keys(operations: &[Operation]) -> BTreeMap<String, bool> {
     let mut keys = BTreeMap::new();
     for step in all_steps(operations) {
@@ -117,7 +117,8 @@ fn keys(operations: &[Operation]) -> BTreeMap<String, bool> {
     keys
 }
 
-/// A step as steps on single items: of those that match a predicate, also what is not there.
+/// Expands a predicate read into one read per matching key, including missing items. Any other step stays a single
+/// step.
 fn items(step: Value, keys: &BTreeMap<String, bool>, is_result: bool) -> Vec<Value> {
     // The value read from a missing item.
     let nothing = |key: &str| if is_result && keys.get(key) == Some(&true) { json!([]) } else { Value::Null };
@@ -141,7 +142,7 @@ fn values(operation: &Operation, f: &str) -> Vec<KeyValue> {
     steps.filter_map(|step| Some((step[1].to_string(), step[2].as_str()?.to_owned()))).collect()
 }
 
-/// The known reads and writes of each value. Operations are in the order of their beginnings.
+/// The known readers and writers of each value, in invocation order.
 struct Uses<'a> {
     readers: BTreeMap<KeyValue, Vec<&'a Operation>>,
     writers: BTreeMap<KeyValue, Vec<&'a Operation>>,
@@ -183,8 +184,8 @@ impl<'a> Uses<'a> {
     }
 }
 
-/// Infers computed but unreported values: those that others read and nobody else wrote, or else those that were read too early
-/// or too late and that the write may have computed. Without such a thing the write is left out.
+/// Infers the values of computed writes that got no result. Prefers a value that was read but has no writer, then one
+/// that was read too early or too late and that this write could have computed. Drops the write if there is neither.
 fn guess(operations: &mut [Operation]) {
     if !all_steps(operations).any(is_computed) {
         return;
@@ -204,7 +205,7 @@ fn guess(operations: &mut [Operation]) {
                 return true;
             }
             let is_here = |(of, _): &&KeyValue| *of == key;
-            // The known value from which this write would compute that one.
+            // The known value from which this write's increment would produce `value`.
             let source = |(_, value): &KeyValue| {
                 let before = (key.clone(), value.parse::<i64>().ok()?.checked_sub(added?)?.to_string());
                 let is_known = uses.readers.contains_key(&before) || uses.writers.contains_key(&before);

@@ -3,13 +3,13 @@
 use super::graph::{Arc, Graph, OutArcs, Paths, Reach};
 use super::orders::Orders;
 
-/// How many readers are looked at in one go.
+/// The number of readers per batch when computing reachability.
 pub(super) const READERS: usize = 4096;
-/// How many dependencies are gone along to find a short circle.
+/// The maximum number of arcs traversed in search of a short cycle.
 pub(super) const WORK: u64 = 3_000_000;
 
 impl Orders<'_> {
-    /// A circle that one missed write closes, where those are not in the graph.
+    /// Returns a cycle closed by one of the anti-dependencies in `missed`, which are kept outside the graph.
     pub(super) fn closed(&self, leaving: &OutArcs, sorted: &[u32]) -> Option<Vec<Arc>> {
         let mut readers: Vec<u32> = self.missed.iter().map(|arc| arc.from).collect();
         readers.sort_unstable();
@@ -34,7 +34,7 @@ impl Orders<'_> {
                 break;
             }
         }
-        // One closes for sure, however far around it leads.
+        // A cycle is known to exist, so fall back to an unbounded search.
         let found = best.map(|(_, circle)| circle);
         found.or_else(|| {
             let way =
@@ -43,7 +43,7 @@ impl Orders<'_> {
         })
     }
 
-    /// Low for a dependency on what had ended long before: such ones are often part of a short circle.
+    /// A sort key that is lowest for the arcs that point furthest back in time. These are often part of a short cycle.
     pub(super) fn back_in_time(&self, arc: &Arc) -> i64 {
         if arc.to >= self.graph.real || arc.from >= self.graph.real {
             return i64::MAX;
@@ -53,7 +53,7 @@ impl Orders<'_> {
         ended - i64::from(operation(arc.from).began)
     }
 
-    /// A circle among these nodes, with as few transactions as a bounded search finds.
+    /// Returns the shortest cycle among the `core` nodes that a bounded search finds.
     pub(super) fn circle(&self, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
         let mut best = any_circle(&self.graph, leaving, core);
         let mut starts: Vec<(i64, u32)> = Vec::new();
@@ -80,7 +80,7 @@ impl Orders<'_> {
     }
 }
 
-/// Goes on within nodes that all have a next one, until it comes back.
+/// Follows arcs within `core` until a node repeats. Every node in `core` has a successor in it.
 fn any_circle(graph: &Graph, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
     let mut way: Vec<Arc> = Vec::new();
     let mut met = vec![usize::MAX; graph.nodes as usize];

@@ -6,13 +6,12 @@ use super::search::Clash;
 use super::words;
 use crate::verdict::Relation;
 
-/// How many new dependencies are added one by one to what is known.
+/// The maximum number of new arcs for which reachability is updated incrementally.
 const FEW: usize = 40;
 
-/// Which nodes of the graph lead to which.
 pub(super) struct Reachability {
     reach: Reach,
-    /// By node, its place among those that can be asked for.
+    /// Each node's target index in `reach`, or `u32::MAX` if it is not a target.
     places: Vec<u32>,
 }
 
@@ -23,7 +22,7 @@ impl Reachability {
 }
 
 impl Orders<'_> {
-    /// Derives all orders of pairs of which the other one would close a circle.
+    /// Orders every pair of writers whose opposite order would close a cycle, until nothing changes.
     pub(super) fn derive(&mut self) -> Result<(), Clash> {
         loop {
             let leaving = self.graph.leaving();
@@ -57,14 +56,14 @@ impl Orders<'_> {
         }
     }
 
-    /// Settles the pairs that what is known decides.
+    /// Settles each open pair whose order is forced by `known`.
     fn decide(&mut self, known: &Reachability, open: &[usize]) -> Result<(), Clash> {
         self.spend(open.len() as u64)?;
         for &pair in open {
             let Pair { key, writers: [one, other], .. } = self.pairs[pair];
             match (self.closing(known, key, one, other), self.closing(known, key, other, one)) {
                 (None, None) => {}
-                // It stays open, and its versions come as they come.
+                // Both orders close a cycle. Mark the pair as settled without ordering it.
                 (Some(_), Some(_)) if self.is_lenient => {
                     self.pairs[pair].is_settled = true;
                     self.settled.push(pair);
@@ -79,7 +78,7 @@ impl Orders<'_> {
         Ok(())
     }
 
-    /// Adds the latest dependencies to what is known; false if it is better found out anew.
+    /// Updates `known` with the arcs from index `arcs` on. Returns false if it must be recomputed instead.
     fn learn(&mut self, known: &mut Reachability, arcs: usize) -> Result<bool, Clash> {
         if self.graph.arcs.len() - arcs > FEW {
             return Ok(false);
@@ -96,7 +95,7 @@ impl Orders<'_> {
         Ok(true)
     }
 
-    /// What leads to what, as far as open pairs ask.
+    /// Computes reachability to the writers of the open pairs and to their readers.
     fn know(&mut self, leaving: &OutArcs, sorted: &[u32], open: &[usize]) -> Result<Reachability, Clash> {
         let mut is_queried = vec![false; self.graph.nodes as usize];
         for &pair in open {
@@ -124,7 +123,7 @@ impl Orders<'_> {
         Ok(Reachability { reach: Reach::new(&self.graph, leaving, sorted, &nodes), places })
     }
 
-    /// The dependency that would close a circle if one writer came before another.
+    /// Returns the dependency that would close a cycle if `first` wrote `key` before `second`.
     fn closing(&self, known: &Reachability, key: u32, first: u32, second: u32) -> Option<Arc> {
         let arc = |relation, from, to| Arc {
             from,
@@ -151,9 +150,10 @@ impl Orders<'_> {
         }
     }
 
-    /// A circle that arises whichever of two writers came first: by the one dependency or by the other.
+    /// Returns a cycle to report when both orders of two writers fail. `one` and `other` are the closing arcs of the
+    /// two orders.
     fn either(&self, one: Arc, other: Arc) -> Vec<Arc> {
-        // If one order would contradict what is known of the writers themselves, the other one is certain.
+        // If one order contradicts the known order of the two writers, the other is certain.
         let is_known = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. });
         let certain = |mut arc: Arc| {
             if let Reason::Key { certainty, .. } = &mut arc.why {
@@ -166,7 +166,7 @@ impl Orders<'_> {
             (false, true) => certain(one),
             _ => vec![one, other],
         };
-        // What was derived last may be part of it.
+        // Rebuild the adjacency lists: the cycle may use arcs that were just derived.
         let leaving = self.graph.leaving();
         let mut paths = Paths::new(&self.graph, &leaving, u64::MAX);
         let mut cycles: Vec<Vec<Arc>> = Vec::new();

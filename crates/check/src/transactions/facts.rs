@@ -13,64 +13,56 @@ use crate::model::Data;
 use crate::value::Notation;
 use crate::verdict::Evidence;
 
-/// All that is known of a history of transactions. Transactions are named by their place in the history.
+/// The facts inferred from a history. Transactions are identified by their index in the history.
 #[derive(Debug)]
 pub(super) struct Facts<'a> {
-    /// What it is taken from.
     pub history: &'a History,
-    /// How its values stand in sentences.
     pub notation: Notation,
-    /// Lists or registers.
     pub data: Data,
-    /// The keys' names.
     pub keys: Vec<EcoString>,
-    /// What each transaction did.
     pub steps: Vec<Vec<Step<'a>>>,
-    /// Whether it committed: its client was told so, or another read what it wrote.
+    /// Whether each transaction committed: it was acknowledged, or its outcome is unknown and one of its writes was
+    /// read.
     pub committed: Vec<bool>,
-    /// By key.
+    /// The versions of each key.
     pub versions: Vec<Versions>,
-    /// What is wrong whatever the order of versions, each phenomenon once.
+    /// One example of each anomaly that is independent of the version order.
     pub phenomena: BTreeMap<&'static str, Evidence>,
-    /// All writes by key and value.
+    /// All writes, sorted by key and value.
     written: Vec<WriteRecord<'a>>,
 }
 
-/// The versions of one key, without the one from the beginning.
+/// The versions of one key, excluding the initial one.
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct Versions {
-    /// Who wrote them, as far as lists that were read show their order.
+    /// The writers in version order, as far as list reads reveal it.
     pub order: Vec<u32>,
-    /// Who wrote others: they come later, and nobody saw in which order. Ascending.
+    /// The writers of the remaining versions, which follow `order` in an unknown order. Sorted by index.
     pub loose: Vec<u32>,
-    /// All who wrote, ascending.
+    /// All committed writers, sorted by index.
     pub writers: Vec<u32>,
-    /// Who read what, sorted.
+    /// Sorted by version, then by reader.
     pub reads: Vec<Read>,
 }
 
-/// A transaction read a version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Read {
-    /// Which version.
     pub version: Version,
-    /// Which transaction.
     pub reader: u32,
-    /// Which step of it.
+    /// The index of the step within the reading transaction.
     pub step: u32,
 }
 
-/// A version of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Version {
-    /// After so many of [`Versions::order`]; after none it is the one from the beginning.
+    /// The version after this many entries of `Versions::order`. 0 is the initial version.
     After(u32),
-    /// The one of this transaction, among [`Versions::loose`].
+    /// The version written by this transaction, which is in `Versions::loose`.
     Of(u32),
 }
 
 impl Versions {
-    /// Who wrote a version; `None`: nobody, it was there at the beginning.
+    /// Returns the writer of a version, or `None` for the initial version.
     pub fn writer(&self, version: Version) -> Option<u32> {
         match version {
             Version::After(count) => (count as usize).checked_sub(1).map(|last| self.order[last]),
@@ -78,7 +70,7 @@ impl Versions {
         }
     }
 
-    /// Who read the version of one of [`Versions::loose`].
+    /// Returns the transactions that read the version of `writer`, which is in `loose`.
     pub fn readers(&self, writer: u32) -> impl Iterator<Item = u32> + use<'_> {
         let first = self.reads.partition_point(|read| read.version < Version::Of(writer));
         self.reads[first..]
@@ -109,40 +101,39 @@ struct WriteRecord<'a> {
     key: u32,
     value: Atom<'a>,
     writer: u32,
-    /// Whether the same transaction wrote the key again.
+    /// Whether this is the transaction's last write to the key.
     is_last: bool,
 }
 
-/// A read of what others wrote.
+/// A read of other transactions' writes.
 #[derive(Clone, Copy, Debug)]
 struct Observation<'a> {
     reader: u32,
     step: u32,
-    /// All that it read.
+    /// The full result of the read.
     whole: &'a [Value],
-    /// The same without what the transaction itself had appended.
+    /// The result without the transaction's own appends.
     others: &'a [Value],
     /// Whether the transaction writes the key as well.
     writes: bool,
-    /// It is not what the transaction had written itself: it tells nothing of the order of versions.
+    /// Whether the read contradicts the transaction's own writes. Such a read says nothing about the version order.
     is_stray: bool,
 }
 
-/// A list, looked up: where each element comes from, and how long it may be without showing something impossible.
+/// The source of each element in a list, and the positions of its first anomalies.
 #[derive(Debug, Default)]
 struct ListSources {
-    /// Places in [`Facts::written`].
+    /// Each element's index in `Facts::written`, or `None` if it was never written.
     written: Vec<Option<usize>>,
-    /// The place of the first element that nobody wrote.
+    /// The position of the first element that was never written.
     garbage: Option<usize>,
-    /// The place of the first element of a transaction that failed.
+    /// The position of the first element written by a failed transaction.
     aborted: Option<usize>,
-    /// The place of the first element that stood there before.
+    /// The position of the first duplicate element.
     double: Option<usize>,
 }
 
 impl<'a> Facts<'a> {
-    /// Finds out all that reads tell.
     pub fn new(history: &'a History, question: &'a Question) -> Result<Facts<'a>, BadHistory> {
         let Transcript { keys, steps } = Transcript::new(history, question)?;
         let mut facts = Facts {
@@ -191,7 +182,7 @@ impl<'a> Facts<'a> {
         self.phenomena.extend(anomaly.map(|anomaly| (anomaly, evidence)));
     }
 
-    /// Goes through a transaction: what it read of others, and whether it saw its own writes.
+    /// Collects a transaction's reads of other transactions' writes, and checks its internal consistency.
     fn scan(&mut self, transaction: u32, reads: &mut [Vec<Observation<'a>>]) {
         let mut own: BTreeMap<u32, Vec<&Value>> = BTreeMap::new();
         let mut before: BTreeMap<u32, &[Value]> = BTreeMap::new();
@@ -237,7 +228,8 @@ impl<'a> Facts<'a> {
         self.steps[transaction as usize] = steps;
     }
 
-    /// Who wrote a value, as a place in `written`. Of several the one that did not fail.
+    /// Returns the index in `written` of the write of a value, preferring one that did not fail. Returns an error if
+    /// the writer is ambiguous.
     fn find(&self, key: u32, what: &Value) -> Result<Option<usize>, BadHistory> {
         let value = Atom::from(what);
         let is_less = |written: &WriteRecord<'_>| (written.key, &written.value) < (key, &value);
@@ -283,7 +275,7 @@ impl<'a> Facts<'a> {
         Ok(sources)
     }
 
-    /// Transactions of which nobody knows whether they committed did so if what they wrote was read.
+    /// Marks transactions with an unknown outcome as committed if one of their writes was read.
     fn commit(&mut self, key: u32, reads: &[Observation<'_>]) -> Result<(), BadHistory> {
         let base = longest(reads);
         let odd = reads.iter().map(|read| read.others).filter(|others| !base.starts_with(others));
@@ -296,7 +288,7 @@ impl<'a> Facts<'a> {
         Ok(())
     }
 
-    /// The versions of one key, from all that was read of it.
+    /// Infers the versions of a key from its reads.
     fn of_key(&mut self, key: u32, reads: &[Observation<'_>]) -> Result<Versions, BadHistory> {
         let base = if self.data == Data::ListAppend { longest(reads) } else { &[] };
         let sources = self.look(key, base)?;
@@ -358,7 +350,7 @@ impl<'a> Facts<'a> {
         Ok(versions)
     }
 
-    /// Whether all lists that were read are beginnings of one.
+    /// Records `incompatible-order` unless every list that was read is a prefix of the longest.
     fn compare(&mut self, key: u32, reads: &[Observation<'_>]) {
         let reads = || reads.iter().filter(|read| !read.is_stray);
         let longest = reads().rev().max_by_key(|read| read.whole.len());
@@ -370,7 +362,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// What is wrong with a read whatever the order of versions (Adya 1999, section 3.1; Kingsbury and Alvaro 2020, section 4).
+    /// Records a read's anomalies that are independent of the version order (Adya 1999, section 3.1; Kingsbury and
+    /// Alvaro 2020, section 4).
     fn check(&mut self, key: u32, read: &Observation<'_>, sources: &ListSources) {
         let length = read.others.len();
         let within = |place: Option<usize>| place.filter(|&place| place < length);
@@ -416,7 +409,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Two transactions that read the same version of a key and both wrote it: one of them overwrote what it never saw.
+    /// Records a lost update if two transactions read the same version of a key and both wrote that key.
     fn lost_update(&mut self, key: u32, versions: &Versions) {
         let writes = |read: &&Read| versions.writers.binary_search(&read.reader).is_ok();
         let reads: Vec<&Read> = versions.reads.iter().filter(writes).collect();
@@ -439,7 +432,7 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// The longest list that others wrote, the first of several.
+/// Returns the longest list that was read, excluding the reader's own appends. The first wins a tie.
 fn longest<'a>(reads: &[Observation<'a>]) -> &'a [Value] {
     reads
         .iter()

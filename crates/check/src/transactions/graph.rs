@@ -5,7 +5,6 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use crate::verdict::Relation;
 
-/// One node must come before another.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Arc {
     pub from: u32,
@@ -13,31 +12,30 @@ pub(super) struct Arc {
     pub why: Reason,
 }
 
-/// Why a node must come before another.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Reason {
     /// A transaction begins before it commits.
     Same,
-    /// On the way from one transaction to a later one: of the same client, or in real time.
+    /// Session order or real-time order.
     Time(Relation),
-    /// A transaction depends on another by what both did to a key.
+    /// A dependency between two accesses to a key.
     Key { relation: Relation, key: u32, certainty: Certainty },
 }
 
-/// How sure a dependency is.
+/// The basis on which a dependency was added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Certainty {
-    /// It was seen.
+    /// Observed in the history.
     Seen,
-    /// The other way round there would be a circle.
+    /// The opposite order would close a cycle.
     Derived,
     /// One of two possible orders was tried.
     Tried,
-    /// This transaction read what the second had written although it had seen the first's.
+    /// Implied by this reader, which saw the earlier writer but returned the later writer's version.
     Read(u32),
 }
 
-/// Nodes and what is known of their order. Nodes from `real` on are only moments on the way from one to another.
+/// A dependency graph. Nodes below `real` belong to transactions; the rest are auxiliary nodes that encode time order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Graph {
     pub nodes: u32,
@@ -45,14 +43,14 @@ pub(super) struct Graph {
     pub arcs: Vec<Arc>,
 }
 
-/// The arcs of a graph by the node that they leave.
+/// Adjacency lists: the arcs of a graph, grouped by source node.
 pub(super) struct OutArcs {
     starts: Vec<u32>,
     arcs: Vec<u32>,
 }
 
 impl OutArcs {
-    /// The places of the arcs that leave a node.
+    /// Returns the indices of a node's outgoing arcs.
     pub fn of(&self, node: u32) -> &[u32] {
         &self.arcs[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
@@ -82,8 +80,8 @@ impl Graph {
         OutArcs { starts, arcs }
     }
 
-    /// All nodes, each after those that must come before it, and otherwise by rank. Where there is a circle: the nodes that are on
-    /// one, or between two.
+    /// Sorts the nodes topologically, breaking ties by rank. On failure, returns the nodes that lie on a cycle or
+    /// between two cycles.
     pub fn sorted<R: Ord + Copy>(&self, leaving: &OutArcs, ranks: &[R]) -> Result<Vec<u32>, Vec<u32>> {
         let mut missing = vec![0_u32; self.nodes as usize];
         for arc in &self.arcs {
@@ -105,7 +103,7 @@ impl Graph {
         if sorted.len() == missing.len() { Ok(sorted) } else { Err(self.core(&missing)) }
     }
 
-    /// Of the nodes that miss something before them, those that something before them misses as well.
+    /// Returns the unsorted nodes (`missing` > 0) from which a cycle is reachable.
     fn core(&self, missing: &[u32]) -> Vec<u32> {
         let is_left = |node: u32| missing[node as usize] > 0;
         let mut arriving = Graph { nodes: self.nodes, real: self.real, arcs: Vec::new() };
@@ -130,14 +128,14 @@ impl Graph {
     }
 }
 
-/// Which nodes lead to which of some others: a row of bits for each node.
+/// A reachability matrix, with one row per node and one bit per target.
 pub(super) struct Reach {
     words: usize,
     bits: Vec<u64>,
 }
 
 impl Reach {
-    /// To `targets`, each with its place in the row. The nodes are sorted.
+    /// `sorted` must be a topological order. Other methods identify a target by its index in `targets`.
     pub fn new(graph: &Graph, leaving: &OutArcs, sorted: &[u32], targets: &[u32]) -> Reach {
         let words = targets.len().div_ceil(64);
         let mut bits = vec![0; words * graph.nodes as usize];
@@ -158,7 +156,7 @@ impl Reach {
         Reach { words, bits }
     }
 
-    /// All that leads to the target at this place leads from now on to where a node does.
+    /// Updates the matrix for a new arc from the target with index `target` to `node`.
     pub fn join(&mut self, target: usize, node: u32) {
         let row = self.bits[node as usize * self.words..(node as usize + 1) * self.words].to_vec();
         for own in self.bits.chunks_exact_mut(self.words) {
@@ -168,20 +166,20 @@ impl Reach {
         }
     }
 
-    /// Whether a node leads to the target at this place, or is it.
+    /// Returns whether `node` reaches the target with index `target`. A node reaches itself.
     pub fn leads(&self, node: u32, target: usize) -> bool {
         self.bits[node as usize * self.words + target / 64] >> (target % 64) & 1 == 1
     }
 }
 
-/// Looks for short ways, as often as its work allows.
+/// Runs shortest-path searches that share one work limit.
 pub(super) struct Paths<'g> {
     graph: &'g Graph,
     leaving: &'g OutArcs,
-    /// By node: in which search it was met, how far from its start, and by which arc.
+    /// For each node: the last search that reached it, its distance from the start, and the incoming arc.
     met: Vec<(u32, u32, u32)>,
     searches: u32,
-    /// How many arcs may be gone along in all.
+    /// The number of arcs that may still be traversed.
     work: u64,
 }
 
@@ -190,12 +188,12 @@ impl<'g> Paths<'g> {
         Paths { graph, leaving, met: vec![(0, 0, 0); graph.nodes as usize], searches: 0, work }
     }
 
-    /// Whether no work is left.
     pub fn is_exhausted(&self) -> bool {
         self.work == 0
     }
 
-    /// The way with the fewest transactions from one node to another, or from a node back to it, if it has fewer than `limit`.
+    /// Returns the path with the fewest transactions and its length, if that is below `limit`. Finds a cycle if `from
+    /// == to`.
     pub fn shortest(&mut self, from: u32, to: u32, limit: u32) -> Option<(u32, Vec<Arc>)> {
         self.searches += 1;
         let mut next = VecDeque::from([(from, 0)]);

@@ -1,37 +1,37 @@
-//! Transactions over lists and registers, checked against isolation levels.
+//! Checks transactions over lists and registers against isolation levels.
 //!
-//! The levels are Adya's (*Weak Consistency*, 1999, chapter 4): what a history may not show. Some phenomena are seen in reads
-//! alone: of a write that was aborted (G1a), of a transaction half done (G1b), an update that is lost. The others are circles of
-//! dependencies: a transaction overwrites what another wrote, reads what it wrote, or overwrites what it read. Those depend on
-//! the order of versions. A list shows it (Kingsbury and Alvaro, *Elle*, 2020); of registers, and of what nobody read, it is not
-//! known, and a history is as a level allows if there is any order of versions under which it is.
+//! Each level forbids a set of phenomena (Adya, *Weak Consistency*, 1999, chapter 4). Some show in the reads alone:
+//! aborted reads (G1a), intermediate reads (G1b) and lost updates. The others are cycles of write-write, write-read and
+//! read-write dependencies, which depend on the version order. Reads of a list reveal that order (Kingsbury and Alvaro,
+//! *Elle*, 2020). For registers and unread appends it is unknown, and a level holds if it holds under some version
+//! order.
 //!
-//! | level | no circle | and none of |
+//! | level | forbidden cycles | also forbidden |
 //! |---|---|---|
-//! | read uncommitted | of writes: G0 | reads of what nobody wrote |
+//! | read uncommitted | of writes: G0 | reads of values never written |
 //! | read committed | of writes and reads: G1c | G1a, G1b |
-//! | cursor stability | the same | lost updates |
+//! | cursor stability | G1c | lost updates |
 //! | consistent view (PL-2+) | with one anti-dependency: G-single | |
 //! | snapshot isolation | without two anti-dependencies in a row | `internal`: own writes not seen |
-//! | repeatable read, serializable | at all: G2-item | |
+//! | repeatable read, serializable | all: G2-item | |
 //!
-//! Where only single keys are read, repeatable read (PL-2.99) and serializable are the same. Monotonic atomic view, read atomic,
-//! causal and prefix are the axioms of Biswas and Enea (*On the Complexity of Checking Transactional Consistency*, 2019,
-//! section 2.3). A strong-session level counts the order of each client's transactions as a dependency too, a strong or strict
-//! one all of real time.
+//! Without predicate reads, repeatable read (PL-2.99) and serializable are the same. Monotonic atomic view, read
+//! atomic, causal and prefix follow the axioms of Biswas and Enea (*On the Complexity of Checking Transactional
+//! Consistency*, 2019, section 2.3). Strong-session levels add session order to the dependencies; strong and strict
+//! levels add real-time order.
 //!
-//! | module | what is in it |
+//! | module | purpose |
 //! |---|---|
-//! | [`transcript`] | what each transaction did, from JSON |
-//! | [`facts`] | who wrote what was read, versions in order, phenomena of reads |
-//! | [`graph`] | what comes before what, circles, short ways |
-//! | [`orders`] | the dependencies between transactions at one level |
-//! | [`search`] | the search for an order of versions without a forbidden circle |
-//! | [`derive`] | orders of versions that follow from what is known |
-//! | [`cycles`] | short circles, to be shown |
-//! | [`schedule`] | the order that such a search tries first |
-//! | [`visible`] | the levels that need no such search |
-//! | [`words`] | all of that in sentences |
+//! | `transcript` | parses the steps of each transaction |
+//! | `facts` | infers reads-from, the known version order and read anomalies |
+//! | `graph` | topological sort, reachability and shortest paths |
+//! | `orders` | builds the dependency graph for one level |
+//! | `search` | searches for a version order without a forbidden cycle |
+//! | `derive` | derives forced version orders |
+//! | `circles` | finds short cycles for the evidence |
+//! | `schedule` | guesses the order that the search tries first |
+//! | `visible` | checks the levels that need no search |
+//! | `words` | describes the results in sentences |
 
 mod cycles;
 mod derive;
@@ -55,9 +55,10 @@ use crate::judge::{BadHistory, Budget, Question, Report};
 use crate::model::{Data, Model};
 use crate::verdict::{Edge, Evidence, Point, Relation, Verdict};
 
-/// What no level allows: no order of versions explains it.
+/// The anomalies that every level forbids, because no version order explains them.
 const UNCOMMITTED: &[&str] = &["garbage-read", "duplicate-elements"];
-/// What read committed forbids of reads. A list that is no beginning of the others was read from a version that never committed.
+/// The read anomalies that read committed forbids. `incompatible-order` is one, since of two diverging lists only one
+/// can have committed.
 const COMMITTED: &[&str] =
     &["garbage-read", "duplicate-elements", "G1a", "G1b", "future-read", "incompatible-order"];
 const CURSOR: &[&str] =
@@ -75,7 +76,7 @@ const SNAPSHOT: &[&str] = &[
     "lost-update",
 ];
 
-/// What a model forbids: phenomena of reads, and circles.
+/// Returns the read anomalies that a model forbids, and the level and time order that define its forbidden cycles.
 fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
     use Model as M;
     match model {
@@ -96,12 +97,12 @@ fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
         M::SessionReadAtomic => (ATOMIC, Level::Atomic, Time::Session),
         M::TransactionalCausal => (ATOMIC, Level::Causal, Time::Session),
         M::SessionPrefix => (ATOMIC, Level::Prefix, Time::Session),
-        // Repeatable read and serializable. The other models are not defined for transactions, and not asked for.
+        // Repeatable read and serializable. The remaining models are not defined for transactions.
         _ => (SNAPSHOT, Level::Serial, Time::None),
     }
 }
 
-/// Holds a history to models.
+/// Checks a history of transactions against the isolation levels in `question`.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let facts = Facts::new(history, question)?;
     let mut checker = Checker {
@@ -125,30 +126,31 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
 
 #[derive(Clone)]
 enum Answer {
-    /// There is an order of versions without a forbidden circle. At [`Level::Serial`]: the transactions in it.
+    /// A version order without a forbidden cycle exists. At `Level::Serial`, holds the serial order of the
+    /// transactions.
     Holds(Vec<u32>),
     Circle(Evidence),
     Unknown(String),
 }
 
-/// Checks levels, and caches the answer for each set of forbidden circles.
+/// Checks isolation levels, and caches the answer for each level and time order.
 struct Checker<'f> {
     facts: &'f Facts<'f>,
     budget: Budget,
     answers: BTreeMap<(Level, Time), Answer>,
-    /// What was found out for strict serializability before the others.
+    /// The result of an early search for strict serializability, kept until `find` needs it.
     strict: Option<SearchResult>,
-    /// An order of all transactions that comes near to what was seen: their places.
+    /// Each transaction's position in a best-fit order, which guides later searches.
     hint: Option<Vec<u32>>,
 }
 
-/// Whether a history without the circles of one level has none of another's.
+/// Returns whether the first level forbids every cycle that the second forbids.
 fn implies((level, time): (Level, Time), (weaker, less): (Level, Time)) -> bool {
     level >= weaker && time >= less && !(level == Level::Prefix && weaker == Level::View)
 }
 
 impl Checker<'_> {
-    /// If the natural order of all transactions explains everything, nothing else needs to be asked.
+    /// Fast path: if the natural commit order is serializable, all weaker levels hold without a search.
     fn try_natural_order(&mut self, queries: &[(Level, Time)]) {
         if queries.is_empty() {
             return;
@@ -162,7 +164,7 @@ impl Checker<'_> {
                 }
             }
         }
-        // Real time says most about the order of versions: where an order can be found at all, it is found soonest with it.
+        // Real time constrains the version order most, so the strict search finds an order fastest.
         let strict = (Level::Serial, Time::Real);
         if queries.contains(&strict) && self.facts.data == Data::RwRegister {
             match self.search(strict.0, strict.1) {
@@ -177,7 +179,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Answers for one level, from what is known of weaker and stronger ones if that is enough.
+    /// Decides one level and caches the answer. Searches only if no cached answer implies it.
     fn find(&mut self, level: Level, time: Time) {
         let this = (level, time);
         let checker = self.answers.iter().find(|&(&other, answer)| match answer {
@@ -220,7 +222,7 @@ impl Checker<'_> {
         }
     }
 
-    /// The moments of transactions in an order: each as early as it can be.
+    /// Returns the earliest possible serialization point for each transaction in `order`.
     fn points(&self, order: &[u32]) -> Vec<Point> {
         let mut after = 0;
         let point = |&operation: &u32| {
@@ -230,7 +232,6 @@ impl Checker<'_> {
         order.iter().map(point).collect()
     }
 
-    /// A circle, told step by step.
     fn evidence(&self, level: Level, time: Time, circle: &[Arc]) -> Evidence {
         let mut cycle = edges(self.facts, level, circle);
         let first = cycle.iter().zip(0..).min_by_key(|(edge, _)| edge.from).map_or(0, |(_, place)| place);
@@ -242,7 +243,7 @@ impl Checker<'_> {
         Evidence { anomaly: Some(self.class(time, &cycle)), text, operations, cycle }
     }
 
-    /// What a circle is called, by the weakest level that forbids it and is not known to hold.
+    /// Names a cycle after the weakest level that forbids it and is not known to hold.
     fn class(&self, time: Time, cycle: &[Edge]) -> &'static str {
         let is = |edge: &Edge, relation| edge.relation == relation;
         let missed = cycle.iter().filter(|edge| is(edge, Relation::ReadWrite)).count();
@@ -275,7 +276,7 @@ impl Checker<'_> {
         CLASSES[time][class]
     }
 
-    /// Everything that was met: what reads show, and of circles the class that the weakest level forbids.
+    /// Returns all read anomalies, the most severe class of cycle for each time order, and any write skew or long fork.
     fn anomalies(&self) -> Vec<&'static str> {
         let mut anomalies: Vec<&'static str> = self.facts.phenomena.keys().copied().collect();
         let cycles = || {
@@ -298,18 +299,18 @@ impl Checker<'_> {
     }
 }
 
-/// The classes of circles, each milder than those before it: without time, with that of clients, with real time.
+/// The classes of cycles, most severe first. The rows are for no time order, session order and real-time order.
 const CLASSES: [[&str; 5]; 3] = [
     ["G0", "G1c", "G-single", "G-nonadjacent", "G2-item"],
     ["G0-process", "G1c-process", "G-single-process", "G-nonadjacent-process", "G2-item-process"],
     ["G0-realtime", "G1c-realtime", "G-single-realtime", "G-nonadjacent-realtime", "G2-item-realtime"],
 ];
 
-/// The levels that forbid them.
+/// The weakest level that forbids each column of `CLASSES`.
 const LEVELS: [Level; 5] = [Level::Writes, Level::Committed, Level::View, Level::Snapshot, Level::Serial];
 const TIMES: [Time; 3] = [Time::None, Time::Session, Time::Real];
 
-/// The steps of a circle between transactions, without the moments in between.
+/// Converts a cycle to edges between transactions, skipping the auxiliary time nodes.
 fn edges(facts: &Facts<'_>, level: Level, circle: &[Arc]) -> Vec<Edge> {
     let nodes = if is_split(level) { 2 } else { 1 };
     let real = facts.steps.len() as u32 * nodes;

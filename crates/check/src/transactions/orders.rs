@@ -6,34 +6,33 @@ use super::schedule::Accesses;
 use crate::judge::Budget;
 use crate::verdict::Relation;
 
-/// Which circles of dependencies are forbidden (Adya 1999, chapter 4; Cerone and Gotsman 2018), each more than those before it
-/// but for [`Level::View`] and [`Level::Prefix`]. Those of versions nobody needs to try orders for are in [`super::visible`].
+/// The class of dependency cycles to forbid (Adya 1999, chapter 4; Cerone and Gotsman 2018).
+///
+/// Each level is stronger than those before it, except that `Prefix` does not imply `View`. `Monotonic`, `Atomic` and
+/// `Causal` need no search, and are checked in `visible`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Level {
-    /// Of writes alone: G0.
+    /// Forbids cycles of write dependencies (G0).
     Writes,
-    /// Of writes and reads: G1c.
+    /// Forbids cycles of write and read dependencies (G1c).
     Committed,
-    /// Monotonic atomic view: the read committed of Biswas and Enea.
+    /// Monotonic atomic view, which Biswas and Enea call read committed.
     Monotonic,
-    /// Read atomic.
     Atomic,
-    /// Causal.
     Causal,
-    /// With one anti-dependency at most: G-single.
+    /// Forbids cycles with at most one anti-dependency (G-single).
     View,
-    /// Those that are none if each transaction reads what a beginning of the order of commits left.
+    /// Each transaction must read from a prefix of the commit order.
     Prefix,
-    /// Without two anti-dependencies in a row: G-nonadjacent.
+    /// Forbids cycles that have no two anti-dependencies in a row (G-nonadjacent).
     Snapshot,
-    /// All: G2-item.
+    /// Forbids all cycles (G2-item).
     Serial,
 }
 
-/// Which order in time counts as a dependency, each more than those before it.
+/// The time order that counts as a dependency, from weakest to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Time {
-    /// None.
     None,
     /// The order of each client's own transactions.
     Session,
@@ -41,7 +40,7 @@ pub(super) enum Time {
     Real,
 }
 
-/// Two writers of a key of whom nobody saw who came first.
+/// Two writers of a key whose order no read reveals.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pair {
     pub key: u32,
@@ -49,28 +48,28 @@ pub(super) struct Pair {
     pub is_settled: bool,
 }
 
-/// What is known of the order of transactions, at one level.
+/// The dependency graph and search state for one isolation level.
 pub(super) struct Orders<'f> {
     pub(super) facts: &'f Facts<'f>,
     pub(super) level: Level,
     pub(super) graph: Graph,
-    /// Anti-dependencies that [`Level::View`] forbids to close a circle; at the other levels they are in the graph.
+    /// The anti-dependencies at `Level::View`, kept outside the graph because a forbidden cycle has at most one.
     pub(super) missed: Vec<Arc>,
     pub(super) pairs: Vec<Pair>,
-    /// Those that are settled, in the order in which that happened.
+    /// The indices of the settled pairs, in the order in which they were settled.
     pub(super) settled: Vec<usize>,
-    /// By node, in which order it comes if nothing else tells.
+    /// Each node's tie-breaking key for the topological sort.
     pub(super) ranks: Vec<(bool, u32)>,
     pub(super) accesses: Accesses,
-    /// Whether contradictions are passed over.
+    /// Whether to ignore pairs of writers for which both orders close a cycle.
     pub(super) is_lenient: bool,
     pub(super) budget: Budget,
     pub(super) steps: u64,
 }
 
 impl<'f> Orders<'f> {
-    /// Takes what was seen; `None` if that is more than the budget's bytes hold. The hint is a place for each transaction in an order
-    /// that may well be right.
+    /// Builds the graph of observed dependencies, or returns `None` if it exceeds the memory budget. `hint` gives each
+    /// transaction's position in a likely order.
     pub fn new(
         facts: &'f Facts<'f>,
         (level, time): (Level, Time),
@@ -111,17 +110,15 @@ impl<'f> Orders<'f> {
         if self.is_split() { 2 * transaction } else { transaction }
     }
 
-    /// The node at which it commits.
     pub(super) fn commit(&self, transaction: u32) -> u32 {
         if self.is_split() { 2 * transaction + 1 } else { transaction }
     }
 
-    /// Which transaction a node belongs to.
     pub fn transaction(&self, node: u32) -> u32 {
         if self.is_split() { node / 2 } else { node }
     }
 
-    /// About how many bytes the graph will take.
+    /// Estimates the size of the graph in bytes.
     fn size(&self) -> u64 {
         let arcs = self.facts.versions.iter().map(|versions| {
             let last = Version::After(versions.order.len() as u32);
@@ -132,7 +129,7 @@ impl<'f> Orders<'f> {
         arcs.sum::<u64>() * size_of::<Arc>() as u64
     }
 
-    /// Whether the order of versions that nobody saw makes a difference.
+    /// Returns whether this level depends on the unobserved part of the version order.
     pub(super) fn needs_pairs(&self) -> bool {
         self.level >= Level::View
     }
@@ -143,7 +140,7 @@ impl<'f> Orders<'f> {
             let end = operation.ended.unwrap_or(operation.began);
             let end = hint.map_or(end, |hint| hint[transaction as usize]);
             if self.is_split() {
-                // A snapshot is taken late and a commit follows at once, if nothing else tells.
+                // By default, take the snapshot as late as possible and commit right after it.
                 self.ranks.push((true, end));
                 self.graph.add(2 * transaction, 2 * transaction + 1, Reason::Same);
             }
@@ -153,7 +150,6 @@ impl<'f> Orders<'f> {
         self.graph.nodes = self.graph.real;
     }
 
-    /// The dependencies that were seen.
     fn add_observed(&mut self) {
         let facts = self.facts;
         for (key, versions) in (0..).zip(&facts.versions) {
@@ -181,7 +177,7 @@ impl<'f> Orders<'f> {
         }
     }
 
-    /// Takes up all pairs of writers whose order nobody saw; false if there are too many.
+    /// Collects all pairs of writers whose order is unknown. Returns false if they exceed the memory budget.
     pub(super) fn pair(&mut self) -> bool {
         let count = |versions: &Versions| (versions.loose.len() as u64).pow(2) / 2;
         let count: u64 = self.facts.versions.iter().map(count).sum();
@@ -201,7 +197,7 @@ impl<'f> Orders<'f> {
         true
     }
 
-    /// One transaction depends on another by what both did to a key.
+    /// Adds a dependency between two transactions, unless this level ignores its kind.
     pub(super) fn depend(&mut self, relation: Relation, key: u32, from: u32, to: u32, certainty: Certainty) {
         if from == to {
             return;
@@ -217,7 +213,8 @@ impl<'f> Orders<'f> {
         }
     }
 
-    /// Adds the order in time: each end leads to a moment, each moment to the next, and the last one before a beginning to that.
+    /// Adds the time order as a chain of auxiliary nodes. Each transaction's end points into the chain, and the latest
+    /// node before a transaction's start points to that start.
     fn time(&mut self, time: Time) {
         let relation = if time == Time::Session { Relation::Session } else { Relation::RealTime };
         let operations = &self.facts.history.operations;

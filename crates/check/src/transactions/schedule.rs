@@ -1,4 +1,5 @@
-//! The most natural order of commits: that of a store that never overwrites a value that others still have to read.
+//! Guesses a *natural* commit order: that of a store that avoids overwriting a value before all its readers have read
+//! it.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,12 +8,12 @@ use super::facts::{Facts, Version};
 use super::graph::OutArcs;
 use super::orders::Orders;
 
-/// What transactions do to versions whose order nobody saw.
+/// Each transaction's accesses to versions whose order is unknown.
 #[derive(Default)]
 pub(super) struct Accesses {
-    /// By transaction, the keys that it writes.
+    /// The keys that each transaction writes.
     writes: Vec<Vec<u32>>,
-    /// By transaction, what it reads: key and writer.
+    /// The (key, writer) of each version that each transaction reads.
     reads: Vec<Vec<(u32, u32)>>,
 }
 
@@ -35,18 +36,19 @@ impl Accesses {
     }
 }
 
-/// A version that is the last one for now.
+/// The latest version of a key during scheduling.
 #[derive(Clone, Default)]
 struct Current {
     writer: Option<u32>,
-    /// How many have still to read it.
+    /// The number of transactions that have yet to read this version.
     readers: usize,
-    /// Nodes that would overwrite it.
+    /// The nodes that are waiting to overwrite this version.
     waiting: Vec<u32>,
 }
 
 impl Orders<'_> {
-    /// Sorts all nodes. Where somebody must overwrite too early, so it is: a circle will tell. There is none in the graph yet.
+    /// Sorts the nodes of an acyclic graph, delaying each write until the current version has been read. If all nodes
+    /// are blocked, overwrites anyway; that later shows up as a cycle.
     pub(super) fn schedule(&self, leaving: &OutArcs) -> Vec<u32> {
         let graph = &self.graph;
         let mut missing = vec![0_u32; graph.nodes as usize];
@@ -88,14 +90,14 @@ impl Orders<'_> {
         }
     }
 
-    /// A key that a node would overwrite although another has still to read it.
+    /// Returns a key that `node` would overwrite while another transaction has yet to read it.
     fn overwrites(&self, node: u32, keys: &[Current]) -> Option<u32> {
         let transaction = self.committing(node)?;
         let mut writes = self.accesses.writes[transaction as usize].iter().copied();
         writes.find(|&key| {
             let current = &keys[key as usize];
             let reads = current.writer.map(|writer| (key, writer));
-            // In a graph whose transactions are one node each, this one has not read yet either.
+            // If each transaction is a single node, its own read is still counted as pending.
             let itself = !self.is_split()
                 && reads.is_some_and(|read| self.accesses.reads[transaction as usize].contains(&read));
             current.readers > usize::from(itself)
@@ -107,7 +109,7 @@ impl Orders<'_> {
         (node < self.graph.real && self.commit(transaction) == node).then_some(transaction)
     }
 
-    /// Reads and writes versions, and wakes up who waited.
+    /// Applies a node's reads and writes, and wakes the waiting writers.
     fn act(&self, node: u32, keys: &mut [Current], is_done: &[bool], mut wake: impl FnMut(u32)) {
         if node >= self.graph.real {
             return;

@@ -1,9 +1,12 @@
 //! Searches for a version order without a forbidden cycle.
 //!
-//! What reads show of that order is given; for registers that is little, and the question is NP-complete in general
-//! (Papadimitriou 1979; Biswas and Enea 2019, section 4). So: if one of two orders of two writes would close a circle, the other
-//! one is derived (as Cobra and PolySI do; Tan et al. 2020, Huang et al. 2023); if the order of commits that looks most
-//! natural then fits, all is well; if not, a pair on the circle that it leaves is tried both ways.
+//! Reads of registers reveal little of that order, and the problem is NP-complete in general (Papadimitriou 1979;
+//! Biswas and Enea 2019, section 4). The search repeats three steps:
+//!
+//! 1. If one order of two writes would close a cycle, fix the other (as in Cobra and PolySI: Tan et al. 2020, Huang et
+//!    al. 2023).
+//! 2. Try the natural commit order from `schedule`, and stop if it has no forbidden cycle.
+//! 3. Otherwise, pick a pair of writes on the cycle and try both of its orders.
 
 use super::cycles::WORK;
 use super::derive::Reachability;
@@ -13,21 +16,20 @@ use super::orders::{Level, Orders, Pair, Time};
 use super::words;
 use crate::verdict::Relation;
 
-/// The result of a search for an order.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum SearchResult {
-    /// There is one: the transactions in the order of their commits.
+    /// A valid commit order of the transactions.
     Order(Vec<u32>),
-    /// There is none. A circle that arises, and whether it does so only in one of several orders that were tried.
+    /// No valid order exists. If several orders were tried, this cycle is an example from one of them.
     Circle(Vec<Arc>),
-    /// Nobody knows: why.
+    /// The budget ran out. Holds the message.
     Unknown(String),
 }
 
-/// One of two orders that was tried.
+/// A backtracking point: the order tried for a pair, and the list lengths to restore.
 struct Decision {
     pair: usize,
-    /// Which of the two writers came first.
+    /// The index (0 or 1) of the writer that was put first.
     first: usize,
     is_second: bool,
     arcs: usize,
@@ -35,14 +37,13 @@ struct Decision {
     settled: usize,
 }
 
-/// Why no order is looked for any further from here.
 pub(super) enum Clash {
     Circle(Vec<Arc>),
     OutOfBudget(String),
 }
 
 impl Orders<'_> {
-    /// Only tries the order that looks most natural.
+    /// Returns the natural commit order if it is valid, without searching further.
     pub fn try_natural_order(mut self) -> Option<Vec<u32>> {
         self.guess().ok()
     }
@@ -55,8 +56,9 @@ impl Orders<'_> {
         }
     }
 
-    /// A circle of writes of which one is known to come first only since a reader saw it and read the other: as the circle of that
-    /// reader, who missed a write that it had seen. That is what the circle is called by, and what somebody saw.
+    /// Restates a cycle from the reader's point of view, if it has no anti-dependency and relies on a write order
+    /// inferred from a read. The new cycle shows the reader missing a visible write, which matches both the anomaly's
+    /// name and the client's observation.
     fn missing(&self, circle: Vec<Arc>) -> Vec<Arc> {
         let is_missed = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::ReadWrite, .. });
         let mut concluded = circle.iter().filter_map(|arc| match arc.why {
@@ -68,7 +70,7 @@ impl Orders<'_> {
         let Some((key, writer, reader)) = concluded.next().filter(|_| !circle.iter().any(is_missed)) else {
             return circle;
         };
-        // Where more than that is concluded, nobody saw which of the two writes came first.
+        // If the cycle has further inferred arcs, the order of the two writes is only an assumption.
         let certainty = if concluded.next().is_some() { Certainty::Tried } else { Certainty::Seen };
         let mut observed = self.graph.clone();
         observed.arcs.retain(|arc| match arc.why {
@@ -93,7 +95,7 @@ impl Orders<'_> {
             Err(circle) => circle,
         };
         if self.needs_pairs() && !self.pair() {
-            // What was seen may contradict itself all the same.
+            // There are too many pairs to search, but the observed dependencies may already form a cycle.
             if let Err(Clash::Circle(circle)) = self.derive() {
                 return SearchResult::Circle(circle);
             }
@@ -117,7 +119,7 @@ impl Orders<'_> {
                     Err(circle) => match self.open(&circle) {
                         None => circle,
                         Some((pair, first)) => {
-                            // As the guess had it, a circle arose: the other way round first.
+                            // The guessed order led to a cycle, so try the opposite first.
                             self.attempt(&mut tries, pair, 1 - first, false);
                             continue;
                         }
@@ -133,7 +135,7 @@ impl Orders<'_> {
         }
     }
 
-    /// Orders all versions as transactions can commit, and says which circle is left.
+    /// Tentatively orders all versions by the natural commit order. Returns that order, or a cycle that it causes.
     fn guess(&mut self) -> Result<Vec<u32>, Vec<Arc>> {
         let leaving = self.graph.leaving();
         let sorted = self.graph.sorted(&leaving, &self.ranks).map_err(|core| self.circle(&leaving, &core))?;
@@ -162,7 +164,7 @@ impl Orders<'_> {
         transactions.filter(|&transaction| self.facts.committed[transaction as usize]).collect()
     }
 
-    /// Puts the versions whose order nobody saw in that of the commits.
+    /// Orders the unordered versions of each key by their writers' commits in `sorted`.
     fn arrange(&mut self, sorted: &[u32]) {
         let facts = self.facts;
         let mut places = vec![0; self.graph.nodes as usize];
@@ -178,7 +180,8 @@ impl Orders<'_> {
         }
     }
 
-    /// One writer's version comes before another's: so do those who read it, and missed the other.
+    /// Orders the version of `first`, and all its readers, before the version of `second`. Skips arcs that `known`
+    /// already implies.
     pub(super) fn precede(
         &mut self,
         key: u32,
@@ -199,7 +202,7 @@ impl Orders<'_> {
         }
     }
 
-    /// An open pair of writers whose order a circle depends on, and which of them it has first.
+    /// Returns an unsettled pair that a cycle depends on, and the index of the writer that the cycle puts first.
     fn open(&self, circle: &[Arc]) -> Option<(usize, usize)> {
         let find = |key: u32, first: u32, second: u32| {
             let writers = [first.min(second), first.max(second)];
@@ -239,7 +242,7 @@ impl Orders<'_> {
         self.settle(pair, first, Certainty::Tried, None);
     }
 
-    /// Takes back what led to a circle, and tries what is left; false if nothing is.
+    /// Backtracks to the latest pair with an untried order, and tries that order. Returns false if there is none.
     fn back(&mut self, tries: &mut Vec<Decision>) -> bool {
         while let Some(last) = tries.pop() {
             self.graph.arcs.truncate(last.arcs);
@@ -255,11 +258,11 @@ impl Orders<'_> {
         false
     }
 
-    /// An order of all transactions that fits what was seen as well as can be: their places in it.
+    /// Returns each transaction's position in an order that approximately fits the observations.
     pub fn best_fit(mut self) -> Vec<u32> {
         self.is_lenient = self.pair();
         let observed = self.graph.arcs.len();
-        // Where that ends does not matter: what has been derived until then helps.
+        // Ignore errors: the orders derived up to that point still help.
         drop(self.derive());
         let mut leaving = self.graph.leaving();
         if self.graph.sorted(&leaving, &self.ranks).is_err() {
@@ -275,7 +278,7 @@ impl Orders<'_> {
         places
     }
 
-    /// Counts steps.
+    /// Charges `steps` to the budget.
     pub(super) fn spend(&mut self, steps: u64) -> Result<(), Clash> {
         self.steps += steps;
         if self.steps <= self.budget.steps {

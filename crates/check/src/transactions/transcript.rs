@@ -10,30 +10,26 @@ use crate::history::{History, OpStatus, Operation};
 use crate::judge::{BadHistory, Question};
 use crate::model::Data;
 
-/// One step of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Step<'a> {
-    /// What it is done to, as a place in [`Transcript::keys`].
+    /// An index into `Transcript::keys`.
     pub key: u32,
-    /// What is done.
     pub access: Access<'a>,
 }
 
-/// What a step does. A register is told like a list that has its value alone, or nothing in the beginning.
+/// A read or a write. A register is read as a one-element list, or as an empty list while it has its initial value.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Access<'a> {
-    /// A register gets this value, or a list this element at its end.
+    /// Writes this value to a register, or appends it to a list.
     Write(&'a Value),
-    /// This was read.
     Read(&'a [Value]),
 }
 
-/// The steps of all transactions. Where nobody knows what was read, the step is left out.
+/// The steps of all transactions. Reads with an unknown result are omitted.
 #[derive(Debug, Default)]
 pub(super) struct Transcript<'a> {
-    /// The keys' names.
     pub keys: Vec<EcoString>,
-    /// By place in the history.
+    /// The steps of each operation in the history.
     pub steps: Vec<Vec<Step<'a>>>,
 }
 
@@ -56,7 +52,6 @@ fn bad(operation: &Operation, text: impl Into<String>) -> BadHistory {
     BadHistory { index: Some(operation.index), text: text.into() }
 }
 
-/// A value in an error, short.
 fn shown(value: &Value) -> String {
     let text = value.to_string();
     if text.chars().count() > 40 { text.chars().take(39).chain(['…']).collect() } else { text }
@@ -105,7 +100,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The steps of a transaction, with what was read if that is told.
+    /// Parses the steps of a transaction. Includes reads only if `is_result`.
     fn steps(
         &mut self,
         operation: &'a Operation,
@@ -150,7 +145,7 @@ impl<'a> Reader<'a> {
         Ok(read)
     }
 
-    /// What a key has at the beginning, where that is given: for each, or one value for all.
+    /// Returns a key's initial value, which may be given per key or once for all keys.
     fn initial(&self, key: &str) -> Option<&'a Value> {
         match &self.question.initial {
             Some(Value::Object(keys)) => keys.get(key),
@@ -158,7 +153,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// What is written. A register never gets again what it had at the beginning, or no read would tell which it saw.
+    /// Validates a written value. Rejects writing a register's initial value, which would make reads ambiguous.
     fn write(&self, operation: &Operation, key: &str, value: &'a Value) -> Result<&'a Value, BadHistory> {
         let is_first = value.is_null() || Some(value) == self.initial(key);
         if is_first && self.question.data == Data::RwRegister {
@@ -171,7 +166,7 @@ impl<'a> Reader<'a> {
         Ok(value)
     }
 
-    /// What was read, without what there was at the beginning.
+    /// Converts a read's result to a list, without the key's initial contents.
     fn read(&self, operation: &Operation, key: &str, value: &'a Value) -> Result<&'a [Value], BadHistory> {
         let initial = self.initial(key);
         match (self.question.data, value) {
@@ -190,7 +185,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Whether a transaction was told of the steps that it asked for.
+/// Checks that a transaction's response has the same steps as its request.
 fn agree(operation: &Operation) -> Result<(), BadHistory> {
     let (Some(request), Some(result)) = (operation.asked.as_array(), operation.told.as_array()) else {
         return Ok(());

@@ -1,9 +1,13 @@
-//! Which writes a transaction must have seen, by the axioms of Biswas and Enea (2019, section 2.3).
+//! Checks the levels defined by the visibility axioms of Biswas and Enea (2019, section 2.3).
 //!
-//! If a transaction reads what one has written to a key although it sees another that wrote the key as well, then that other one
-//! committed first. The levels differ in what a transaction sees: those that it has read something of before (monotonic atomic
-//! view; their read committed), has read something of at all (read atomic), or all that led to it (causal). No order needs to be
-//! tried for these: it is enough that what follows has no circle.
+//! If a transaction reads a key from A while another writer B of that key is visible to it, then B committed before A.
+//! The levels differ in which transactions are visible:
+//!
+//! - Monotonic atomic view (their read committed): those that it read from in earlier steps.
+//! - Read atomic: those that it read from in any step.
+//! - Causal: its whole causal past.
+//!
+//! No search is needed: a level holds if the implied order has no cycle.
 
 use super::cycles::{READERS, WORK};
 use super::facts::{Facts, Read, Version, Versions};
@@ -12,7 +16,7 @@ use super::orders::{Level, Orders, Time};
 use super::search::{Clash, SearchResult};
 use crate::verdict::Relation;
 
-/// A transaction read a version although it sees one who wrote another.
+/// A read, and a writer of the same key that is visible to the reader.
 struct MissedWrite {
     key: u32,
     read: Read,
@@ -20,7 +24,7 @@ struct MissedWrite {
 }
 
 impl Orders<'_> {
-    /// Looks for an order of commits at a level that needs no tries.
+    /// Finds a commit order or a cycle, for a level that needs no backtracking.
     pub fn order_by_visibility(&mut self, time: Time) -> SearchResult {
         let mut observed = self.graph.clone();
         observed.arcs.retain(|arc| !matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. }));
@@ -68,7 +72,8 @@ impl Orders<'_> {
         }
     }
 
-    /// What is overlooked by transactions that see whom they read something of, and what their own client did before.
+    /// Pairs each read with the visible writers of its key: the transactions that the reader read from and, with
+    /// `Time::Session`, its client's previous writer.
     fn read(&self, time: Time) -> Vec<MissedWrite> {
         let facts = self.facts;
         let mut sources: Vec<Vec<(u32, u32)>> = vec![Vec::new(); facts.steps.len()];
@@ -94,7 +99,7 @@ impl Orders<'_> {
         overlooked
     }
 
-    /// The writes that transactions missed although these are in their causal past.
+    /// Pairs each read with the writers of its key in the reader's causal past.
     fn missed_in_causal_past(
         &mut self,
         observed: &Graph,
@@ -127,7 +132,7 @@ impl Orders<'_> {
     }
 }
 
-/// The shortest circle that one of these dependencies closes.
+/// Returns the shortest cycle closed by an arc in `late` that a bounded search finds.
 fn shortest(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option<Vec<Arc>> {
     let mut paths = Paths::new(graph, leaving, work);
     let mut best: Option<(u32, Vec<Arc>)> = None;
@@ -154,7 +159,7 @@ fn is_later(versions: &Versions, version: Version, writer: u32) -> bool {
     versions.order[count as usize..].contains(&writer) || versions.loose.binary_search(&writer).is_ok()
 }
 
-/// Who wrote a key: client, beginning, transaction.
+/// Returns the writers of a key as sorted (client, began, transaction) tuples.
 fn by_client(facts: &Facts<'_>, versions: &Versions) -> Vec<(u32, u32, u32)> {
     let operation = |writer: u32| &facts.history.operations[writer as usize];
     let writers = versions.writers.iter();
@@ -164,7 +169,7 @@ fn by_client(facts: &Facts<'_>, versions: &Versions) -> Vec<(u32, u32, u32)> {
     own
 }
 
-/// The last of a client's earlier transactions that wrote the key: those before it lead to it.
+/// Returns the latest writer in `own` that precedes `reader` in its session. Earlier ones follow by transitivity.
 fn latest(facts: &Facts<'_>, own: &[(u32, u32, u32)], reader: u32) -> Option<u32> {
     let operations = &facts.history.operations;
     let now = &operations[reader as usize];

@@ -1,4 +1,4 @@
-//! Describes transactions in sentences: `T4` is the operation that began on the file's line 4.
+//! Describes transactions in sentences. `T4` is the operation whose `index` is 4.
 
 use serde_json::Value;
 
@@ -9,15 +9,14 @@ use crate::judge::BadHistory;
 use crate::model::Data;
 use crate::verdict::{Edge, Relation};
 
-/// How many elements of a long list are shown: the last ones.
+/// The number of trailing elements shown of a long list.
 const ELEMENTS: usize = 6;
 
-/// A transaction's name.
 pub(super) fn name(facts: &Facts<'_>, transaction: u32) -> String {
     format!("T{}", facts.history.operations[transaction as usize].index)
 }
 
-/// Several names: `T1, T4 and T7`.
+/// Formats a list of transactions: `T1, T4 and T7`.
 pub(super) fn names(facts: &Facts<'_>, transactions: &[u32]) -> String {
     let names: Vec<String> = transactions.iter().map(|&transaction| name(facts, transaction)).collect();
     joined(&names)
@@ -31,7 +30,7 @@ fn joined(words: &[String]) -> String {
     }
 }
 
-/// A number with its thousands apart: `20,000,000`.
+/// Formats a number with thousands separators: `20,000,000`.
 pub(super) fn number(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
@@ -44,13 +43,13 @@ pub(super) fn number(number: u64) -> String {
     text
 }
 
-/// A value as people write it, short.
+/// Formats a value, truncated to 24 characters.
 fn value(facts: &Facts<'_>, value: &Value) -> String {
     let text = facts.notation.show(value);
     if text.chars().count() > 24 { text.chars().take(23).chain(['…']).collect() } else { text }
 }
 
-/// What was read: `x = 1`, `x = [1 2 3]`, `x as it was at the beginning`.
+/// Formats a read's result: `x = 1`, `x = [1 2 3]`, `x as it was at the beginning`.
 fn read(facts: &Facts<'_>, key: u32, list: &[Value]) -> String {
     let name = &facts.keys[key as usize];
     if facts.data == Data::RwRegister {
@@ -62,7 +61,7 @@ fn read(facts: &Facts<'_>, key: u32, list: &[Value]) -> String {
     format!("{name} = [{}{}]", if left_out > 0 { "… " } else { "" }, elements.join(" "))
 }
 
-/// The values that a transaction wrote to a key: `1 and 2`; of a register the last.
+/// Formats the values that a transaction wrote to a key: `1 and 2`. For a register, shows only the last.
 fn written(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     let steps = facts.steps[transaction as usize].iter().filter(|step| step.key == key);
     let values = steps.filter_map(|step| {
@@ -73,7 +72,7 @@ fn written(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     joined(&values[values.len().saturating_sub(shown)..])
 }
 
-/// What a transaction did to a key: `wrote x = 1`, `appended 1 and 2 to x`.
+/// Describes a transaction's writes to a key: `wrote x = 1`, `appended 1 and 2 to x`.
 fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     let (name, values) = (&facts.keys[key as usize], written(facts, transaction, key));
     match facts.data {
@@ -82,7 +81,7 @@ fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     }
 }
 
-/// What a transaction read of a key at a step.
+/// Formats the result of the read at a given step of a transaction.
 fn read_at(facts: &Facts<'_>, key: u32, transaction: u32, step: u32) -> String {
     match facts.steps[transaction as usize].get(step as usize).map(|step| step.access) {
         Some(Access::Read(list)) => read(facts, key, list),
@@ -90,7 +89,8 @@ fn read_at(facts: &Facts<'_>, key: u32, transaction: u32, step: u32) -> String {
     }
 }
 
-/// What a transaction read of a key: what this one wrote, or what was there before that.
+/// Formats a read of `key` by `reader`: one that returned `writer`'s version if `is_its`, and another version
+/// otherwise.
 fn read_of(facts: &Facts<'_>, key: u32, reader: u32, writer: u32, is_its: bool) -> String {
     let versions = &facts.versions[key as usize];
     let mut reads = versions.reads.iter().filter(|read| read.reader == reader);
@@ -98,7 +98,7 @@ fn read_of(facts: &Facts<'_>, key: u32, reader: u32, writer: u32, is_its: bool) 
     found.map_or_else(|| facts.keys[key as usize].to_string(), |read| read_at(facts, key, reader, read.step))
 }
 
-/// A step of a circle that is about a key.
+/// Builds the edge for a dependency on a key.
 pub(super) fn edge(
     facts: &Facts<'_>,
     relation: Relation,
@@ -146,7 +146,7 @@ pub(super) fn edge(
     Edge { from, to, relation, key: Some(facts.keys[key as usize].clone()), text }
 }
 
-/// A transaction read a key before another wrote it.
+/// Describes an anti-dependency: `reader` read a key before `writer` wrote it.
 fn missed(facts: &Facts<'_>, reader: &str, read: &str, writer: u32, key: u32) -> String {
     let (name, values) = (name(facts, writer), written(facts, writer, key));
     match facts.data {
@@ -155,7 +155,7 @@ fn missed(facts: &Facts<'_>, reader: &str, read: &str, writer: u32, key: u32) ->
     }
 }
 
-/// A step of a circle that is about time.
+/// Builds the edge for session order or real-time order.
 pub(super) fn in_time(facts: &Facts<'_>, relation: Relation, from: u32, to: u32) -> Edge {
     let (first, second) = (name(facts, from), name(facts, to));
     let text = match relation {
@@ -169,7 +169,7 @@ pub(super) fn in_time(facts: &Facts<'_>, relation: Relation, from: u32, to: u32)
     Edge { from, to, relation, key: None, text }
 }
 
-/// A transaction read a version that another overwrote.
+/// Builds the anti-dependency edge from a read to the transaction that overwrote its version.
 pub(super) fn overwrote(facts: &Facts<'_>, key: u32, first: &Read, second: u32) -> Edge {
     let read = read_at(facts, key, first.reader, first.step);
     let text = missed(facts, &name(facts, first.reader), &read, second, key);
@@ -280,7 +280,7 @@ pub(super) fn intermediate(facts: &Facts<'_>, reader: u32, key: u32, what: &Valu
     )
 }
 
-/// The same value is written twice, and read.
+/// Returns the error for a read of a value that was written twice.
 pub(super) fn ambiguous(facts: &Facts<'_>, key: u32, what: &Value, one: u32, other: u32) -> BadHistory {
     let text = format!(
         "it writes {} to {}, as operation {} does, and somebody read it: only if written values differ does a read tell whose it saw",
@@ -291,20 +291,20 @@ pub(super) fn ambiguous(facts: &Facts<'_>, key: u32, what: &Value, one: u32, oth
     BadHistory { index: Some(facts.history.operations[other as usize].index), text }
 }
 
-/// Two transactions that each read what the other then wrote, of different keys.
+/// Returns whether the cycle consists of two anti-dependencies on different keys.
 pub(super) fn is_write_skew(cycle: &[Edge]) -> bool {
     let [one, other] = cycle else { return false };
     one.relation == Relation::ReadWrite && other.relation == Relation::ReadWrite && one.key != other.key
 }
 
-/// Two transactions that each saw one of two writes and missed the other.
+/// Returns whether the cycle has two readers that each saw one of two writes and missed the other.
 pub(super) fn is_long_fork(cycle: &[Edge]) -> bool {
     let relations: Vec<Relation> = cycle.iter().map(|edge| edge.relation).collect();
     let (read, missed) = (Relation::WriteRead, Relation::ReadWrite);
     relations == [read, missed, read, missed] || relations == [missed, read, missed, read]
 }
 
-/// What a circle means.
+/// Explains a cycle in a few sentences.
 pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge]) -> String {
     let name = |transaction| name(facts, transaction);
     let of = |relation| cycle.iter().filter(move |edge| edge.relation == relation);

@@ -1,6 +1,7 @@
 //! Logs by key, as in Kafka: clients `send` messages, which get offsets, and `poll` them in order.
 //!
-//! The rules and their names are those of `jepsen.tests.kafka`, which Maelstrom uses. Offsets may be sparse, so a poll skips a
+//! The rules and their names are those of `jepsen.tests.kafka`, which Maelstrom uses. Offsets may be sparse, so a poll
+//! skips a
 //! message only if the history shows one in the gap.
 //!
 //! | anomaly | |
@@ -13,7 +14,7 @@
 //! | `nonmonotonic-send` | a client's sends to one key get falling offsets |
 //! | `lost-write` | an acknowledged message was never polled, but a later one was |
 //! | `unseen` | an acknowledged message was never polled |
-//! | [`UNEXPECTED`] | a poll returned a message that nobody sent. Jepsen does not look for this |
+//! | [`UNEXPECTED`] | a poll returned a message that was never sent. Jepsen does not look for this |
 
 use std::collections::BTreeMap;
 use std::ops::Bound::{Excluded, Unbounded};
@@ -28,7 +29,7 @@ use crate::linear::objects::{shown, text, unknown, whole};
 use crate::value::{elements, identity};
 use crate::verdict::Evidence;
 
-/// The anomaly of a polled message that nobody sent.
+/// The anomaly name for a polled message that was never sent.
 pub const UNEXPECTED: &str = "unexpected-message";
 
 /// One example of each anomaly in a history. Causes come before their likely effects.
@@ -43,22 +44,20 @@ pub fn anomalies(history: &History) -> Result<Vec<Evidence>, BadHistory> {
     Ok(checker.found)
 }
 
-/// A message as one operation saw it.
 #[derive(Clone, Copy)]
 struct Sighting<'h> {
-    /// The operation, as a place in the history.
+    /// The index of the operation in the history.
     at: usize,
     offset: Option<i128>,
     message: &'h Value,
 }
 
-/// `5 at offset 3`
+/// Formats a message with its offset: `5 at offset 3`.
 fn placed(sighting: Sighting<'_>) -> String {
     let offset = sighting.offset.map_or(String::new(), |offset| format!(" at offset {offset}"));
     format!("{}{offset}", shown(sighting.message))
 }
 
-/// What an operation did to one key.
 enum Step<'h> {
     Send(EcoString, Sighting<'h>),
     Poll(EcoString, Vec<Sighting<'h>>),
@@ -101,7 +100,6 @@ fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> 
     Ok(steps)
 }
 
-/// What the history shows of one key.
 #[derive(Default)]
 struct Log<'h> {
     /// The first sighting at each offset.
@@ -156,7 +154,7 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Puts a message at its offset: each offset has one message, and each message one offset.
+    /// Records a message's offset, and checks that offsets and messages map one to one.
     fn place(&mut self, key: &EcoString, new: Sighting<'h>) {
         let (Some(offset), Some(log)) = (new.offset, self.logs.get_mut(key)) else { return };
         let at_offset = *log.by_offset.entry(offset).or_insert(new);
@@ -177,7 +175,7 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Each polled message comes from a send that did not fail.
+    /// Checks that each polled message comes from a send that did not fail.
     fn check_source(&mut self, step: &Step<'h>) {
         let Step::Poll(key, polled) = step else { return };
         for &polled in polled {
@@ -194,11 +192,11 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Each client's sends and polls go forwards.
+    /// Checks that the offsets of each client's sends and polls increase, and that polls skip no message.
     fn check_clients(&mut self, steps: &[Vec<Step<'h>>]) {
         type Positions<'h> = BTreeMap<EcoString, Sighting<'h>>;
         let operations = &self.history.operations;
-        // A subscriber's keys may move to others and back between two polls.
+        // With `subscribe`, a key may be reassigned to another client and back between two polls.
         let subscribes = operations.iter().any(|operation| operation.f == "subscribe");
         let mut clients: BTreeMap<u32, (Positions<'h>, Positions<'h>)> = BTreeMap::new();
         for (operation, steps) in operations.iter().zip(steps) {
@@ -263,7 +261,7 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Each acknowledged message is polled.
+    /// Checks that an acknowledged message was polled.
     fn check_polled(&mut self, step: &Step<'h>) {
         let &Step::Send(ref key, sent) = step else { return };
         let log = &self.logs[key];

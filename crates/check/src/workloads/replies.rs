@@ -11,7 +11,7 @@ use crate::linear::objects::shown;
 use crate::value::{Notation, identity};
 use crate::verdict::Verdict;
 
-/// Refuses a history that has another operation than `f`.
+/// Rejects a history that contains any operation other than `f`.
 fn only(history: &History, f: &str) -> Result<(), BadHistory> {
     history.operations.iter().find(|operation| operation.f != f).map_or(Ok(()), |other| {
         let name: String = other.f.chars().filter(|c| !c.is_control()).take(40).collect();
@@ -19,7 +19,7 @@ fn only(history: &History, f: &str) -> Result<(), BadHistory> {
     })
 }
 
-/// Every request gets its value back. As in Maelstrom, a request without an answer violates that.
+/// Checks that every request gets its value back. As in Maelstrom, a missing response is a violation.
 pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
     only(history, "echo")?;
     for (at, operation) in history.operations.iter().enumerate() {
@@ -39,7 +39,7 @@ pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// No two acknowledged ids are equal.
+/// Checks that no two acknowledged ids are equal.
 pub(super) fn unique_ids(history: &History) -> Result<Verdict, BadHistory> {
     only(history, "generate")?;
     let mut owners = BTreeMap::new();

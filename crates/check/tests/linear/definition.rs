@@ -1,25 +1,24 @@
-//! The definitions, word for word: all orders of a small history are tried, one after the other, on objects of their own.
+//! A brute-force reference checker: tries every order of a small history, with its own implementation of the objects.
 
 use std::collections::BTreeMap;
 
 use lightcone_check::{Data, History, Model, OpStatus, Operation};
 use serde_json::Value;
 
-/// What the objects hold: a list for each key.
+/// The state of each key's object, as a list.
 pub type Contents = BTreeMap<String, Vec<Value>>;
 
-/// How an operation takes part in an order.
+/// The role of an operation in an order.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Part {
-    /// It is there, with its answer.
+    /// Required, and its result must match.
     Told,
-    /// It may be there, and nobody knows what it returned.
+    /// Optional, with any result.
     Untold,
-    /// It is not there.
     Absent,
 }
 
-/// How each operation takes part. A `cas` that failed compared, unless other operations failed as well.
+/// Returns the role of each operation. A failed `cas` counts as executed, unless other kinds of operation failed too.
 pub fn parts(history: &History) -> Vec<Part> {
     let refusals = history.operations.iter().any(|one| one.outcome == OpStatus::Fail && one.f != "cas");
     let part = |one: &Operation| match one.outcome {
@@ -31,7 +30,7 @@ pub fn parts(history: &History) -> Vec<Part> {
     history.operations.iter().map(part).collect()
 }
 
-/// Does an operation. Whether it can have returned what it did.
+/// Applies an operation, and returns whether its result is possible.
 pub fn done(data: Data, contents: &mut Contents, one: &Operation, is_told: bool) -> bool {
     if data == Data::MultiRegister {
         let steps = if is_told { &one.told } else { &one.asked };
@@ -103,13 +102,12 @@ pub fn done(data: Data, contents: &mut Contents, one: &Operation, is_told: bool)
     !is_told || returned == one.told
 }
 
-/// Whether one operation must come before another.
 pub fn is_before(model: Model, one: &Operation, other: &Operation) -> bool {
     one.ended.is_some_and(|ended| ended < other.began)
         && (model == Model::Linearizable || one.process == other.process)
 }
 
-/// Whether there is an order.
+/// Returns whether a valid order exists.
 pub fn is_possible(data: Data, model: Model, history: &History, parts: &[Part]) -> bool {
     fn go(data: Data, model: Model, all: &[Operation], parts: &mut Vec<Part>, contents: &Contents) -> bool {
         if !parts.contains(&Part::Told) {

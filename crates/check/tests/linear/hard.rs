@@ -24,7 +24,7 @@ fn log(
     draw: &mut SplitMix64,
     mut call: impl FnMut(&mut SplitMix64) -> [String; 3],
 ) -> String {
-    // By client: the line of its open call, and the line that ends it once it has taken effect.
+    // For each client: the line index of its open call and, once the call has taken effect, its response line.
     let (mut lines, mut open) = (Vec::new(), vec![(None, None); clients]);
     for _ in 0..3 * calls {
         let client = draw.random_range(0..clients);
@@ -45,7 +45,8 @@ fn log(
     lines.concat()
 }
 
-/// Texts that are appended to and overwritten, as in Porcupine's histories. Every `lies`-th read misses the last append.
+/// A history of appends, puts and gets on a string, as in Porcupine. Every `lies`-th call, if it is a get, misses the
+/// last append.
 fn texts(clients: usize, calls: usize, lies: u32, seed: u64) -> History {
     let (mut text, mut number) = (String::new(), 0u32);
     history(&log(clients, calls, &mut SplitMix64::seed_from_u64(seed), |draw| {
@@ -83,7 +84,8 @@ fn the_orders_of_appends_that_nobody_reads_are_not_told_apart() {
     }
 }
 
-/// The search for evidence always merges such texts, so evidence that is right shows that merging is.
+/// Shrinking the evidence always merges unobservable strings into one state, so correct evidence validates that
+/// merging.
 #[test]
 fn merging_texts_changes_no_verdict() {
     let mut violated = 0;

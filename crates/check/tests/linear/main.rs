@@ -1,4 +1,4 @@
-//! One object, one order: linearizable and sequential; and the workloads with a rule of their own.
+//! Tests the checkers for linearizability, sequential consistency and workloads.
 
 #![allow(clippy::unwrap_used)]
 
@@ -48,7 +48,7 @@ fn published_histories_are_judged_as_published() {
     assert!(judged > 150, "{judged}");
 }
 
-/// Holds points to what they claim: an order that is legal, and in which each operation takes effect while it is under way.
+/// Asserts that `points` form a legal order and, for linearizability, that each lies within its operation.
 fn replay(history: &History, data: Data, model: Model, points: &[Point]) {
     let parts = parts(history);
     let mut contents = Contents::new();
@@ -69,7 +69,7 @@ fn replay(history: &History, data: Data, model: Model, points: &[Point]) {
     }
     assert!(points.is_sorted_by_key(|point| point.after));
     for (at, part) in (0..).zip(parts) {
-        // What tells nothing and changes nothing has no point.
+        // An operation that neither reveals nor changes the state gets no point.
         let is_mute = history.operations[at as usize].outcome == OpStatus::Ok && data == Data::MultiRegister;
         assert!(part != Part::Told || is_mute || done_before.contains(&at), "{at} {points:?}");
     }
@@ -102,7 +102,7 @@ fn random_histories_are_judged_as_the_definitions_say() {
                     for at in (0..parts.len()).filter(|at| !left.contains(at)) {
                         parts[at] = weaker(parts[at], history.operations[at].outcome);
                     }
-                    // The first operation may be an anchor: those that had ended before it stay as they were.
+                    // The first operation may be an anchor, so do not weaken the operations that ended before it.
                     let (has_anchor, mut anchored) = (model == Model::Linearizable, parts.clone());
                     for (at, part) in definition::parts(&history).into_iter().enumerate() {
                         if has_anchor && history.operations[at].is_before(&history.operations[left[0]]) {
@@ -131,7 +131,7 @@ fn random_histories_are_judged_as_the_definitions_say() {
     assert!(counts.iter().flatten().all(|&count| count > 300), "one-sided: {counts:?}");
 }
 
-/// The sentence that tells why a history is not as a model allows, and the phenomenon.
+/// Returns the anomaly and the explanation of a violation. Panics on any other verdict.
 fn story(history: &History, data: Data, model: Model) -> (Option<&'static str>, String) {
     match verdict(history, data, model, None) {
         Verdict::Violated(evidence) => (evidence.anomaly, evidence.text),
@@ -139,7 +139,7 @@ fn story(history: &History, data: Data, model: Model) -> (Option<&'static str>, 
     }
 }
 
-/// Operations that were answered, one after the other: who, what, of which key, asked, told.
+/// Builds a sequential history of successful operations from `(client, f, key, argument, result)` tuples.
 fn one_by_one(operations: &[(&str, &str, &str, Value, Value)]) -> History {
     let mut history = History::default();
     for (began, (who, f, key, asked, told)) in (0..).step_by(2).zip(operations) {
@@ -235,7 +235,7 @@ fn a_cas_that_failed_with_an_error_was_not_done() {
     assert_eq!(judged("", ""), Some(false), "it compared, and must have found 1");
     assert_eq!(judged(", :error :connection-refused", ""), Some(true));
     assert_eq!(judged(", :error [:refused nil]", ""), Some(true));
-    // What another operation met says nothing of it, if that says what it met.
+    // A read that fails with a stated error does not suggest that the `cas` was refused.
     let timed_out = "{:process 1, :type :invoke, :f :read, :value nil} {:process 1, :type :fail, :f :read, :value :timed-out}";
     assert_eq!(judged("", timed_out), Some(false));
 }
@@ -263,7 +263,7 @@ fn workloads_are_held_to_their_rules() {
 
 #[test]
 fn a_search_that_takes_too_much_ends_with_nobody_knows() {
-    // Everybody pushes at once, and what comes out first was never there.
+    // Thirty concurrent pushes, then a pop of a value that was never pushed.
     let push =
         |at: u32| format!(r#"{{"index":{at},"process":{at},"type":"invoke","f":"push","value":{at}}}"#);
     let done = |at: u32| format!(r#"{{"index":{at},"process":{at},"type":"ok","f":"push","value":{at}}}"#);

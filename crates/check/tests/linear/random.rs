@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use super::definition::{Contents, done};
 
-/// The types of which there are histories.
 pub const TYPES: [Data; 11] = [
     Data::Register,
     Data::CasRegister,
@@ -22,7 +21,7 @@ pub const TYPES: [Data; 11] = [
     Data::Counter,
 ];
 
-/// What can be done, and with which argument.
+/// Returns a random function of the data type, with an argument.
 fn call(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
     let mut value = || Value::from(draw.random_range(1..=2));
     let (one, two) = (value(), value());
@@ -54,7 +53,7 @@ fn call(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
     (word, asked)
 }
 
-/// What an operation returns, by trying what it can return.
+/// Executes an operation and fills in its result, by trying candidates. Returns false if none fits.
 fn answer(data: Data, contents: &mut Contents, one: &mut Operation) -> bool {
     let lists = [json!([]), json!([1]), json!([2]), json!([1, 2])];
     let texts = ["", "1", "2"].map(Value::from).into_iter();
@@ -85,10 +84,9 @@ fn answer(data: Data, contents: &mut Contents, one: &mut Operation) -> bool {
     false
 }
 
-/// A history of at most six operations by up to three clients.
+/// Generates a history of at most six operations by up to three clients.
 ///
-/// Each takes effect at a random moment on a real object; then some answers are changed, some are lost, and some clients are
-/// slower than they were, or faster.
+/// The operations are executed on a reference object, with random timing. Some responses are then corrupted or lost.
 pub fn history(data: Data, seed: u64) -> History {
     let mut draw = SplitMix64::seed_from_u64(seed);
     let clients = draw.random_range(1..=3);
@@ -135,7 +133,7 @@ pub fn history(data: Data, seed: u64) -> History {
     history
 }
 
-/// Sometimes the answer is another, or nobody hears it.
+/// Randomly changes an operation's result or outcome.
 fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Operation {
     match draw.random_range(0..12) {
         0 | 1 => operation.outcome = OpStatus::Unknown,
@@ -159,7 +157,7 @@ fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Opera
     operation
 }
 
-/// Any value, sometimes.
+/// Returns an arbitrary JSON value, or sometimes `None`.
 pub fn value(seed: u64) -> Option<Value> {
     let mut draw = SplitMix64::seed_from_u64(seed);
     Some(any(&mut draw, 0)).filter(|_| draw.random_bool(0.7))
@@ -182,7 +180,7 @@ fn any(draw: &mut SplitMix64, depth: u32) -> Value {
     }
 }
 
-/// A history that no client can have had: any words, any values, any times.
+/// Generates a malformed history, with arbitrary functions, values and times.
 pub fn nonsense(seed: u64) -> History {
     const WORDS: [&str; 16] = [
         "read", "write", "cas", "get", "put", "append", "txn", "enqueue", "dequeue", "push", "pop", "len",

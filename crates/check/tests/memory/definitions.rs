@@ -1,8 +1,8 @@
 //! The models of `memory`, straight from their definitions: each existence claim is checked by brute force.
 //!
-//! Sources: ../../src/memory/rules.rs. Nothing here is shared with what it is to check.
+//! For citations, see `src/memory/rules.rs`. This file shares no code with the checker under test.
 
-/// An operation of a small history. Values are numbers; 0 was there at the beginning.
+/// An operation of a small history. Values are numbers, and 0 is the initial value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Op {
     pub process: u8,
@@ -10,7 +10,7 @@ pub struct Op {
     pub key: u8,
     pub value: u8,
     pub outcome: OpStatus,
-    /// When it began and ended, among all beginnings and ends.
+    /// The position among all invocations and responses, like `ended`.
     pub began: u32,
     pub ended: u32,
 }
@@ -22,14 +22,14 @@ pub enum OpStatus {
     Unknown,
 }
 
-/// A set of operations, a bit each.
+/// A bit set of operations.
 type Set = u16;
 
 fn members(set: Set) -> impl Iterator<Item = usize> + Clone {
     (0..16).filter(move |i| set >> i & 1 == 1)
 }
 
-/// What happened: operations, and which of them each client had done before each.
+/// One possible execution: the operations that took effect, each with its session predecessors.
 struct World {
     ops: Vec<Op>,
     session: Vec<Set>,
@@ -37,7 +37,7 @@ struct World {
     reads: Set,
 }
 
-/// Whether any choice of writes that may have happened makes a history one that is allowed.
+/// Returns whether `is_allowed` accepts the history for some subset of the writes with an unknown outcome.
 fn in_some_world(history: &[Op], is_allowed: impl Fn(&World) -> bool) -> bool {
     let unknown: Vec<usize> = (0..history.len())
         .filter(|&i| history[i].is_write && history[i].outcome == OpStatus::Unknown)
@@ -65,7 +65,7 @@ fn in_some_world(history: &[Op], is_allowed: impl Fn(&World) -> bool) -> bool {
 }
 
 impl World {
-    /// Whether a set of operations can stand in a sequence that keeps an order and in which each read in it returns the last value.
+    /// Returns whether `set` has an order that respects `before` and in which each read returns the latest write.
     fn has_sequence(&self, set: Set, before: &[Set]) -> bool {
         self.goes_on(set, before, [0; 2])
     }
@@ -84,8 +84,8 @@ impl World {
             })
     }
 
-    /// Whether there is a causal order (sessions are in it) that is as it should be. Only which writes come before which reads matters: an
-    /// order without its other pairs allows as much.
+    /// Returns whether some causal order that includes session order satisfies `is_fine`. Only write-to-read edges are
+    /// enumerated, since other edges would only add constraints.
     fn has_causal_order(&self, is_fine: impl Fn(&[Set]) -> bool) -> bool {
         let reads: Vec<usize> = members(self.reads).collect();
         self.causal_order(&reads, self.session.clone(), &is_fine)
@@ -116,7 +116,7 @@ impl World {
         }
     }
 
-    /// All orders of the writes that keep another.
+    /// Returns whether some order of the writes respects `before` and satisfies `is_fine`.
     fn has_order_of_writes(&self, before: &[Set], is_fine: &mut impl FnMut(&[usize]) -> bool) -> bool {
         self.order_of_writes(&mut Vec::new(), self.writes, before, is_fine)
     }
@@ -142,7 +142,7 @@ impl World {
         })
     }
 
-    /// The last write to a read's key among some that are seen.
+    /// Returns the last write to a read's key among the writes in `seen`.
     fn last(&self, read: usize, order: &[usize], seen: Set) -> Option<usize> {
         let is_it = |&&i: &&usize| seen >> i & 1 == 1 && self.ops[i].key == self.ops[read].key;
         order.iter().rev().find(is_it).copied()
@@ -153,7 +153,7 @@ impl World {
     }
 }
 
-/// CC: there is a causal order in which each read returns the last value of some sequence of what is before it.
+/// CC: there is a causal order in which each read is explained by some serialization of the writes before it.
 pub fn causal(history: &[Op]) -> bool {
     in_some_world(history, |world| {
         world.has_causal_order(|co| {
@@ -162,7 +162,7 @@ pub fn causal(history: &[Op]) -> bool {
     })
 }
 
-/// CM: the same, and the sequence explains what its client had read before, too.
+/// CM: like CC, but each read's serialization must also explain its client's earlier reads.
 pub fn causal_memory(history: &[Op]) -> bool {
     in_some_world(history, |world| {
         world.has_causal_order(|co| {
@@ -174,7 +174,8 @@ pub fn causal_memory(history: &[Op]) -> bool {
     })
 }
 
-/// CCv: there is a causal order and one order of all writes that keeps it, in which each read returns the last value of what is before it.
+/// CCv: there is a causal order and a total write order consistent with it, such that each read returns the last write
+/// in its causal past.
 pub fn causal_convergence(history: &[Op]) -> bool {
     in_some_world(history, |world| {
         world.has_causal_order(|co| {
@@ -188,7 +189,7 @@ pub fn causal_convergence(history: &[Op]) -> bool {
     })
 }
 
-/// PRAM: for each client there is one sequence of all writes and its own reads that keeps what every client did one after another.
+/// PRAM: for each client, one serialization of all writes and that client's reads respects every session order.
 pub fn pram(history: &[Op]) -> bool {
     in_some_world(history, |world| {
         (0..4)
@@ -196,8 +197,8 @@ pub fn pram(history: &[Op]) -> bool {
     })
 }
 
-/// Session guarantees: for each client there is an order of all writes and a set of visible ones for each of its reads, which returns the last
-/// of them.
+/// Session guarantees: each client has a total write order and a set of visible writes per read, such that each read
+/// returns the last visible write.
 pub fn sessions(history: &[Op], [mr, mw, ryw, wfr]: [bool; 4]) -> bool {
     in_some_world(history, |world| {
         let reads: Vec<usize> = members(world.reads).collect();
@@ -208,7 +209,7 @@ pub fn sessions(history: &[Op], [mr, mw, ryw, wfr]: [bool; 4]) -> bool {
             writes.map(Some).chain((op.value == 0).then_some(None)).collect::<Vec<Option<usize>>>()
         };
         any_choice(&reads, &choices, &mut vec![None; world.ops.len()], &mut |from| {
-            // What must be seen with each write, and before it.
+            // For each write, the writes that must precede it and be visible whenever it is.
             let needed: Vec<Set> = (0..world.ops.len())
                 .map(|i| {
                     let earlier = members(world.session[i]);
@@ -245,7 +246,7 @@ fn any_choice(
     })
 }
 
-/// Whether there are visible sets for some reads, one after another.
+/// Returns whether each of `reads` can be given a set of visible writes that satisfies the guarantees.
 fn can_see(
     world: &World,
     reads: &[usize],

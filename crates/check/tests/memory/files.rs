@@ -1,4 +1,4 @@
-//! Histories that others have judged.
+//! Compares verdicts with the known results for external histories.
 
 use std::collections::BTreeSet;
 

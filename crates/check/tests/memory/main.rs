@@ -1,4 +1,4 @@
-//! Registers, judged by an order for each process: verdicts that others reached, and those of the definitions.
+//! Tests the `memory` checkers against external verdicts and brute-force definitions.
 
 #![allow(clippy::unwrap_used)]
 

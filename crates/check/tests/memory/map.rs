@@ -34,8 +34,8 @@ const JEPSEN: [(&str, &str, &str, &[&str]); 16] = [
     ("monotonic-writes", "total", "single-object", &[]),
 ];
 
-/// Why models are unavailable: Bailis et al., *Highly Available Transactions* (VLDB 2014), Table 3. The reasons were written down
-/// from memory of the table's marks.
+/// The obstacles to each model's availability: Bailis et al., *Highly Available Transactions* (VLDB 2014), Table 3. The
+/// reasons were written down from memory of the table's marks.
 const UNAVAILABLE: [(Obstacle, &[&str]); 3] = [
     (
         Obstacle::LostUpdate,
@@ -116,7 +116,7 @@ fn a_verdict_speaks_of_others_along_the_arrows_and_no_further() {
     let holds = report(Model::Linearizable, Verdict::Holds(Vec::new()));
     assert_eq!(colour(&holds, Model::MonotonicReads), (Colour::Holds, Some(Model::Linearizable)));
     assert_eq!(colour(&holds, Model::Serializable), (Colour::Unknown, None));
-    // A history can be CC and not PRAM: what it says of the map's causal is only that it is not violated by this.
+    // CC implies neither CM (the map's "causal") nor PRAM.
     let causal = report(Model::Causal, Verdict::Holds(Vec::new()));
     assert_eq!(colour(&causal, Model::CausalMemory), (Colour::Unknown, None));
     assert_eq!(colour(&causal, Model::Pram), (Colour::Unknown, None));
@@ -124,7 +124,7 @@ fn a_verdict_speaks_of_others_along_the_arrows_and_no_further() {
     assert!(colours(&unknown).iter().all(|coloured| coloured.colour == Colour::Unknown));
 }
 
-/// Whatever part of the verdicts is known, what follows from it is what the others are.
+/// Asserts that the colours inferred from the `known` verdicts do not contradict the full report.
 #[track_caller]
 pub fn follows(report: &Report, known: impl Fn(usize) -> bool) {
     let some =

@@ -1,4 +1,4 @@
-//! Small random histories, each held to every model and to its definition.
+//! Compares the checkers with the brute-force definitions on small random histories.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use serde_json::Value;
 use crate::definitions::{self, Op, OpStatus};
 use crate::map::follows;
 
-/// How many histories there are of each kind: those in which each value is written once to a key, and others.
+/// The number of histories of each kind: with unique values per key, and with repeated values.
 const HISTORIES: usize = 10_000;
 
 fn random(rng: &mut impl Rng, is_differentiated: bool, is_impatient: bool) -> Vec<Op> {
@@ -34,14 +34,14 @@ fn random(rng: &mut impl Rng, is_differentiated: bool, is_impatient: bool) -> Ve
             Op { process, is_write, key, value, outcome, began: 2 * at, ended: 2 * at + 1 }
         })
         .collect();
-    // Others do something before an operation has ended, and its own client, too, if it is impatient.
+    // Make operations overlap those of other clients and, if `is_impatient`, those of the same client.
     for i in 0..ops.len() {
         let is_next =
             |&j: &usize| ops[j].process == ops[i].process && !(is_impatient && rng.random_ratio(1, 3));
         let next = (i + 1..ops.len()).find(is_next).unwrap_or(ops.len());
         ops[i].ended = 2 * rng.random_range(i as u32..next as u32) + 1;
     }
-    // A read returns whatever somebody writes sometime, rarely what nobody does.
+    // Each read returns the initial value or any value written to its key, and rarely one that was never written.
     for i in 0..ops.len() {
         if !ops[i].is_write {
             let same_key = ops.iter().filter(|op| op.is_write && op.key == ops[i].key);
@@ -103,7 +103,7 @@ fn contradicts_no_implication(report: &Report, ops: &[Op]) {
     }
 }
 
-/// What is shown is a contradiction by itself, of which nothing can be taken away, and the circle is one.
+/// Asserts that the evidence alone violates the model, that it needs all its reads, and that its cycle is well formed.
 #[track_caller]
 fn shows(evidence: &Evidence, model: Model, ops: &[Op]) {
     let only = |operations: &[u32]| {
@@ -138,7 +138,7 @@ fn shows(evidence: &Evidence, model: Model, ops: &[Op]) {
     }
 }
 
-/// Each model's verdict by its own search. `judge` infers some of them, and must come to the same.
+/// Computes each model's verdict by a direct search, and spot-checks that the inference in `judge` agrees.
 fn searched(ops: &[Op]) -> Report {
     let (history, all) = (history(ops), Question::all(Data::RegisterMap));
     let (orders, views) = all.models.iter().partition(|&&model| linear::judges(model));
@@ -147,7 +147,7 @@ fn searched(ops: &[Op]) -> Report {
         .verdicts
         .extend(memory::judge(&history, &Question { models: views, ..all.clone() }).unwrap().verdicts);
     let holds = |report: &Report| Vec::from_iter(report.verdicts.iter().map(|(_, verdict)| verdict.holds()));
-    // One history in ten: this is the same work again.
+    // Compare only one history in ten, since this doubles the work.
     if ops.iter().map(|op| op.began as usize + op.process as usize).sum::<usize>().is_multiple_of(10) {
         assert_eq!(holds(&judge(&history, &all).unwrap()), holds(&report), "{ops:?}");
     }
@@ -188,7 +188,7 @@ fn verdicts_are_those_of_the_definitions_where_values_are_written_again() {
     agrees(false, 2);
 }
 
-/// Then the order of what one client did is not known where it overlaps. The models are not defined for that; what they imply still is.
+/// The definitions do not cover overlapping operations of one client, so only implications and evidence are checked.
 #[test]
 fn a_client_that_does_not_wait_for_answers_is_judged_by_what_it_did_after_one() {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(3);
@@ -208,7 +208,7 @@ fn a_client_that_does_not_wait_for_answers_is_judged_by_what_it_did_after_one() 
     }
 }
 
-/// Histories that no reader of files would make: clients that there are not, ends before beginnings, values of any form.
+/// Uses histories that no parser would produce: unknown clients, responses before invocations, and arbitrary values.
 #[test]
 fn any_history_is_judged_or_refused_in_a_short_sentence() {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(4);

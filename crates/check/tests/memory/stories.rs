@@ -118,7 +118,7 @@ fn a_value_that_nobody_wrote_is_never_right() {
     assert_eq!(evidence.text, "c2 read 1 from x, but the write of 1 to x had failed.");
 }
 
-/// Copies that a log reaches late: each client sees a beginning of it that only grows.
+/// Simulates lagging replicas: each client sees a growing prefix of one log.
 #[test]
 fn five_thousand_operations_are_judged_by_every_model() {
     for values in [u64::MAX, 5] {
@@ -166,15 +166,16 @@ fn what_is_no_history_of_registers_is_refused_in_a_sentence() {
     assert!(refused(&|read| read.ended = None).contains("an end after its beginning"));
 }
 
-/// `c1` first reads the 1 that `a` wrote. Later it learns that this was overwritten before, and so it must have been the 1 of `c2`; and the same
-/// the other way round. If each had read the other's from the start, each would have read what was written only after its own read.
+/// At first, `a`'s write explains `c1`'s read of x = 1. Later `c1` learns that this write was already overwritten, so
+/// the source must be `c2`'s write. `c2`'s read of k is symmetric. Fixing both of these later sources from the start
+/// would create a causal cycle.
 #[test]
 fn what_was_read_may_be_explained_anew_when_more_is_known() {
     let lines = "a writes x 1, a writes x 3, a writes y 1, a writes z 1, b writes k 1, b writes k 3, b writes v 1, b writes w 1, \
         c1 writes y 2, c2 writes v 2, c1 reads x 1, c2 reads k 1, c1 writes k 1, c2 writes x 1, c1 writes m 1, c2 writes n 1, \
         c1 reads n 1, c2 reads m 1, c1 reads z 1, c2 reads w 1, c1 reads y 2, c2 reads v 2";
     assert_eq!(verdict(&history_of(lines.split(", ")), Model::CausalMemory), Verdict::Holds(Vec::new()));
-    // Without the other 1 there is nothing to explain it anew.
+    // Without `c2`'s write of x = 1, the read has no alternative source.
     let lines = lines.replace("c2 writes x 1, ", "");
     assert_eq!(verdict(&history_of(lines.split(", ")), Model::CausalMemory).holds(), Some(false));
 }

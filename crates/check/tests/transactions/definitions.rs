@@ -1,21 +1,21 @@
-//! The definitions, carried out: every order of versions is tried for Adya's levels, every order of commits for those of Biswas
-//! and Enea. Slow, and written without a look at how the checker does it.
+//! A brute-force reference, written independently of the checker. Tries every version order for Adya's levels, and
+//! every commit order for those of Biswas and Enea.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_check::{Data, History, OpStatus};
 use serde_json::Value;
 
-/// A read of what others had written: reader, step, key, the list of values (one, for a register).
+/// A read of other transactions' writes: (reader, step, key, values). A register has at most one value.
 type Read = (usize, usize, String, Vec<i64>);
-/// Sets of transactions, one for each transaction.
+/// For each transaction, a bit set of its successors.
 type Edges = Vec<u32>;
 
 #[derive(Default)]
 struct Observation {
-    /// By key and value: who wrote it, and whether it was its last write to the key.
+    /// Maps (key, value) to its writer, and to whether that was the writer's last write to the key.
     writers: BTreeMap<(String, i64), (usize, bool)>,
-    /// By key, in the order of steps: writer and value.
+    /// The (writer, value) of each write to a key, in step order.
     writes: BTreeMap<String, Vec<(usize, i64)>>,
     reads: Vec<Read>,
     garbage: bool,
@@ -141,7 +141,7 @@ fn permutations<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     all
 }
 
-/// All orders of a key's versions that its reads allow: writer and value.
+/// Returns every version order of a key that its reads allow, as (writer, value) lists.
 fn orders(data: Data, seen: &Observation, key: &str) -> Vec<Vec<(usize, i64)>> {
     let writes = seen.writes[key].iter().filter(|(writer, _)| seen.committed[*writer]);
     if data == Data::RwRegister {
@@ -163,7 +163,7 @@ fn orders(data: Data, seen: &Observation, key: &str) -> Vec<Vec<(usize, i64)>> {
     permutations(&rest).into_iter().map(|rest| shown.iter().copied().chain(rest).collect()).collect()
 }
 
-/// What leads to what in any number of steps.
+/// Returns the transitive closure.
 fn closed(edges: &Edges) -> Edges {
     let mut closed = edges.clone();
     for middle in 0..closed.len() {
@@ -184,7 +184,7 @@ fn union(one: &Edges, other: &Edges) -> Edges {
     one.iter().zip(other).map(|(one, other)| one | other).collect()
 }
 
-/// What leads to what by one dependency and at most one missed write after it.
+/// Returns the paths of one dependency, optionally followed by one anti-dependency.
 fn with_missed(depends: &Edges, missed: &Edges) -> Edges {
     let follow = |to: u32| {
         (0..missed.len()).filter(|node| to >> node & 1 == 1).fold(to, |all, node| all | missed[node])
@@ -205,7 +205,6 @@ fn all_choices<T: Clone>(choices: &[Vec<T>]) -> Vec<Vec<T>> {
     })
 }
 
-/// Verdicts by model.
 pub fn verdicts(data: Data, history: &History) -> BTreeMap<&'static str, bool> {
     let seen = see(data, history);
     let count = history.operations.len();
@@ -273,7 +272,7 @@ pub fn verdicts(data: Data, history: &History) -> BTreeMap<&'static str, bool> {
     holds
 }
 
-/// Adya's dependencies under one order of versions: writes, reads, missed writes.
+/// Returns Adya's (ww, wr, rw) dependencies under one version order.
 fn dependencies(
     seen: &Observation,
     count: usize,
@@ -293,7 +292,7 @@ fn dependencies(
         let next = match version.last() {
             None => 0,
             Some(last) => {
-                // Of a transaction's several writes to a register only the last is a version.
+                // Only a transaction's last write to a register is a version.
                 let writer = seen.writers.get(&(key.clone(), *last)).map(|it| it.0);
                 let place = order.iter().position(|it| it.1 == *last);
                 let place = place.or_else(|| order.iter().position(|it| Some(it.0) == writer));
@@ -320,7 +319,7 @@ fn axioms(
 ) {
     let count = history.operations.len();
     let mut must = vec![0; count];
-    // What all orders of versions have in common.
+    // Collect the pairs of writers that all version orders agree on.
     for orders in choices {
         let pairs = |order: &Vec<(usize, i64)>| -> BTreeSet<(usize, usize)> {
             let later = |(place, one): (usize, &(usize, i64))| {

@@ -1,10 +1,9 @@
-//! The histories with known answers of the project's data from outside, where that is at hand.
+//! Checks the external histories with known verdicts, if that test data is available.
 use std::fs;
 
 use lightcone_check::{Data, History, Model, OpStatus, Operation, Question, judge};
 use serde_json::Value;
 
-/// Reads a history of JSON lines.
 pub fn read(text: &str) -> History {
     let mut history = History::default();
     let mut open: Vec<Option<usize>> = Vec::new();
@@ -62,7 +61,7 @@ fn every_judged_history_from_outside_gets_its_verdicts() {
                 wrong.push(format!("{file}: {name} is {verdict:?}, not {expected}"));
             }
         }
-        // The index names circles without time only, and not their shapes.
+        // The index lists neither the `-process` and `-realtime` variants nor the shapes of cycles.
         let is_named = |anomaly: &&str| {
             let shapes = ["write-skew", "long-fork"];
             !anomaly.ends_with("-process") && !anomaly.ends_with("-realtime") && !shapes.contains(anomaly)

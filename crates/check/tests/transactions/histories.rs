@@ -1,18 +1,18 @@
-//! Histories for tests: written in a few words, or small and random.
+//! Builds test histories, from a short notation or at random.
 
 use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
 
-/// Transactions that all begin before any ends. A line is `A: r x nil, w y 1`: the client, and what its transaction did; `A!:` for
-/// one that failed, `A?:` for one of which nobody knows.
+/// Builds a history in which all transactions overlap. Each line has a client and its steps: `A: r x nil, w y 1`. `A!:`
+/// marks a failed transaction, and `A?:` an unknown outcome.
 pub fn at_once(lines: &[&str]) -> History {
     let count = lines.len() as u32;
     written(lines, |place| (place, count + place))
 }
 
-/// Transactions each of which begins when the one before has ended.
+/// Builds a history in which the transactions run one after another.
 pub fn in_turn(lines: &[&str]) -> History {
     written(lines, |place| (2 * place, 2 * place + 1))
 }
@@ -57,7 +57,6 @@ fn step(text: &str) -> Value {
     json!([f, key, serde_json::from_str::<Value>(&value).unwrap()])
 }
 
-/// A history in lines, for messages.
 pub fn shown(history: &History) -> String {
     let mut text = String::new();
     for operation in &history.operations {
@@ -68,20 +67,19 @@ pub fn shown(history: &History) -> String {
     text
 }
 
-/// How a random store goes wrong.
+/// The misbehaviour of the simulated store.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 enum Fault {
-    /// It does one transaction after the other.
+    /// Transactions run serially.
     None,
     /// A transaction reads an earlier state.
     Late,
-    /// It reads an earlier state of each key.
+    /// A transaction reads each key from a separately chosen earlier state.
     LateKeys,
-    /// Each read is of any state, own writes are sometimes not seen, and values come from nowhere.
+    /// Reads may return any state, miss the transaction's own writes, or return values that were never written.
     Wild,
 }
 
-/// Small random histories.
 pub struct Source {
     data: Data,
     random: Xoshiro256PlusPlus,
@@ -141,7 +139,8 @@ impl Source {
         history
     }
 
-    /// By transaction: a key, and the value if it is written. At most four are written to a key.
+    /// Generates each transaction's steps as (key, written value), with `None` for a read. Each key gets at most four
+    /// writes.
     fn steps(&mut self, count: usize, keys: usize) -> Vec<Vec<(usize, Option<i64>)>> {
         let mut next = vec![0; keys];
         let mut all = Vec::new();
@@ -159,7 +158,7 @@ impl Source {
         all
     }
 
-    /// What a transaction asks and is told.
+    /// Returns a transaction's request and response.
     fn operation(
         &mut self,
         transaction: usize,
@@ -199,7 +198,8 @@ impl Source {
         (asked.into(), told.into())
     }
 
-    /// Gives beginnings and ends: each client does one thing at a time, now and then in another order than the store.
+    /// Assigns start and end positions. Each client runs one transaction at a time, and the order sometimes differs
+    /// from the store's.
     fn times(&mut self, history: &mut History) {
         let operations = &mut history.operations;
         if self.below(3) == 0 {
@@ -230,7 +230,7 @@ impl Source {
         history.times = vec![None; at as usize];
     }
 
-    /// A history of no sense at all.
+    /// Generates a malformed history.
     pub fn nonsense(&mut self) -> History {
         let count = self.below(6);
         let operation = |source: &mut Source| Operation {
@@ -247,7 +247,7 @@ impl Source {
         History { operations: (0..count).map(|_| operation(self)).collect(), ..History::default() }
     }
 
-    /// Mostly steps of transactions, with anything in between.
+    /// Generates a random value, biased towards lists of transaction steps.
     fn value(&mut self, depth: usize) -> Value {
         let write = ["append", "w", "r", "r"][self.below(4)];
         match self.below(if depth > 3 { 6 } else { 12 }) {

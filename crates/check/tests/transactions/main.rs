@@ -1,5 +1,5 @@
-//! Transactions are held to isolation levels: against histories with known answers, against the definitions carried out by brute
-//! force on small random histories, and on histories of no sense.
+//! Tests the isolation checkers against histories with known verdicts, against brute-force definitions, and on
+//! malformed histories.
 
 #![allow(clippy::unwrap_used)]
 
@@ -16,7 +16,7 @@ use lightcone_check::{Data, Evidence, History, Model, Question, Relation, Verdic
 
 use crate::histories::{Source, shown};
 
-/// Whether what is said against a history is well formed: a circle is one, and the model forbids such circles.
+/// Asserts that the evidence is well formed: its edges form a cycle of a kind that the model forbids.
 fn check(history: &History, model: Model, evidence: &Evidence) {
     let Evidence { anomaly, text, operations, cycle } = evidence;
     let told = || format!("{model}: {evidence:?}\n{}", shown(history));
@@ -73,7 +73,7 @@ const IMPLICATIONS: &[(Model, Model)] = &[
     (Model::Prefix, Model::TxnCausal),
 ];
 
-/// Judges random histories, and carries out the definitions on them.
+/// Asserts that the checker agrees with the brute-force definitions on random histories.
 #[track_caller]
 fn agree(data: Data, seed: u64, count: usize) {
     let mut source = Source::new(data, seed);

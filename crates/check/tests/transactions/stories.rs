@@ -43,7 +43,8 @@ fn two_doctors_both_go_home() {
     assert_eq!(report.anomalies, ["G2-item", "write-skew"]);
 }
 
-/// H1 of Berenson et al., *A Critique of ANSI SQL Isolation Levels*, 1995: 40 go from x to y, and a sum is taken in between.
+/// H1 of Berenson et al., *A Critique of ANSI SQL Isolation Levels*, 1995: a transaction reads x and y in the middle of
+/// a transfer of 40.
 #[test]
 fn money_on_its_way_is_counted_nowhere() {
     let history = at_once(&["A: w x 50, w y 50", "B: r x 50, w x 10, r y 50, w y 90", "C: r x 10, r y 50"]);
@@ -77,7 +78,7 @@ fn two_readers_see_two_writes_in_different_orders() {
     assert!(evidence.text.starts_with("Long fork: T2 and T3 saw two writes in different orders."));
 }
 
-/// Which of two writes came first nobody saw, and each order closes a circle: by what was derived only then.
+/// Both orders of two writes close a cycle, but only through dependencies that were just derived.
 #[test]
 fn what_was_derived_last_is_part_of_the_circle_that_is_shown() {
     let history = at_once(&[
@@ -108,7 +109,7 @@ fn what_was_seen_is_judged_though_other_writes_can_come_in_too_many_orders() {
     assert_eq!(judged(&lines), Some(false));
 }
 
-/// A circle that leads through very many transactions is found in bounded steps, or else by going all the way round.
+/// If the bounded search for a short cycle gives up, the unbounded fallback must still find one.
 #[test]
 fn a_circle_is_shown_however_long_it_takes_to_find_a_short_one() {
     let last = 2_500;
@@ -214,7 +215,7 @@ fn a_history_that_cannot_be_judged_is_refused_with_the_reason() {
         refused(Data::RwRegister, &history),
         "operation 0: it asked for 2 steps and was told of 1; each has its answer"
     );
-    // Written twice, but never read: nothing depends on it.
+    // A value may be written twice if it is never read.
     holds(Data::RwRegister, &at_once(&["A: w x 1", "B: w x 1"]), Model::StrictSerializable);
 }
 

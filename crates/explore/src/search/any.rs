@@ -16,7 +16,7 @@ pub struct AnySearch {
 }
 
 impl AnySearch {
-    /// A search that has visited only the initial states, or why this strategy does not suit the protocol.
+    /// Creates a search. Fails if symmetry reduction is requested but does not apply.
     pub fn new(mut space: AnySpace, limits: Limits, strategy: Strategy) -> Result<AnySearch, TooBig> {
         if strategy.symmetry {
             space.0.use_symmetry()?;
@@ -25,7 +25,7 @@ impl AnySearch {
         Ok(AnySearch { space, exploration, shortened: None })
     }
 
-    /// Expands at most so many states.
+    /// Expands at most `states` states.
     pub fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
         let progress = self.exploration.run(&mut self.space.0, states)?;
         if self.shortened.is_none()
@@ -36,23 +36,22 @@ impl AnySearch {
         Ok(progress)
     }
 
-    /// The results so far.
     pub fn report(&self) -> Report {
         let report = self.exploration.report(&self.space.0);
         Report { found: self.shortened.clone().or(report.found), ..report }
     }
 
-    /// Which parts of a state keep growing, the worst first.
+    /// Returns the parts of the state that keep growing, worst first.
     pub fn growing(&self) -> Vec<Growth> {
         self.exploration.growing(&self.space.0)
     }
 
-    /// A step of a path in words.
+    /// Describes a step of a path.
     pub fn words(&self, step: Intervention) -> String {
         self.space.0.words(step)
     }
 
-    /// The scenario that plays a path. `base` has protocol, parameters and nodes.
+    /// Builds a scenario that replays a counterexample. `base` supplies the protocol, parameters and nodes.
     pub fn scenario(&self, base: &Scenario, found: &Counterexample) -> Result<Scenario, ReplayError> {
         build_scenario(&self.space.0, base, found)
     }

@@ -1,4 +1,4 @@
-//! The way back from what is broken to the beginning.
+//! Reconstructs the path from an initial state to a violation.
 
 use lightcone_sim::explored::Broken;
 
@@ -7,7 +7,7 @@ use super::{Counterexample, Progress};
 use crate::space::{NEVER_STUCK, StateSpace};
 
 impl Exploration {
-    /// How to come to what is broken: in this state, or in what a choice leads to from it.
+    /// Records the counterexample that ends in `state` or, if `last` is given, in that successor of `state`.
     pub(super) fn trace_back(
         &mut self,
         space: &mut StateSpace,
@@ -18,7 +18,8 @@ impl Exploration {
         let (start, mut choices) = self.visited.path_to(state);
         choices.extend(last.map(|choice| choice as u16));
         let mut path = Vec::new();
-        // The state that is kept, and the one that this run comes to: it is alike.
+        // `real` follows the actual run. `kept` is its canonical form under symmetry, which the stored choices refer
+        // to.
         let mut real = space.initial().swap_remove(start);
         let mut before = real.clone();
         let mut kept = real.clone();
@@ -37,7 +38,7 @@ impl Exploration {
             before = std::mem::replace(&mut real, successor.to_vec());
             kept = wanted;
         }
-        // In words, it is the run's own nodes that are spoken of.
+        // Check the actual state again, so that the message names the run's nodes rather than permuted ones.
         let of_run = || space.broken_between(&before, &real).or_else(|| space.broken(&real));
         let Broken { property, text } =
             if broken.property == NEVER_STUCK { broken } else { of_run().unwrap_or(broken) };
@@ -45,7 +46,7 @@ impl Exploration {
         self.progress = Progress::Broken;
     }
 
-    /// The first of the successors that is alike to this state.
+    /// Returns the index of the first successor whose canonical form is `wanted`.
     fn place_of(&mut self, space: &mut StateSpace, wanted: &[u32]) -> usize {
         let Exploration { batch, room, .. } = self;
         let is_alike = |&place: &usize| {
@@ -58,7 +59,7 @@ impl Exploration {
     }
 }
 
-/// What is wrong where nothing can happen any more.
+/// Returns the violation that reports a deadlock.
 pub(super) fn stuck() -> Broken {
     let text = "Nothing can happen any more, and the work is not done.".to_owned();
     Broken { property: NEVER_STUCK, text }

@@ -1,4 +1,4 @@
-//! A search, without a protocol's types.
+//! The search loop, independent of the protocol's types.
 
 use lightcone_sim::explored::Broken;
 
@@ -9,35 +9,35 @@ use super::walk::Walk;
 use super::{Counterexample, Limits, Order, Progress, Report, Strategy};
 use crate::space::{Batch, StateSpace, TooBig};
 
-/// After so many states it is looked how much memory is taken.
+/// The number of expansions between two checks of the memory limit.
 const LOOK: u64 = 256;
 
-/// What a search has done and has still to do. The space through which it goes is handed to it each time.
+/// The visited set, frontier and counters of a search. The state space is passed to each method.
 pub(super) struct Exploration {
     pub(super) limits: Limits,
     pub(super) strategy: Strategy,
     pub(super) visited: Visited,
-    /// States that are gone on from now: a level, or, depth first, all that wait.
+    /// The states to expand: the current level (breadth first) or the stack (depth first).
     pub(super) now: Level,
     pub(super) next: Level,
-    /// Breadth first: how many words a state of each level has, in the mean.
+    /// The mean state length of each level, in words. Breadth first only.
     pub(super) lengths: Vec<f64>,
-    /// Depth first: the number of each state that waits, and its depth.
+    /// The (number, depth) of each state on the stack. Depth first only.
     pub(super) waiting: Vec<(u32, u32)>,
-    /// The number of the first state of this level, and how many of it have been gone on from.
+    /// The number of the current level's first state. `done` counts the level's expanded states.
     pub(super) first: u32,
     pub(super) done: usize,
     pub(super) depth: u32,
-    /// Whether something was not gone on from for its depth.
+    /// Whether the depth limit left a state unexpanded.
     pub(super) cut_off: bool,
     pub(super) expanded: u64,
     pub(super) generated: u64,
     pub(super) stand_for: u64,
-    /// Which of [`lightcone_sim::explored::Explored::SOMETIMES`] have come about, one bit each.
+    /// A bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties satisfied so far.
     pub(super) sometimes: u32,
     pub(super) walk: Walk,
     pub(super) batch: Batch,
-    /// Room for the state that is gone on from, and for one that is visited.
+    /// Scratch buffers: `state` for the state being expanded, and `room` for a successor.
     pub(super) state: Vec<u32>,
     pub(super) room: Vec<u32>,
     pub(super) progress: Progress,
@@ -45,7 +45,7 @@ pub(super) struct Exploration {
 }
 
 impl Exploration {
-    /// Only the initial states have been visited.
+    /// Starts a search by visiting the initial states.
     pub fn new(space: &mut StateSpace, limits: Limits, strategy: Strategy) -> Exploration {
         let (mut visited, mut now, mut waiting, mut stand_for, mut sometimes) =
             (Visited::default(), Level::default(), Vec::new(), 0, 0);
@@ -103,7 +103,7 @@ impl Exploration {
         }
     }
 
-    /// Goes on from at most so many states.
+    /// Expands at most `states` states.
     pub fn run(&mut self, space: &mut StateSpace, states: u64) -> Result<Progress, TooBig> {
         space.check_ends()?;
         #[cfg(not(target_family = "wasm"))]
@@ -146,7 +146,7 @@ impl Exploration {
         self.expand(space, parent, self.depth)
     }
 
-    /// The next state of this level has been read. Returns its number.
+    /// Advances past the level's next state, and returns that state's number.
     pub(super) fn pass_state(&mut self) -> u32 {
         self.done += 1;
         self.now.release(self.done);
@@ -168,7 +168,7 @@ impl Exploration {
         self.expand(space, parent, depth)
     }
 
-    /// Visits all that may come next from a state: what the batch says.
+    /// Visits the successors of `parent`, which must already be in `self.batch`.
     fn expand(&mut self, space: &mut StateSpace, parent: u32, depth: u32) -> Result<(), TooBig> {
         space.check_ends()?;
         self.expanded += 1;
@@ -203,7 +203,7 @@ impl Exploration {
         Ok(())
     }
 
-    /// Whether so many more states can be told apart.
+    /// Fails if this many successors would overflow the choice index or the state numbers.
     pub(super) fn has_room(&self, successors: usize) -> Result<(), TooBig> {
         if successors > usize::from(u16::MAX) || self.visited.len() + successors >= NONE as usize {
             return Err(TooBig("there are too many states, or too many choices in one".to_owned()));
@@ -219,7 +219,7 @@ impl Exploration {
         }
     }
 
-    /// Which of the successors are enough.
+    /// Returns the successors that partial-order reduction keeps, or `None` if all are needed.
     fn enough(&mut self, space: &mut StateSpace) -> Option<Vec<usize>> {
         let Exploration { batch, visited, room, .. } = self;
         space.write_all(batch);
@@ -231,7 +231,7 @@ impl Exploration {
         })
     }
 
-    /// Visits one of the successors of a state. What that breaks first is kept, with the choice that leads there.
+    /// Visits one successor. Stores the first violation in `broken`, with the choice that leads to it.
     fn visit(
         &mut self,
         space: &mut StateSpace,
@@ -282,7 +282,6 @@ impl Exploration {
         self.visited.bytes() + self.now.bytes() + self.next.bytes() + space.bytes()
     }
 
-    /// What has been found out so far.
     pub fn report(&self, space: &StateSpace) -> Report {
         let frontier = match self.strategy.order {
             Order::Breadth => self.now.len() - self.done + self.next.len(),
@@ -302,12 +301,12 @@ impl Exploration {
         }
     }
 
-    /// What should be so sometimes, as far as it is watched, and whether it has been.
+    /// Returns each checked `SOMETIMES` property, and whether it has been satisfied.
     fn sometimes(&self, space: &StateSpace) -> Vec<(&'static str, bool)> {
         let named = space.rules.traits.sometimes.iter().zip(0..32);
         let named = named.filter(|(name, _)| space.tables.watched.has(name));
         let all = named.map(|(name, bit)| (*name, self.sometimes >> bit & 1 == 1));
-        // What is reduced goes through all that could break, and not through all that could be.
+        // Partial-order reduction preserves violations but skips states, so it cannot show that a property never holds.
         all.filter(|(_, is_so)| *is_so || !self.strategy.por).collect()
     }
 }

@@ -1,25 +1,25 @@
-//! A set of fingerprints that stands in order, so that one look into memory finds most of them.
+//! An ordered hash set of fingerprints, in which most lookups take one memory access.
 
-/// Fingerprints in ascending order. Each has a home in proportion to its value, and stands there or as near behind as there was
-/// room.
+/// Fingerprints in ascending order. Each has a home slot proportional to its value, and is stored there or as soon
+/// after as possible.
 ///
-/// So a search ends at the first that is greater, and a table that is too full can grow in place. (Linear probing sort: Gonnet
-/// and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
+/// A lookup can therefore stop at the first greater fingerprint, and the table can grow in place. (Linear probing sort:
+/// Gonnet and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
 #[derive(Debug)]
 pub(super) struct FingerprintSet {
-    /// 0 where there is none.
+    /// 0 marks an empty slot.
     slots: Vec<u64>,
-    /// How many homes there are.
+    /// The number of home slots, which excludes the overflow area.
     places: usize,
-    /// How many there are, 0 left aside.
+    /// The number of non-zero fingerprints.
     count: usize,
     has_zero: bool,
 }
 
-/// The smallest table has so many places.
+/// The initial number of home slots.
 const LEAST: usize = 64;
 
-/// Room behind the last place: for those that found none at theirs.
+/// The number of overflow slots after the last home slot.
 const BEHIND: usize = 64;
 
 impl Default for FingerprintSet {
@@ -29,12 +29,12 @@ impl Default for FingerprintSet {
 }
 
 impl FingerprintSet {
-    /// The home of a fingerprint. (Its first 32 bits are enough, and quick to multiply in WebAssembly.)
+    /// Returns a fingerprint's home slot. Uses only the top 32 bits, which are fast to multiply in WebAssembly.
     fn home(&self, print: u64) -> usize {
         (((print >> 32) * self.places.min(u32::MAX as usize) as u64) >> 32) as usize
     }
 
-    /// Where a fingerprint is, or where it belongs.
+    /// Returns the slot that holds a fingerprint, or at which to insert it.
     fn place_of(&self, print: u64) -> usize {
         let mut place = self.home(print);
         while self.slots.get(place).is_some_and(|&other| other != 0 && other < print) {
@@ -43,7 +43,7 @@ impl FingerprintSet {
         place
     }
 
-    /// What stands where a fingerprint belongs, if all had room.
+    /// Reads a fingerprint's home slot, for prefetching.
     pub fn nearby(&self, print: u64) -> u64 {
         self.slots[self.home(print)]
     }
@@ -52,7 +52,7 @@ impl FingerprintSet {
         if print == 0 { self.has_zero } else { self.slots.get(self.place_of(print)) == Some(&print) }
     }
 
-    /// Takes in a fingerprint; tells whether it is new.
+    /// Returns whether the fingerprint is new.
     pub fn insert(&mut self, print: u64) -> bool {
         if print == 0 {
             return !std::mem::replace(&mut self.has_zero, true);
@@ -63,14 +63,14 @@ impl FingerprintSet {
         }
         self.put(place, print);
         self.count += 1;
-        // Five of six places may be taken.
+        // The maximum load factor is 5/6.
         if self.count > self.places / 6 * 5 {
             self.grow();
         }
         true
     }
 
-    /// Puts a fingerprint in its place, and those that stand there one further.
+    /// Inserts a fingerprint at `place`, shifting the following ones up to the next empty slot.
     fn put(&mut self, place: usize, print: u64) {
         let mut moved = print;
         for slot in &mut self.slots[place..] {
@@ -82,7 +82,7 @@ impl FingerprintSet {
         self.slots.push(moved);
     }
 
-    /// Grows by half, without a second table: all move to the end, and from there each to its place.
+    /// Grows the table by half, in place: moves all entries to the end, and then each back to its new slot.
     fn grow(&mut self) {
         let before = self.slots.len();
         self.places += self.places / 2;
@@ -103,7 +103,6 @@ impl FingerprintSet {
         }
     }
 
-    /// How many bytes they take.
     pub fn bytes(&self) -> u64 {
         (self.slots.capacity() * 8) as u64
     }
@@ -120,7 +119,7 @@ mod tests {
     fn they_are_a_set() {
         let (mut prints, mut set) = (FingerprintSet::default(), BTreeSet::new());
         for number in 0..20_000_u64 {
-            // Some come again, some crowd at either end, and there are 0 and the greatest.
+            // Covers duplicates, clusters at both ends, 0 and `u64::MAX`.
             let print = match number % 5 {
                 0 => number / 7,
                 1 => u64::MAX - number / 9,

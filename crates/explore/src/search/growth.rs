@@ -1,4 +1,4 @@
-//! Which part of a state keeps growing: for a search that did not finish.
+//! Diagnoses an unfinished search by finding the parts of the state that keep growing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -8,27 +8,25 @@ use lightcone_sim::ids::NodeId;
 use super::exploration::Exploration;
 use crate::space::StateSpace;
 
-/// Part of a state that has kept growing.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Growth {
-    /// There are more and more messages under way.
+    /// The number of messages in flight keeps growing.
     Messages {
-        /// How many there were in a state, in the mean, half as many steps from the beginning.
+        /// The mean number of messages per state at half the current depth.
         before: f64,
-        /// How many there are in the states that were found last.
+        /// The mean number of messages per state at the current depth.
         now: f64,
-        /// The message that is there most often, with its ends.
+        /// The most frequent message, with its sender and receiver.
         most: String,
     },
     /// A field of some nodes takes more and more values.
     Field {
-        /// Its name, as the inspector shows it.
+        /// The field's name, as the inspector shows it.
         name: &'static str,
-        /// The nodes.
         nodes: Vec<NodeId>,
-        /// How many values one of them has had.
+        /// The number of distinct values at the node where the field grows most.
         values: usize,
-        /// How many of these are among the later half of its states alone.
+        /// The number of `values` that occur only in the later half of that node's states.
         late: usize,
     },
 }
@@ -49,13 +47,13 @@ impl fmt::Display for Growth {
     }
 }
 
-/// At most so many states are looked at.
+/// The maximum number of states sampled.
 const SAMPLE: usize = 20_000;
-/// No more parts than this are named.
+/// The maximum number of fields reported.
 const MOST: usize = 3;
 
 impl Exploration {
-    /// What keeps growing, the worst first; nothing if no part stands out.
+    /// Returns the parts of the state that keep growing, worst first.
     pub fn growing(&self, space: &StateSpace) -> Vec<Growth> {
         let mut growing: Vec<Growth> = self.messages(space).into_iter().collect();
         let mut fields = fields(space);
@@ -87,7 +85,7 @@ impl Exploration {
     }
 }
 
-/// Fields that take new values in the later half of a node's states, with how many.
+/// Returns the fields that take new values in the later half of a node's states, each with the number of such values.
 fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     let states = space.tables.locals.len();
     let mut of_nodes: BTreeMap<usize, Vec<Vec<(&'static str, String)>>> = BTreeMap::new();
@@ -107,7 +105,7 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
         let (early, all) = (values(&states[..states.len() / 2]), values(states));
         for (name, all) in all {
             let late = all.len() - early.get(name).map_or(0, BTreeSet::len);
-            // A field with few values, or with nearly all of them early, stops growing.
+            // Ignore a field that has few values, or that took nearly all of them early.
             if all.len() >= 4 && late * 4 >= all.len() {
                 let (nodes, most) = growing.entry(name).or_default();
                 nodes.push(space.tables.nodes.at(*place));
@@ -121,7 +119,7 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     fields.collect()
 }
 
-/// Such a value cannot grow for ever: the nodes are fixed.
+/// Detects lists of node ids, which cannot grow forever because the set of nodes is fixed.
 fn is_list_of_nodes(value: &str) -> bool {
     value.split(", ").all(|name| name.parse::<NodeId>().is_ok())
 }

@@ -2,7 +2,7 @@
 
 use super::packed;
 
-/// So many states share one allocation. Memory is taken and given back in such blocks.
+/// The number of states per block. Memory is allocated and freed in blocks.
 const BLOCK: usize = 1_024;
 
 /// A list of states, packed.
@@ -10,9 +10,9 @@ const BLOCK: usize = 1_024;
 pub(super) struct Level {
     blocks: Vec<Block>,
     len: usize,
-    /// How many words all states have had that were pushed.
+    /// The total length of all states ever pushed.
     words: u64,
-    /// How many bytes the full blocks take.
+    /// The memory used by the full blocks.
     bytes: u64,
 }
 
@@ -46,7 +46,6 @@ impl Level {
         self.words += state.len() as u64;
     }
 
-    /// Takes out the last state.
     pub fn pop(&mut self, state: &mut Vec<u32>) {
         let Some(last) = self.len.checked_sub(1) else { return };
         self.read(last, state);
@@ -64,21 +63,20 @@ impl Level {
         self.len
     }
 
-    /// Unpacks the state at a place.
     pub fn read(&self, place: usize, state: &mut Vec<u32>) {
         let (block, place) = (&self.blocks[place / BLOCK], place % BLOCK);
         let from = place.checked_sub(1).map_or(0, |before| block.ends[before]);
         packed::read_all(&block.bytes[from as usize..block.ends[place] as usize], state);
     }
 
-    /// The states before this place will not be read again. To be called for each place in turn.
+    /// Frees a block once all its states are before index `place`. Must be called for each index in turn.
     pub fn release(&mut self, place: usize) {
         if place.is_multiple_of(BLOCK) && place > 0 && place < self.len {
             self.bytes -= std::mem::take(&mut self.blocks[place / BLOCK - 1]).size();
         }
     }
 
-    /// How many words a state has, in the mean.
+    /// Returns the mean length of a state, in words.
     pub fn mean_length(&self) -> f64 {
         self.words as f64 / self.len.max(1) as f64
     }

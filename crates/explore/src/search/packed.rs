@@ -1,5 +1,4 @@
-//! Numbers in as few bytes as they need: seven bits a byte, the lowest first (LEB128). Most numbers of a search are small, so
-//! this takes a third of the memory.
+//! Variable-length integer encoding (LEB128). Most numbers in a search are small, so this cuts their memory to a third.
 
 #[inline(always)]
 pub(super) fn write(bytes: &mut Vec<u8>, mut number: u32) {
@@ -10,7 +9,7 @@ pub(super) fn write(bytes: &mut Vec<u8>, mut number: u32) {
     bytes.push(number as u8);
 }
 
-/// Takes the first number off these bytes.
+/// Decodes one number and advances `bytes` past it.
 #[inline(always)]
 pub(super) fn read(bytes: &mut &[u8]) -> Option<u32> {
     let (mut number, mut shift) = (0, 0);
@@ -32,7 +31,7 @@ pub(super) fn write_all(bytes: &mut Vec<u8>, numbers: &[u32]) {
     numbers.iter().for_each(|&number| write(bytes, number));
 }
 
-/// Replaces `numbers` by all numbers in these bytes.
+/// Decodes all of `bytes`, replacing the contents of `numbers`.
 pub(super) fn read_all(mut bytes: &[u8], numbers: &mut Vec<u32>) {
     numbers.clear();
     if bytes.is_ascii() {

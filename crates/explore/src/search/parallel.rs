@@ -1,8 +1,8 @@
-//! Several threads that look up what may happen next, each in its part of a level.
+//! Parallel breadth-first search: each thread computes the successors for a part of a level.
 //!
-//! Nearly all that is looked up has been worked out before, and nearly all states that come of it have been met before: so the
-//! threads read and one of them writes. What they find is taken up in the order of the level, and a state in which something is
-//! missing is gone on from at its place: so a search comes to the same report by the same steps, however many threads there are.
+//! Nearly all steps are already cached and nearly all successors already visited, so the workers only read. The calling
+//! thread merges their results in level order, and itself expands any state that had a cache miss. The search is
+//! therefore the same for any number of threads.
 
 use std::panic::resume_unwind;
 use std::thread;
@@ -17,34 +17,31 @@ use super::{Order, Progress};
 use crate::intern::Lists;
 use crate::space::{Batch, StateSpace, TooBig};
 
-/// So many states each thread looks at before what was found is taken up.
+/// The maximum number of states per thread between two merges.
 const PART: u64 = 8_192;
-/// For fewer a thread is not worth its while.
+/// The minimum number of states that justifies a thread.
 const LEAST: u64 = 64;
 
-/// What a thread has found in its part of a level.
+/// One worker's results for its part of a level.
 #[derive(Default)]
 struct Expansion {
     states: Vec<State>,
-    /// Successors that had not been met when the thread looked, of all states one behind the other.
+    /// The successors that were unvisited when the worker checked, concatenated for all its states.
     news: Lists,
     about: Vec<NewState>,
 }
 
-/// One state that was looked at.
 struct State {
-    /// Whether all that may happen next was known. Otherwise nothing else counts.
+    /// Whether all steps from this state were cached. If not, the other fields are meaningless.
     is_known: bool,
-    /// How many successors it has.
     successors: usize,
     is_stuck: bool,
-    /// Where its successors that had not been met end.
+    /// The end index of this state's entries in the worker's `news` list.
     news: usize,
-    /// What a step from it breaks first, and the choice.
+    /// The first violation by a transition from this state, with the index of its choice.
     broken: Option<(usize, Broken)>,
 }
 
-/// A state that had not been met.
 struct NewState {
     choice: u16,
     print: u64,
@@ -57,7 +54,7 @@ impl Exploration {
         strategy.threads > 1 && strategy.order == Order::Breadth && !strategy.symmetry && !strategy.por
     }
 
-    /// Goes on from at most so many states.
+    /// Expands at most `states` states, on several threads.
     pub(super) fn run_parallel(
         &mut self,
         space: &mut StateSpace,
@@ -87,7 +84,7 @@ impl Exploration {
         Ok(self.progress)
     }
 
-    /// Looks at so many states of this level.
+    /// Computes the successors of the level's next `count` states in parallel.
     fn look(&self, space: &StateSpace, count: usize, threads: usize) -> Vec<Expansion> {
         let Exploration { visited, now, .. } = self;
         let (from, to) = (self.done, self.done + count);
@@ -100,7 +97,7 @@ impl Exploration {
         })
     }
 
-    /// Takes up what a thread has found, until something is broken or a limit is reached.
+    /// Merges a worker's results. Stops at a violation or a limit.
     fn take_up(&mut self, space: &mut StateSpace, looked: &Expansion) -> Result<(), TooBig> {
         let mut first = 0;
         for state in &looked.states {
@@ -128,7 +125,7 @@ impl Exploration {
                 self.sometimes |= space.sometimes(successor);
                 self.visited.add(parent, *choice);
                 self.next.push(successor);
-                // As where one thread does it all: a step that breaks something counts before what it leads to.
+                // Match the single-threaded order: a transition's violation comes before that of its target state.
                 if let Some(here) = here
                     && broken.as_ref().is_none_or(|(first, _)| usize::from(*choice) < *first)
                 {
@@ -147,7 +144,7 @@ impl Exploration {
     }
 }
 
-/// Looks at the states of a level from one place to another.
+/// Computes the successors of the states `from..to` of a level, using only cached steps.
 fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: usize) -> Expansion {
     let (mut looked, mut batch, mut room) = (Expansion::default(), Batch::default(), Vec::new());
     let mut unpacked = Vec::new();

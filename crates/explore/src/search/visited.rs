@@ -1,44 +1,43 @@
-//! States that were visited.
+//! The visited set, with parent links for reconstructing paths.
 
 use super::fingerprints::FingerprintSet;
 use super::packed;
 
-/// No parent: an initial state.
+/// The parent of an initial state.
 pub(super) const NONE: u32 = u32::MAX;
 
-/// The way to a state is read from the last of every so many states before it.
+/// The number of states between two entries of `Visited::index`.
 const INDEX_EVERY: usize = 256;
 
-/// Every state that was met: its fingerprint, and the way to it. States are numbered in the order in which they came.
+/// The fingerprint and parent link of every visited state. States are numbered in visiting order.
 #[derive(Debug, Default)]
 pub(super) struct Visited {
     fingerprints: FingerprintSet,
     len: usize,
-    /// Two packed numbers for each state: how far its parent is from that of the state before, and which of the parent's choices
-    /// led to it. Each is mostly one byte.
+    /// Two varints per state: its parent, as a delta from the previous state's parent, and the choice that led to it.
+    /// Each usually takes one byte.
     ways: Vec<u8>,
     last_parent: u32,
-    /// For every [`INDEX_EVERY`] states: where their ways begin, and the parent of the state before.
+    /// For every `INDEX_EVERY`-th state: its offset in `ways`, and the previous state's parent.
     index: Vec<(usize, u32)>,
 }
 
 impl Visited {
-    /// Whether a state has been visited.
     pub fn has(&self, print: u64) -> bool {
         self.fingerprints.has(print)
     }
 
-    /// Whether a state is new, which it then no longer is. A new one is to be [added](Visited::add).
+    /// Inserts a fingerprint and returns whether it was new. If so, the caller must also call `add`.
     pub fn is_new(&mut self, print: u64) -> bool {
         self.fingerprints.insert(print)
     }
 
-    /// Gives the next number to a state that a choice of its parent leads to.
+    /// Records a new state's parent and choice, and returns the state's number.
     pub fn add(&mut self, parent: u32, choice: u16) -> u32 {
         if self.len.is_multiple_of(INDEX_EVERY) {
             self.index.push((self.ways.len(), self.last_parent));
         }
-        // The sign becomes the lowest bit, so that short ways back are small numbers, too.
+        // Zigzag-encode the delta, so that small negative values stay small.
         let distance = parent.wrapping_sub(std::mem::replace(&mut self.last_parent, parent)) as i32;
         packed::write(&mut self.ways, (distance << 1 ^ distance >> 31) as u32);
         packed::write(&mut self.ways, u32::from(choice));
@@ -46,12 +45,11 @@ impl Visited {
         self.len as u32 - 1
     }
 
-    /// How many states have a number.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Has memory fetch at once what will be asked for next, one after the other.
+    /// Prefetches the slots of fingerprints that are about to be looked up.
     pub fn expect(&self, fingerprints: impl Iterator<Item = u64>) {
         std::hint::black_box(fingerprints.fold(0, |all, print| all ^ self.fingerprints.nearby(print)));
     }
@@ -72,7 +70,7 @@ impl Visited {
         (parent, choice as u16)
     }
 
-    /// The way to a state: the initial state at which it begins, and the choices from there.
+    /// Returns the path to a state: the index of the initial state, and the choices from there.
     pub fn path_to(&self, mut state: u32) -> (usize, Vec<u16>) {
         let mut path = Vec::new();
         loop {

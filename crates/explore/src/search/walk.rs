@@ -1,4 +1,4 @@
-//! Random walks: from the beginning, whatever happens next drawn among all that may.
+//! Random walks: each starts in an initial state and picks a random successor at every step.
 
 use lightcone_sim::explored::Broken;
 
@@ -10,21 +10,19 @@ use crate::choice::Choice;
 use crate::intern::scattered;
 use crate::space::{StateSpace, TooBig};
 
-/// A random walk, as far as it has come.
 #[derive(Debug, Default)]
 pub(super) struct Walk {
-    /// How many walks were begun.
     begun: u64,
-    /// Whether one is under way; its state is the search's.
+    /// Whether a walk is in progress. Its current state is `Exploration::state`.
     is_under_way: bool,
     start: usize,
     path: Vec<Choice>,
-    /// How often something was drawn.
+    /// The number of random draws so far.
     drawn: u64,
 }
 
 impl Walk {
-    /// One of so many.
+    /// Returns a random index in `0..count`.
     fn draw(&mut self, seed: u64, count: usize) -> usize {
         self.drawn += 1;
         let word = scattered(scattered(seed).wrapping_add(scattered(self.drawn)));
@@ -33,7 +31,6 @@ impl Walk {
 }
 
 impl Exploration {
-    /// Takes one step of a walk.
     pub(super) fn walk_on(&mut self, space: &mut StateSpace, walks: u64, seed: u64) -> Result<(), TooBig> {
         if !self.walk.is_under_way {
             if self.walk.begun == walks {
@@ -83,7 +80,7 @@ impl Exploration {
         Ok(())
     }
 
-    /// Counts the state that a walk has come to, and looks at it.
+    /// Counts and checks the state that the walk has reached.
     fn visit_walking(&mut self, space: &mut StateSpace) {
         if !space.is_within(&self.state) {
             return;
@@ -95,7 +92,7 @@ impl Exploration {
         if self.visited.is_new(space.print(&room)) {
             self.stand_for += alike;
             self.sometimes |= space.sometimes(&self.state);
-            // How it was come to stands in the walk.
+            // No parent link is needed, since the walk keeps its own path.
             self.visited.add(NONE, 0);
         }
         self.room = room;

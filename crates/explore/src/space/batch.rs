@@ -1,70 +1,68 @@
-//! What comes of looking up what may happen next.
+//! A reusable buffer for the successors of a state.
 
 use super::change::Change;
 use crate::choice::Move;
 use crate::tables::Input;
 
-/// The states that may come next, each with what leads to it. A state stands here in full, or as what a step changes.
+/// The successors of a state, each with the move that leads to it. A successor is stored in full or as a `Change`.
 #[derive(Debug, Default)]
 pub(crate) struct Batch {
-    /// States in full, one behind the other.
+    /// The full states, concatenated.
     words: Vec<u32>,
     entries: Vec<Entry>,
-    /// What has not been worked out so far: while there is any, states are missing, too.
+    /// The cache misses. The list of successors is incomplete unless this is empty.
     pub missing: Vec<CacheMiss>,
-    /// How many steps that were set off at once, one by the other, lie around what is looked up here.
+    /// The nesting depth of immediate deliveries.
     depth: u32,
-    /// Whether steps set one another off without end.
+    /// Whether a chain of immediate deliveries exceeded `MOST_AT_ONCE`.
     pub is_endless: bool,
-    /// The state before them all, which changes are made to.
+    /// The parent state, to which the changes apply.
     pub before: Vec<u32>,
-    /// Room for states that are being changed.
+    /// Reusable state buffers.
     spare: Vec<Vec<u32>>,
 }
 
-/// No more steps than this set one another off at once.
+/// The maximum nesting depth of immediate deliveries. A deeper chain counts as endless.
 const MOST_AT_ONCE: u32 = 200;
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     led: Move,
-    /// Where the state begins and ends among the words.
+    /// The state is `words[from..to]`, unless `change` is set.
     from: u32,
     to: u32,
-    /// What the step changes, as long as the state does not stand there.
+    /// The delta from the parent, until the state is written out in full.
     change: Option<Change>,
 }
 
-/// Something that has not been worked out so far.
+/// A cache miss: a result that `StateSpace::learn` must compute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CacheMiss {
-    /// A step of the node at a place, in a state.
+    /// The outcomes of a node's step.
     Step { place: usize, local: u32, input: Input },
-    /// What has been so once, once a node is in a state.
+    /// The history after a node enters the state `local`.
     History { history: u32, local: u32 },
-    /// What has been seen once a client has called or was told something.
+    /// The history after the encoded invocation or response `by`.
     Explanations { history: u32, by: u32 },
-    /// What a message can be turned into by a lie.
+    /// The falsified variants of a message.
     Lies { message: u32 },
-    /// Whether a message may still arrive at the node at a place, in a state.
+    /// Whether a message may still arrive at node `to` in the state `local`.
     Arrival { to: usize, local: u32, message: u32 },
 }
 
 impl Batch {
-    /// A state in full.
     pub fn push(&mut self, state: &[u32], led: Move) {
         let from = self.words.len() as u32;
         self.words.extend_from_slice(state);
         self.entries.push(Entry { led, from, to: self.words.len() as u32, change: None });
     }
 
-    /// A state as what a step changes.
     #[inline(always)]
     pub fn push_change(&mut self, change: Change, led: Move) {
         self.entries.push(Entry { led, from: 0, to: 0, change: Some(change) });
     }
 
-    /// Makes room for what comes after a state.
+    /// Resets the batch to collect the successors of `before`.
     pub fn begin(&mut self, before: &[u32]) {
         self.clear();
         self.before.clear();
@@ -78,31 +76,30 @@ impl Batch {
         self.is_endless = false;
     }
 
-    /// Room for what a message sets off that is seen at once; `None`: it goes on so without end.
+    /// Returns an empty batch for an immediate delivery, or `None` if the nesting is too deep.
     pub fn nested(&self) -> Option<Batch> {
         let depth = self.depth + 1;
         (depth <= MOST_AT_ONCE).then(|| Batch { depth, ..Batch::default() })
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// A state that stands here in full, and what led to it.
+    /// Returns a successor and its move. The successor must be stored in full.
     pub fn get(&self, place: usize) -> (&[u32], Move) {
         let Entry { led, from, to, change } = self.entries[place];
         debug_assert!(change.is_none(), "not written out: {led:?}");
         (&self.words[from as usize..to as usize], led)
     }
 
-    /// What a step changes, where the state does not stand here in full.
+    /// Returns a successor's delta, or `None` if it is stored in full.
     pub fn change(&self, place: usize) -> Option<(&Change, Move)> {
         let entry = &self.entries[place];
         entry.change.as_ref().map(|change| (change, entry.led))
     }
 
-    /// The fingerprint of a state, where it is known already.
+    /// Returns a successor's precomputed fingerprint. Only deltas have one.
     pub fn print(&self, place: usize) -> Option<u64> {
         self.entries[place].change.as_ref().map(|change| change.print)
     }
@@ -112,7 +109,7 @@ impl Batch {
         self.entries[place].change.as_ref().is_some_and(|change| change.is_idle)
     }
 
-    /// Writes out a state that was a change.
+    /// Replaces a successor's delta with its full state.
     pub fn write(&mut self, place: usize, state: &[u32]) {
         let from = self.words.len() as u32;
         self.words.extend_from_slice(state);
@@ -120,7 +117,7 @@ impl Batch {
         (entry.from, entry.to, entry.change) = (from, self.words.len() as u32, None);
     }
 
-    /// A copy of a state, to be changed.
+    /// Copies a state into a pooled buffer.
     pub fn copy(&mut self, state: &[u32]) -> Vec<u32> {
         let mut copy = self.spare.pop().unwrap_or_default();
         copy.clear();
@@ -128,7 +125,7 @@ impl Batch {
         copy
     }
 
-    /// Takes back what was copied.
+    /// Returns a buffer from `copy` to the pool.
     pub fn give_back(&mut self, copy: Vec<u32>) {
         self.spare.push(copy);
     }

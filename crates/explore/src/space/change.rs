@@ -1,8 +1,8 @@
-//! Steps as what they change.
+//! Represents successors as deltas from their parent state.
 //!
-//! Nine of ten steps lead to a state that has been visited. That shows in its fingerprint, which follows from that of the state
-//! before: the state itself is written out only if it is new. So it is with every step after which messages simply set out.
-//! Where more is to be decided (messages seen at once, links that are cut, queues), states are written out as before.
+//! Nine in ten steps lead to an already visited state. The successor's fingerprint can be computed from the parent's,
+//! so the full state is built only if it is new. This works for steps that simply add messages to the network. In other
+//! cases (immediate delivery, partitions, FIFO links), successors are always built in full.
 
 use super::batch::{Batch, CacheMiss};
 use super::{BITS, StateSpace, counter_print};
@@ -10,41 +10,38 @@ use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
 use crate::tables::{Input, Transition};
 
-/// What sets a step going changes, too.
+/// The direct effect of a step's trigger on the system state.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Cause {
-    /// The message that is taken out of the network, by its place there.
+    /// The index, in the in-flight list, of the message to remove.
     pub taken: Option<u32>,
-    /// Whether a timer fires.
     pub is_timer: bool,
-    /// Whether a client calls.
     pub is_call: bool,
 }
 
-/// What sets a node's step going.
+/// The event that makes a node take a step.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Trigger {
-    /// The node, by its place among them.
+    /// The index of the node.
     pub place: usize,
     pub input: Input,
     pub deed: Intervention,
     pub cause: Cause,
 }
 
-/// A state from which steps are taken.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SourceState<'a> {
     pub state: &'a [u32],
-    /// Its fingerprint, where steps are told as changes.
+    /// The state's fingerprint, or 0 if deltas are disabled.
     pub print: u64,
 }
 
-/// What a step makes of the state before it.
+/// The delta between a state and one of its successors.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Change {
-    /// The fingerprint of the state that comes of it.
+    /// The successor's fingerprint.
     pub print: u64,
-    /// Whether that is the state before.
+    /// Whether the successor equals its parent.
     pub is_idle: bool,
     cause: Cause,
     place: u32,
@@ -52,21 +49,20 @@ pub(crate) struct Change {
     history: u32,
 }
 
-/// A call, as it is counted for a client.
+/// The increment for one call in a client's progress word, whose upper 16 bits count calls.
 const CALL: u32 = 1 << 16;
 
 impl StateSpace {
-    /// Whether steps can be told as changes, as far as that is known beforehand.
+    /// Returns whether the search's assumptions allow successors to be stored as deltas.
     pub(super) fn is_changed_simply(&self) -> bool {
         self.rules.network != Network::Fifo && !self.rules.is_narrowed && !self.is_judged()
     }
 
-    /// A state from which steps are taken.
     pub(super) fn before<'a>(&self, state: &'a [u32]) -> SourceState<'a> {
         SourceState { state, print: if self.changes_simply { self.print(state) } else { 0 } }
     }
 
-    /// A node takes a step, whose first outcome has this number.
+    /// Adds a successor for each outcome of a step. `first` is the number of the first outcome.
     #[inline(always)]
     pub(super) fn set_going(&self, before: SourceState<'_>, trigger: Trigger, first: u32, out: &mut Batch) {
         let mut number = first;
@@ -122,7 +118,7 @@ impl StateSpace {
         out.push_change(change, Move { deed, outcome: Some(number) });
     }
 
-    /// What a step adds to the fingerprint of the messages under way.
+    /// Returns the amount by which a step changes the fingerprint of the messages in flight.
     #[inline(always)]
     fn network_change(&self, before: &[u32], cause: Cause, number: u32) -> u64 {
         let (network, envelopes) = (&before[self.fixed()..], &self.tables.envelopes);
@@ -130,7 +126,7 @@ impl StateSpace {
             cause.taken.map_or(0, |taken| envelopes.print(network[taken as usize]).wrapping_neg());
         let is_set = matches!(self.rules.network, Network::Set | Network::InboxSet);
         for &message in self.tables.sends(number) {
-            // Where sets are kept, one that is under way is not sent again, unless it is the one that has come.
+            // In a set network, resending a message in flight adds nothing, unless this step consumed it.
             let there = if is_set { network.binary_search(&message).ok() } else { None };
             if there.is_none_or(|there| cause.taken == Some(there as u32)) {
                 change = change.wrapping_add(envelopes.print(message));
@@ -139,13 +135,13 @@ impl StateSpace {
         change
     }
 
-    /// What is spent of the budgets once a step was set going.
+    /// Returns the budget word after charging for a timer firing, if timers are limited.
     fn spent_by(&self, before: &[u32], cause: Cause) -> u32 {
         let counts = cause.is_timer && self.rules.budgets.timers.is_some();
         before[self.at_spent()] + (u32::from(counts) << (Kind::Timer as u32 * BITS))
     }
 
-    /// What sets a step going is over.
+    /// Applies a trigger's direct effect: updates the counters and removes the delivered message.
     pub(super) fn apply(&self, state: &mut Vec<u32>, place: usize, cause: Cause) {
         self.count(state, place, cause);
         if let Some(taken) = cause.taken {
@@ -153,7 +149,7 @@ impl StateSpace {
         }
     }
 
-    /// Counts what sets a step going, among the fixed words of a state.
+    /// Counts a timer firing or a client call in the state.
     fn count(&self, state: &mut [u32], place: usize, cause: Cause) {
         state[self.at_spent()] = self.spent_by(state, cause);
         if cause.is_call {
@@ -161,7 +157,7 @@ impl StateSpace {
         }
     }
 
-    /// Writes one of the states that may come next behind what stands there.
+    /// Appends the full state of a successor to `to`.
     pub fn write_out(&self, batch: &Batch, place: usize, to: &mut Vec<u32>) {
         let Some((change, led)) = batch.change(place) else {
             return to.extend_from_slice(batch.get(place).0);
@@ -189,7 +185,7 @@ impl StateSpace {
         }
     }
 
-    /// Writes out all of them.
+    /// Expands every delta in the batch to a full state.
     pub fn write_all(&self, batch: &mut Batch) {
         let mut state = batch.copy(&[]);
         for place in 0..batch.len() {
@@ -202,7 +198,7 @@ impl StateSpace {
         batch.give_back(state);
     }
 
-    /// Whether one of the states that may come next is another one than that before.
+    /// Returns whether a successor differs from its parent. `room` is a scratch buffer.
     pub fn moves(&self, batch: &Batch, place: usize, room: &mut Vec<u32>) -> bool {
         if let Some((change, _)) = batch.change(place)
             && change.local != batch.before[change.place as usize]
@@ -214,12 +210,11 @@ impl StateSpace {
         *room != batch.before
     }
 
-    /// The fingerprint of one of the states that may come next.
     pub fn print_of(&self, batch: &Batch, place: usize) -> u64 {
         batch.change(place).map_or_else(|| self.print(batch.get(place).0), |(change, _)| change.print)
     }
 
-    /// Whether one of the states that may come next lies within what is gone through, as the state before does.
+    /// Returns whether a successor is within the search bounds, given that its parent is.
     pub fn stays_within(&self, batch: &Batch, place: usize) -> bool {
         match batch.change(place) {
             Some((change, _)) => self.tables.about(change.local).is_within,
@@ -228,7 +223,7 @@ impl StateSpace {
     }
 }
 
-/// What a step adds to the calls and answers that are counted for its client.
+/// Returns the increment to a client's progress word for a step's call and responses.
 fn counted(cause: Cause, outcome: Transition) -> u32 {
     u32::from(cause.is_call) * CALL + u32::from(outcome.replies)
 }

@@ -1,4 +1,4 @@
-//! The states of a protocol, for those who know its types.
+//! The public handles to a state space, with and without the protocol's type.
 
 use std::any::Any;
 use std::marker::PhantomData;
@@ -16,7 +16,7 @@ use crate::typed::{AnyModel, Typed};
 
 const OWN_MODEL: &str = "a space has the model of its own protocol";
 
-/// A protocol with all that is assumed of its world, and all of its states that have been met.
+/// The state space of a protocol under given assumptions, with the node states and steps computed so far.
 pub struct Space<P: Explored> {
     any: AnySpace,
     protocol: PhantomData<fn() -> P>,
@@ -31,7 +31,7 @@ impl AnySpace {
         StateSpace::new(model, assumptions).map(|states| AnySpace(Box::new(states)))
     }
 
-    /// See [`Space::begin_at`]. The start must be one of this space's protocol.
+    /// See [`Space::begin_at`]. `start` must come from a run of this space's protocol.
     pub fn begin_at(&mut self, start: AnyStart) {
         assert!(!self.0.rules.is_synchronous, "a synchronous network cannot begin at a moment of a run");
         self.0.begin_at(start);
@@ -68,7 +68,7 @@ impl<P: Explored> From<Space<P>> for AnySpace {
 }
 
 impl<P: Explored> Space<P> {
-    /// The states of a protocol, or why they cannot be explored.
+    /// Fails if the assumptions exceed the explorer's limits.
     pub fn new(protocol: P, assumptions: Assumptions<P>) -> Result<Space<P>, TooBig> {
         let Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed } = assumptions;
         let model = AnyModel::with_ops(protocol, nodes, narrowed, Runs::of::<P>(registry::start::<P>), ops);
@@ -81,73 +81,67 @@ impl<P: Explored> Space<P> {
         model.downcast_ref().expect(OWN_MODEL)
     }
 
-    /// The same for those who need no types.
     pub(crate) fn states(&self) -> &StateSpace {
         &self.any.0
     }
 
-    /// The same for those who need no types.
     pub(crate) fn states_mut(&mut self) -> &mut StateSpace {
         &mut self.any.0
     }
 
-    /// What is watched.
     pub fn watched(&self) -> &Watched {
         &self.states().tables.watched
     }
 
-    /// Who is there.
     pub fn nodes(&self) -> Nodes {
         self.states().tables.nodes
     }
 
-    /// What the network does.
     pub fn network(&self) -> Network {
         self.states().rules.network
     }
 
-    /// How clocks go on.
     pub fn ticks(&self) -> Option<Ticks> {
         self.states().rules.ticks
     }
 
-    /// The protocol.
     pub fn protocol(&self) -> &P {
         &self.typed().protocol
     }
 
-    /// Begins where a run has come to instead of where all nodes start.
+    /// Makes the search start from a point in a run instead of from boot.
     ///
     /// # Panics
-    /// After [`Space::assume_synchrony`], which holds only from the start.
+    /// Panics if called after [`Space::assume_synchrony`], which requires starting from boot.
     pub fn begin_at(&mut self, start: Start<P>) {
         self.any.begin_at(start.any);
     }
 
-    /// Assumes a synchronous network, before a search begins: a message, and all that it sets off, arrives before any timer
-    /// fires that was set after the message was sent.
+    /// Assumes a synchronous network: a message, and all messages that it triggers, arrive before any timer fires that
+    /// was set after the send. Call this before the search begins.
     ///
-    /// Time goes on only while no message is under way, and a timer may fire once time has gone on since it was set. How long
-    /// timers are does not matter, so any that has waited once may be the next; clocks show no time. Or a sentence on why
-    /// messages would keep time from going on for ever.
+    /// Time advances only while no message is in flight, and a timer may fire once time has advanced since it was set.
+    /// Timer durations are ignored, and the nodes' clocks stand still.
+    ///
+    /// Fails if the search starts mid-run, uses `ticks`, or lets messages stay in flight forever.
     pub fn assume_synchrony(&mut self) -> Result<(), TooBig> {
         self.any.assume_synchrony()
     }
 
-    /// A state, to be looked at.
+    /// Decodes a state for inspection.
     pub fn world(&self, state: &[u32]) -> World<'_, P> {
         let states = self.states();
         self.typed().world(states.locals(state), &states.milestones(state))
     }
 
-    /// The message that arrives: from whom, to whom, and what it says.
+    /// Returns the sender, receiver and payload of a `Deliver` action, or `None` for any other action.
     pub fn letter(&self, deed: Intervention) -> Option<(NodeId, NodeId, &P::Msg)> {
         let Intervention::Deliver(message) = deed else { return None };
         let envelope = self.typed().envelope(message);
         Some((envelope.from, envelope.to, &envelope.msg))
     }
 
-    /// A deed in words.
+    /// Describes an action for display.
     pub fn words(&self, deed: Intervention) -> String {
         self.states().words(deed)
     }

@@ -1,4 +1,4 @@
-//! What has been so once, and what clients have seen: the part of a state that remembers.
+//! The history part of a state: the milestones reached, and the possible linearizations of client calls.
 
 use lightcone_sim::explored::{Broken, LINEARIZABLE};
 use lightcone_sim::ids::NodeId;
@@ -6,23 +6,23 @@ use lightcone_sim::ids::NodeId;
 use super::StateSpace;
 use crate::linear::Orders;
 
-/// What clients have seen: the orders of their calls that explain all answers.
+/// The linearizations that are consistent with all responses so far.
 pub(super) type Explanations = Orders;
 
-/// What has been so once, and what that breaks.
+/// The milestones and linearizations of a state, and the violation that they show, if any.
 pub(super) struct History {
     pub milestones: Vec<u32>,
-    /// What clients have seen, by number.
+    /// An index into `StateSpace::orders`.
     pub orders: u32,
     pub broken: Option<Broken>,
 }
 
-/// What a client does that others may see, as a word.
+/// A client event is packed into a word: this flag for responses, the client from bit `CLIENT` up, and the operation or
+/// result below.
 const ANSWERED: u32 = 1 << 31;
 const CLIENT: u32 = 26;
 
 impl StateSpace {
-    /// The number of a history.
     pub(super) fn history_number(&mut self, milestones: Vec<u32>, orders: u32) -> u32 {
         let (number, is_new) = self.histories.number((milestones.clone(), orders));
         if is_new {
@@ -52,7 +52,7 @@ impl StateSpace {
         Some(Broken { property: one.property, text: format!("{}, and {}.", one.text, two.text) })
     }
 
-    /// What has been so once, once a node is in this state; `None`: it has not been worked out.
+    /// Returns the history after a node enters the state `local`, or `None` on a cache miss.
     #[inline(always)]
     pub(super) fn history_with(&self, history: u32, local: u32) -> Option<u32> {
         if !self.tables.about(local).has_milestones {
@@ -61,27 +61,27 @@ impl StateSpace {
         self.history_memo.get(u64::from(history) << 32 | u64::from(local))
     }
 
-    /// What has been seen once a client has called or was told something; `None`: it has not been worked out.
+    /// Returns the history after the client event `by`, or `None` on a cache miss.
     pub(super) fn history_seen(&self, history: u32, by: u32) -> Option<u32> {
         self.orders_memo.get(u64::from(history) << 32 | u64::from(by))
     }
 
-    /// A client's call, by number.
+    /// Encodes an invocation as a client event.
     pub(super) fn call_of(client: usize, op: u32) -> u32 {
         (client as u32) << CLIENT | op
     }
 
-    /// What a client was told, by number.
+    /// Encodes a response as a client event.
     pub(super) fn answer_to(client: usize, ret: u32) -> u32 {
         ANSWERED | Self::call_of(client, ret)
     }
 
-    /// Whether a message may still arrive at a node in this state; `None`: it has not been worked out.
+    /// Returns whether a message may still arrive at a node in this state, or `None` on a cache miss.
     pub(super) fn may_arrive(&self, local: u32, message: u32) -> Option<bool> {
         self.arrives_memo.get(u64::from(local) << 32 | u64::from(message)).map(|may| may == 1)
     }
 
-    /// Works out what has been seen once a client has called or was told something.
+    /// Computes and caches the history after the client event `by`.
     pub(super) fn learn_seen(&mut self, history: u32, by: u32) {
         if !self.rules.traits.has_object || self.history_seen(history, by).is_some() {
             return;

@@ -1,4 +1,4 @@
-//! Working out what was missing: the only place from which a protocol is let take a step.
+//! Resolves cache misses. This is the only module in which the search runs a protocol's handlers.
 
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::single_step::Answers;
@@ -9,7 +9,7 @@ use crate::model::{Step, StepEffects};
 use crate::tables::{Input, LOST, Transition, WAITS};
 
 impl StateSpace {
-    /// Works out what was missing.
+    /// Computes and caches every entry of `missing`.
     pub fn learn(&mut self, missing: &mut Vec<CacheMiss>) {
         for missing in missing.drain(..) {
             match missing {
@@ -24,7 +24,7 @@ impl StateSpace {
         }
     }
 
-    /// The first outcome of a node's step, worked out if it has not been; or what [`crate::tables::Tables::find`] tells instead.
+    /// Returns the number of a step's first outcome, or `WAITS` or `LOST`. Runs the step if it is not cached.
     pub(super) fn step(&mut self, place: usize, local: u32, input: Input) -> u32 {
         if let Some(first) = self.tables.find(local, input) {
             return first;
@@ -58,7 +58,7 @@ impl StateSpace {
             .all(|number| self.tables.outcome(number).local == local && self.tables.sends(number).is_empty())
     }
 
-    /// Takes a step in every way in which it can come out.
+    /// Runs a step for every combination of nondeterministic choices and crash points.
     fn work_out(&mut self, place: usize, local: u32, input: Input) {
         let is_judged = self.is_judged();
         let whole = Step { place, local, input, crash_after: None, is_judged };
@@ -74,24 +74,24 @@ impl StateSpace {
         }
     }
 
-    /// Takes a step in one way and keeps its outcome. Tells what was answered, and how many effects it would have had without a
-    /// crash.
+    /// Runs a step once and stores its outcome. Returns the choices made, and the number of effects that the step has
+    /// without a crash.
     fn take(&mut self, step: Step, answers: Answers) -> (Answers, u32) {
         let StepEffects { local, sends, replies, returned, answers, effects_in_all } =
             self.model.step(&mut self.tables, step, answers);
-        // More effects than that no step has: a crash after so many is none.
+        // Saturating is safe, since no step has that many effects.
         let crash_after = step.crash_after.map(|after| u16::try_from(after).unwrap_or(u16::MAX));
         let outcome = Transition::new(local, replies, crash_after);
         self.tables.keep_outcome(outcome, sends, answers.given(), returned);
         (answers, effects_in_all)
     }
 
-    /// Whether what clients are told is held to the protocol's object.
+    /// Returns whether linearizability is being checked.
     pub(super) fn is_judged(&self) -> bool {
         self.rules.traits.has_object && self.tables.watched.is_only(LINEARIZABLE)
     }
 
-    /// Whether a node takes a message now.
+    /// Returns whether a node accepts a message in its current state.
     pub(super) fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
         match self.tables.find(local, Input::Message(envelope)) {
             Some(first) => first != WAITS,

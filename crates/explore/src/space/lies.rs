@@ -1,4 +1,4 @@
-//! Servers that lie.
+//! Byzantine faults: servers that falsify their messages.
 
 use super::StateSpace;
 use super::batch::{Batch, CacheMiss};
@@ -6,8 +6,8 @@ use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
 
 impl StateSpace {
-    /// A message under way from a server says something else than it should: whoever hears it hears the lie. Where what was sent
-    /// stays, the true one stays as well: it was told to somebody else.
+    /// Adds the successors in which a server's message in flight is replaced by a lie. In a `Set` network, the original
+    /// stays too.
     pub(super) fn lies(&self, now: &[u32], out: &mut Batch) {
         if self.is_spent(now, Kind::Lie) {
             return;
@@ -27,7 +27,7 @@ impl StateSpace {
                 let mut next = out.copy(now);
                 self.spend(&mut next, Kind::Lie);
                 match self.rules.network {
-                    // It keeps its place on its link.
+                    // The lie keeps the original's position in the link's queue.
                     Network::Fifo => next[fixed + place] = lie,
                     Network::Set => self.rules.network.add(&mut next, fixed, lie, &self.tables),
                     _ => {

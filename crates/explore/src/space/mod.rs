@@ -1,7 +1,7 @@
-//! All states that a system can come to, step by step.
+//! The state space: the encoding of system states, and the transitions between them.
 //!
-//! A state is a list of numbers: each node's state, what has been so once, what is spent of the budgets and which links are
-//! cut, how far each client has come, and then the messages under way.
+//! A state is a list of numbers: each node's state, the history (milestones reached so far), the spent fault budgets,
+//! the current partition, each client's progress, and finally the messages in flight.
 
 mod batch;
 mod change;
@@ -33,7 +33,7 @@ use crate::start::AnyStart;
 use crate::tables::{Input, MOST_OPS, Tables};
 use crate::typed::AnyModel;
 
-/// Why a system cannot be gone through.
+/// The reason why a system cannot be explored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TooBig(pub String);
 
@@ -45,33 +45,32 @@ impl fmt::Display for TooBig {
 
 impl std::error::Error for TooBig {}
 
-/// Where nothing can happen any more, nothing is left to do: a property that every system has.
+/// The name of the built-in deadlock property: if no step is possible, the protocol's work must be done.
 pub const NEVER_STUCK: &str = "never stuck";
 
-/// What is assumed, without a protocol's types.
+/// The assumptions of a search, without the protocol's types.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Rules {
     pub network: Network,
     pub budgets: Budgets,
     pub idle_waits: bool,
     pub ticks: Option<Ticks>,
-    /// Whether time goes on only where no message is under way: see [`Space::assume_synchrony`].
+    /// Whether time advances only while no message is in flight: see [`Space::assume_synchrony`].
     pub is_synchronous: bool,
     /// Whether some schedules are left out.
     pub is_narrowed: bool,
     pub traits: Traits,
 }
 
-/// The most servers that a search supports, and the most clients.
+/// The maximum number of servers, and also of clients.
 const MOST_NODES: u16 = 16;
 
-/// Whether a search supports so many nodes.
 pub fn supports(nodes: Nodes) -> bool {
     nodes.servers <= MOST_NODES && nodes.clients <= MOST_NODES
 }
 
 impl Rules {
-    /// Says what is too much, if anything is.
+    /// Fails if the system exceeds one of the explorer's limits.
     fn check(&self, nodes: Nodes, calls: &[usize]) -> Result<(), TooBig> {
         if !supports(nodes) {
             return Err(TooBig(format!(
@@ -96,48 +95,47 @@ impl Rules {
     }
 }
 
-/// All states of a protocol that have been met, and all that has been worked out about it. Compiled once for all protocols: what
-/// knows their types is the model.
+/// The interned states and cached transitions of a protocol. Only `model` knows the protocol's types, so this is
+/// compiled once for all protocols.
 pub(crate) struct StateSpace {
     pub tables: Tables,
     pub rules: Rules,
-    /// Whether steps can be told as what they change.
+    /// Whether successors can be represented as deltas from their parent state.
     changes_simply: bool,
-    /// Whether steps were found that set one another off without end.
+    /// Whether an endless chain of steps that trigger each other was found.
     is_endless: bool,
-    /// By a node's state and a message: whether it may still arrive there.
+    /// Caches `Model::may_arrive` by node state and message.
     arrives_memo: Memo,
-    /// Milestones, and the number of the orders of what clients have seen.
+    /// The interned histories: the milestones reached, and an index into `orders`.
     histories: Interner<(Vec<u32>, u32)>,
     history: Vec<History>,
     history_memo: Memo,
     orders: Interner<Explanations>,
     orders_memo: Memo,
-    /// When it begins, if not where all nodes start.
+    /// The point in a run at which the search starts, or `None` to start from boot.
     pub start: Option<AnyStart>,
-    /// The state at that moment.
+    /// The state at `start`.
     first_state: Option<Vec<u32>>,
-    /// Where states that are alike are taken for one.
+    /// Present if symmetry reduction is enabled.
     symmetry: Option<Symmetry>,
-    /// Room for states that are being changed.
+    /// Reusable state buffers.
     spare: Vec<Vec<u32>>,
     pub model: Box<dyn Model>,
     pub runs: Runs,
 }
 
-/// Bits that one kind of budget takes in a word.
+/// The width of each budget counter within the state's budget word.
 const BITS: u32 = 4;
 
-/// The fingerprint of a word that counts, at its place in a state.
+/// Returns the fingerprint of the counter word at index `at` of a state.
 fn counter_print(at: usize, word: u32) -> u64 {
     scattered((at as u64) << 32 | u64::from(word))
 }
 
-/// No clock goes on more often.
+/// The upper limit for `Ticks::most`.
 const MOST_TICKS: u8 = 100;
 
 impl StateSpace {
-    /// The states of a protocol, or why they cannot be explored.
     pub fn new(model: AnyModel, assumptions: AnyAssumptions) -> Result<StateSpace, TooBig> {
         let AnyModel { model, nodes, calls, traits, is_narrowed, runs } = model;
         let AnyAssumptions { network, budgets, watched, idle_waits, ticks } = assumptions;
@@ -165,7 +163,6 @@ impl StateSpace {
         Ok(space)
     }
 
-    /// Makes ready what every state needs.
     fn prepare(&mut self) {
         for place in 0..self.len() {
             let sees =
@@ -177,7 +174,7 @@ impl StateSpace {
         self.history_number(Vec::new(), nothing);
     }
 
-    /// About how many bytes is taken by what has been met: states of one node, messages, outcomes of steps, histories.
+    /// Returns the approximate memory use of all interning tables and caches.
     pub fn bytes(&self) -> u64 {
         self.tables.bytes()
             + self.model.bytes()
@@ -197,7 +194,7 @@ impl StateSpace {
         self.tables.nodes.len()
     }
 
-    // Where things stand among the fixed words.
+    // The offsets of the fields in a state's fixed part.
     fn at_history(&self) -> usize {
         self.len()
     }
@@ -214,12 +211,12 @@ impl StateSpace {
         self.len() + 3 + client
     }
 
-    /// How many words come before the network.
+    /// Returns the length of a state's fixed part, which precedes the messages in flight.
     pub fn fixed(&self) -> usize {
         self.len() + 3 + self.tables.calls.len()
     }
 
-    /// Begins where a run has come to instead of where all nodes start.
+    /// Makes the search start from a point in a run instead of from boot.
     pub fn begin_at(&mut self, start: AnyStart) {
         self.tables.first_entry = start.base.next_entry().0;
         let run =
@@ -228,7 +225,7 @@ impl StateSpace {
         self.start = Some(start);
     }
 
-    /// The state where a run has come to.
+    /// Encodes the current state of a run.
     fn current(&mut self, start: &AnyStart, run: &dyn Session) -> Vec<u32> {
         let nodes = run.trace().nodes().iter();
         let mut state: Vec<u32> =
@@ -247,7 +244,7 @@ impl StateSpace {
         state[at_cut] = start.traffic.cut_off;
         for client in 0..self.tables.calls.len() {
             let at = self.at_client(client);
-            // Its first call is the one that it made in the run.
+            // A call that is pending in the run counts as the client's first call.
             state[at] = u32::from(start.asking().get(client) == Some(&true)) << 16;
         }
         let fixed = self.fixed();
@@ -259,7 +256,7 @@ impl StateSpace {
         state
     }
 
-    /// The states in which it may begin: once every node has started, or where a run has come to.
+    /// Returns the initial states: those after every node has booted, or the one set by `begin_at`.
     pub fn initial(&mut self) -> Vec<Vec<u32>> {
         if let Some(state) = &self.first_state {
             return vec![state.clone()];
@@ -297,7 +294,7 @@ impl StateSpace {
         states
     }
 
-    /// The fingerprint of a state: the sum of those of its parts, so that it follows from what a step changes.
+    /// Returns a state's fingerprint. It is the sum of the parts' fingerprints, so it can be updated incrementally.
     pub fn print(&self, state: &[u32]) -> u64 {
         let (fixed, net) = state.split_at(self.fixed());
         let mut print = self.rules.network.print(net, &self.tables);
@@ -309,12 +306,12 @@ impl StateSpace {
             .fold(print, |print, at| print.wrapping_add(counter_print(at, fixed[at])))
     }
 
-    /// Whether a state lies within what is gone through.
+    /// Returns whether every node's state is within the protocol's search bounds.
     pub fn is_within(&self, state: &[u32]) -> bool {
         state[..self.len()].iter().all(|&local| self.tables.about(local).is_within)
     }
 
-    /// What a state breaks.
+    /// Returns the checked property that a state violates, if any.
     pub fn broken(&self, state: &[u32]) -> Option<Broken> {
         let history = &self.history[state[self.at_history()] as usize];
         if history.broken.is_some() {
@@ -339,12 +336,12 @@ impl StateSpace {
         self.model.always(only, &self.whole(state)).filter(|broken| self.tables.watched.has(broken.property))
     }
 
-    /// Whether steps can break anything that is watched.
+    /// Returns whether transitions need to be checked, in addition to states.
     pub fn looks_between(&self) -> bool {
         self.rules.traits.looks_between && self.tables.watched != Watched::Nothing
     }
 
-    /// What a step from one state to another breaks.
+    /// Returns the checked property that a transition violates, if any.
     pub fn broken_between(&self, before: &[u32], after: &[u32]) -> Option<Broken> {
         let nodes = self.len();
         if !self.looks_between() || before[..nodes] == after[..nodes] {
@@ -354,7 +351,7 @@ impl StateSpace {
         broken.filter(|broken| self.tables.watched.has(broken.property))
     }
 
-    /// Those of [`lightcone_sim::explored::Explored::SOMETIMES`] that are so in a state, one bit each.
+    /// Returns a bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties that hold in a state.
     pub fn sometimes(&self, state: &[u32]) -> u32 {
         if self.rules.traits.sometimes.is_empty() {
             return 0;
@@ -362,18 +359,18 @@ impl StateSpace {
         state[..self.len()].iter().fold(0, |all, &local| all | self.tables.about(local).sometimes)
     }
 
-    /// Whether it is as it should be that nothing can happen any more, or nobody wants to know.
+    /// Returns whether a state without successors is acceptable: the work is done, or only some other property is
+    /// checked.
     pub fn may_end(&self, state: &[u32]) -> bool {
         matches!(&self.tables.watched, Watched::Only(name) if name != NEVER_STUCK)
             || self.model.may_end(&self.whole(state))
     }
 
-    /// The nodes' states in a state of the whole.
     pub fn locals<'a>(&self, state: &'a [u32]) -> &'a [u32] {
         &state[..self.len()]
     }
 
-    /// All that has been so once.
+    /// Returns the milestones reached on the way to a state.
     pub fn milestones(&self, state: &[u32]) -> Vec<&Milestone> {
         let history = &self.history[state[self.at_history()] as usize];
         history.milestones.iter().map(|&milestone| self.tables.milestone(milestone)).collect()

@@ -1,55 +1,56 @@
-//! Partial-order reduction: deeds that commute with all else that can happen first need not be tried in every order.
+//! Partial-order reduction: skips redundant interleavings of commuting actions.
 //!
-//! In a state a *persistent set* of deeds is one such that whatever else happens, step by step, commutes with each of them and
-//! leaves each possible (Godefroid, *Partial-Order Methods for the Verification of Concurrent Systems*, 1996, §4.1). It is
-//! enough to go on from a state by the deeds of one such set, if
+//! A set of actions is *persistent* in a state if all other actions that can happen first commute with them and keep
+//! them enabled (Godefroid, *Partial-Order Methods for the Verification of Concurrent Systems*, 1996, §4.1). It
+//! suffices to expand a state by one such set if both conditions hold:
 //!
-//! - no deed in it changes what a property sees (unless a property that is broken once stays broken: a contradiction of
-//!   milestones does, and [`always`](lightcone_sim::explored::Explored::always) where [`STAYS_BROKEN`](lightcone_sim::explored::Explored::STAYS_BROKEN) says so), and
-//! - at least one of its deeds leads to a state that has never been met: that one is gone on from later, so that nothing is put
-//!   off for ever (after Bošnački and Holzmann, *Improving Spin's Partial-Order Reduction for Breadth-First Search*, 2005).
+//! - No action in the set is visible to a property. This is not needed if violations are permanent, as they are for
+//!   contradictory milestones, and for `Explored::always` with `STAYS_BROKEN`.
+//! - At least one action in the set leads to an unvisited state. That state is expanded later, so no action is
+//!   postponed forever (after Bošnački and Holzmann, *Improving Spin's Partial-Order Reduction for Breadth-First
+//!   Search*, 2005).
 //!
-//! Why that is sound: say that a state that is gone on from leads by a sequence of deeds to a broken one. If the sequence has a
-//! deed of the set, the first such deed commutes to its front, and a shorter sequence leads on from there. If it has none, all
-//! of it can still happen behind the deed that leads to a new state, and ends in a state that is broken as well: as far away,
-//! but from a state that is gone on from later, and there are finitely many. The same sequence into a state in which nothing
-//! can happen any more ends in that very state. A way to what is broken need no longer be a shortest one.
+//! Soundness: suppose that a path leads from an expanded state to a violation. If the path contains an action of the
+//! set, the first such action commutes to the front, which leaves a shorter path from a successor. Otherwise the whole
+//! path is still possible from the unvisited successor, and still ends in a violation. That successor is expanded
+//! later, and there are finitely many states, so this cannot repeat forever. Deadlocks are preserved too. A
+//! counterexample need not be a shortest one.
 //!
-//! Candidates are the deeds of one node: one of them alone, or all. What else can happen is not known but bounded from above: from
-//! the nodes' states and the messages under way on, every node takes every message and timer again and again in all orders,
-//! nothing is ever used up, and only the candidate's deeds are left out. Whatever the node can take of this must commute with them,
-//! in each of the states that it can thereby come to. Where the bound grows too large, there is no reduction.
+//! A candidate set is one action of a node, or all of that node's actions. The other possible actions are
+//! over-approximated: every node may handle every message and timer except the candidate's, any number of times and in
+//! any order. Each such input to the candidate's node must commute with the candidate, in every state that the node can
+//! reach that way. If the approximation grows too large, the candidate is rejected.
 
 use super::{Batch, StateSpace};
 use crate::assumptions::{Kind, Network, Watched};
 use crate::choice::Intervention;
 use crate::tables::{Input, Transition};
 
-/// So many steps are looked at before a candidate is given up.
+/// The maximum number of steps examined before a candidate is rejected.
 const MOST: usize = 1_000;
 
-/// The deeds of a candidate, and what they do.
+/// A candidate persistent set: some inputs to one node.
 struct Candidate {
     place: usize,
     inputs: Vec<Input>,
-    /// What they send.
+    /// The messages sent in response to `inputs`.
     sends: Vec<u32>,
 }
 
-/// All that can happen without a candidate's deeds, and more.
+/// An over-approximation of the behaviour that is possible without a candidate's actions.
 struct Reachable {
-    /// By place: states that the node can come to.
+    /// The reachable states of each node.
     locals: Vec<Vec<u32>>,
-    /// By receiver: messages that can be under way.
+    /// The messages that can be in flight to each node.
     envelopes: Vec<Vec<u32>>,
-    /// What a node may yet take, by its state.
+    /// The work list of (node, state, input) steps to examine.
     open: Vec<(usize, u32, Input)>,
     steps: usize,
 }
 
 impl StateSpace {
-    /// Whether nothing can go wrong any more: all that is counted is spent, all nodes are up, and no link is cut. Where
-    /// something can, deeds of different nodes do not commute: each may use up the budget of the other.
+    /// Returns whether all budgets are spent, all nodes are up, and no link is cut. Until then, actions of different
+    /// nodes may not commute, since they compete for the budgets.
     fn is_calm(&self, state: &[u32]) -> bool {
         let timers = self.rules.budgets.timers.is_none() || self.is_spent(state, Kind::Timer);
         timers
@@ -58,15 +59,15 @@ impl StateSpace {
             && state[..self.len()].iter().all(|&local| self.tables.about(local).is_up)
     }
 
-    /// The sets of successors of a state that are enough if one of a set is new: by number in the batch. `is_new` tells whether
-    /// a successor is. `None`: all of them are needed.
+    /// Returns the batch indices of a persistent set of successors, or `None` if all successors are needed. `is_new`
+    /// tells whether a successor is unvisited.
     pub fn enough(
         &mut self,
         state: &[u32],
         batch: &Batch,
         is_new: &mut dyn FnMut(&mut StateSpace, &[u32]) -> bool,
     ) -> Option<Vec<usize>> {
-        // Clocks, what is asked to be shown and what clients have seen are seen by no test below.
+        // The checks below do not account for clocks, `Watched::Shown` goals or linearizability.
         let is_watched_otherwise = matches!(self.tables.watched, Watched::Shown(_)) || self.is_judged();
         let has_time = self.rules.ticks.is_some() || self.rules.is_synchronous;
         if has_time || self.rules.is_narrowed || is_watched_otherwise {
@@ -105,7 +106,7 @@ impl StateSpace {
         })
     }
 
-    /// Who does it, by place, and what sets that node going.
+    /// Returns the index of the node that an action triggers, and the node's input.
     fn doer(&self, deed: Intervention) -> Option<(usize, Input)> {
         let place = |node| self.tables.nodes.index(node);
         match deed {
@@ -118,7 +119,7 @@ impl StateSpace {
         }
     }
 
-    /// Whether it is enough to look at properties later: what is broken stays so, or nothing is watched.
+    /// Returns whether property checks can be deferred: violations are permanent, or no property is checked.
     fn may_look_later(&self) -> bool {
         let traits = &self.rules.traits;
         (traits.stays_broken && !traits.looks_between) || self.tables.watched == Watched::Nothing
@@ -135,7 +136,7 @@ impl StateSpace {
         before[at] == after[at] && self.model.looks_alike(before[place], after[place])
     }
 
-    /// The same of a deed where other things have happened to the node before.
+    /// Returns whether an input is invisible to all properties when the node is in the later state `local`.
     fn is_unseen(&mut self, state: &[u32], place: usize, local: u32, deed: Input) -> bool {
         if self.may_look_later() {
             return true;
@@ -160,7 +161,7 @@ impl StateSpace {
                 outcome += 1;
             }
         }
-        // Who sees at once what is sent to it would be part of the deed.
+        // An immediate delivery would involve a second node in the action.
         let sees = |&envelope: &u32| {
             let to = usize::from(self.tables.ends(envelope).1);
             to < self.len() && self.tables.sees_at_once(to)
@@ -187,7 +188,7 @@ impl StateSpace {
     fn all_commutes(&mut self, free: &mut Reachable, candidate: &Candidate, state: &[u32]) -> bool {
         while let Some((place, local, input)) = free.open.pop() {
             let is_own = place == candidate.place;
-            // A client calls once the call before has its answer.
+            // Later calls cannot overtake the candidate's call, since a client waits for each response.
             let waits = matches!(input, Input::Op(_))
                 && candidate.inputs.iter().any(|input| matches!(input, Input::Op(_)));
             if is_own && (waits || candidate.inputs.contains(&input)) {
@@ -229,7 +230,7 @@ impl StateSpace {
         true
     }
 
-    /// A node can be in this state: there it may take whatever can be under way to it.
+    /// Records that a node can reach `local`, and queues every input that it could get there.
     fn come_to(&mut self, free: &mut Reachable, state: &[u32], place: usize, local: u32) {
         if free.locals[place].contains(&local) {
             return;
@@ -248,7 +249,7 @@ impl StateSpace {
         }
     }
 
-    /// A message can be under way. Tells whether that leaves the candidate as it is.
+    /// Records that a message can be in flight. Returns false if that conflicts with the candidate.
     fn set_out(
         &mut self,
         free: &mut Reachable,
@@ -261,10 +262,11 @@ impl StateSpace {
         if self.rules.network == Network::InboxSet
             && (candidate.sends.contains(&envelope) || (is_taken && !is_there))
         {
-            // Sent again while it waits, it is one; sent when it has been taken out, it comes once more.
+            // Order matters here: a resend merges with a waiting copy, but arrives again if that copy was already
+            // delivered.
             return false;
         }
-        // Behind one that the candidate takes, it waits.
+        // On a FIFO link, this message cannot overtake one that the candidate delivers.
         let is_behind = |&input: &Input| match input {
             Input::Message(first) => {
                 first != envelope && self.tables.link(first) == self.tables.link(envelope)
@@ -282,7 +284,7 @@ impl StateSpace {
         true
     }
 
-    /// Whether one node can take two things in either order, with the same outcome.
+    /// Returns whether a node can handle two inputs in either order, with the same result.
     fn commute(&mut self, place: usize, local: u32, one: Input, other: Input) -> bool {
         let Some((after_one, sent_one)) = self.outcome(place, local, one) else { return false };
         let Some((after_other, sent_other)) = self.outcome(place, local, other) else { return false };
@@ -297,7 +299,8 @@ impl StateSpace {
         end == turned_end && then == sent_other && turned_then == sent_one && !sent_one.iter().any(meets)
     }
 
-    /// What becomes of a node that takes something, if it can, in the one way in which that comes out: and what it sends.
+    /// Returns a node's next state and sent messages. Returns `None` unless the input is an enabled message or timer
+    /// whose step is deterministic, completes no operation, and stays within bounds.
     fn outcome(&mut self, place: usize, local: u32, input: Input) -> Option<(u32, Vec<u32>)> {
         let can = match input {
             Input::Message(envelope) => self.takes(place, local, envelope),

@@ -1,7 +1,7 @@
-//! What may happen next in a state, and the states that this leads to.
+//! Generates the successors of a state.
 //!
-//! All of it is looked up, so that several threads can do so at once. What has not been worked out so far is noted
-//! ([`CacheMiss`]); once it has been, the same is looked up again.
+//! Generation only reads the caches, so several threads can run it at once. Cache misses are recorded as `Missing`; the
+//! caller resolves them and retries.
 
 use super::batch::{Batch, CacheMiss};
 use super::change::{Cause, SourceState, Trigger};
@@ -11,7 +11,7 @@ use crate::choice::{Intervention, Move};
 use crate::tables::{Input, LOST, WAITS};
 
 impl StateSpace {
-    /// A node takes a step, in every way in which that can come out.
+    /// Adds the successors for every outcome of a node's step.
     pub(super) fn activate(
         &self,
         state: &[u32],
@@ -28,7 +28,7 @@ impl StateSpace {
         }
     }
 
-    /// What one outcome of a node's step makes of a state.
+    /// Adds the successors for one outcome of a node's step.
     pub(super) fn come_out(
         &self,
         state: &[u32],
@@ -54,7 +54,8 @@ impl StateSpace {
         out.give_back(next);
     }
 
-    /// The first outcome of a node's step, if that has been worked out. Asked of every message and timer in every state.
+    /// Returns a step's first outcome, or records a cache miss. Hot path: runs for every message and timer in every
+    /// state.
     #[inline(always)]
     fn find(&self, state: &[u32], place: usize, input: Input, out: &mut Batch) -> Option<u32> {
         let found = self.tables.find(state[place], input);
@@ -64,7 +65,7 @@ impl StateSpace {
         found
     }
 
-    /// Puts a node's state in its place; tells whether all that follows from it is known.
+    /// Sets a node's state and updates the history. Returns false on a cache miss.
     fn set_local(&self, state: &mut [u32], place: usize, local: u32, out: &mut Batch) -> bool {
         let at = self.at_history();
         let history = self.history_with(state[at], local);
@@ -75,7 +76,7 @@ impl StateSpace {
         history.is_some()
     }
 
-    /// What a client calls and is told becomes part of what clients have seen; tells whether what follows from it is known.
+    /// Adds a client step's invocation and responses to the history. Returns false on a cache miss.
     fn see(&self, state: &mut [u32], place: usize, input: Input, outcome: u32, out: &mut Batch) -> bool {
         let Some(client) = place.checked_sub(self.servers()) else { return true };
         let call = match input {
@@ -96,14 +97,14 @@ impl StateSpace {
         true
     }
 
-    /// Something befalls a node in which it has no part; tells whether what becomes of it is known.
+    /// Applies a crash or a clock tick to a node. Returns false on a cache miss.
     fn befall(&self, state: &mut [u32], place: usize, what: Input, out: &mut Batch) -> bool {
         let first = self.find(state, place, what, out);
         first.is_some_and(|first| self.set_local(state, place, self.tables.outcome(first).local, out))
     }
 
-    /// Hands the messages of an outcome to the network, from one of them on; who sees at once what is sent to it takes its step
-    /// now.
+    /// Sends an outcome's messages from index `first` on, and adds the resulting successors. A receiver with immediate
+    /// delivery takes its step right away.
     fn send_all(
         &self,
         state: &mut Vec<u32>,
@@ -127,7 +128,7 @@ impl StateSpace {
             if !self.tables.about(state[to]).is_up {
                 continue;
             }
-            // It may pick, and send in its turn: the rest is sent in each of the ways in which that comes out.
+            // The receiver's step may have several outcomes, so send the remaining messages once for each.
             let Some(mut ways) = out.nested() else {
                 out.is_endless = true;
                 return;
@@ -151,7 +152,7 @@ impl StateSpace {
         out.push(state, led);
     }
 
-    /// What may not arrive any more is no part of a state.
+    /// In a narrowed search, removes the messages that can never arrive.
     fn forget(&self, state: &mut Vec<u32>, out: &mut Batch) {
         if !self.rules.is_narrowed {
             return;
@@ -174,18 +175,17 @@ impl StateSpace {
 
     fn is_cut(&self, state: &[u32], from: usize, to: usize) -> bool {
         let cut = state[self.at_cut()];
-        // Clients stay with those that are not cut off.
+        // Clients are always on the side that is not in the mask.
         let side = |place: usize| place < self.servers() && cut >> place & 1 == 1;
         cut != 0 && side(from) != side(to)
     }
 
-    /// Whether a budget is used up.
     pub(super) fn is_spent(&self, state: &[u32], kind: Kind) -> bool {
         let spent = state[self.at_spent()] >> (kind as u32 * BITS) & ((1 << BITS) - 1);
         self.rules.budgets.most(kind).is_some_and(|most| spent >= u32::from(most))
     }
 
-    /// Takes one from a budget, if there is one left.
+    /// Charges one unit to a budget. Returns false if it is used up.
     pub(super) fn spend(&self, state: &mut [u32], kind: Kind) -> bool {
         let may = !self.is_spent(state, kind);
         if may && self.rules.budgets.most(kind).is_some() {
@@ -194,13 +194,13 @@ impl StateSpace {
         may
     }
 
-    /// All that may happen next in a state, always in the same order, with each state in full.
+    /// Computes all successors as full states, in a deterministic order.
     pub fn successors(&mut self, state: &[u32], out: &mut Batch) {
         self.look_ahead(state, out);
         self.write_all(out);
     }
 
-    /// The same, with states as what changes where that is enough.
+    /// Computes all successors, as deltas where possible.
     pub fn look_ahead(&mut self, state: &[u32], out: &mut Batch) {
         while !self.look_up(state, out) {
             if out.is_endless {
@@ -211,7 +211,8 @@ impl StateSpace {
         }
     }
 
-    /// The same, if all of it has been worked out: tells whether it has, and notes what has not.
+    /// Computes the successors from the caches alone. Returns false if they are incomplete: see `out.missing` and
+    /// `out.is_endless`.
     pub fn look_up(&self, state: &[u32], out: &mut Batch) -> bool {
         out.begin(state);
         let before = self.before(state);
@@ -223,7 +224,7 @@ impl StateSpace {
         out.missing.is_empty() && !out.is_endless
     }
 
-    /// Says what is wrong if steps set one another off without end.
+    /// Fails if an endless chain of immediate deliveries was found.
     pub fn check_ends(&self) -> Result<(), TooBig> {
         let text = "on the network `shared`, these messages trigger one another without end";
         if self.is_endless { Err(TooBig(text.to_owned())) } else { Ok(()) }
@@ -239,7 +240,7 @@ impl StateSpace {
             let to = usize::from(self.tables.ends(message).1);
             let input = Input::Message(message);
             let Some(first) = self.find(now, to, input, out) else { continue };
-            // What was sent stays in a set that grows.
+            // In a `Set` network, delivery does not remove the message.
             let taken = (self.rules.network != Network::Set).then_some(place as u32);
             let (deed, cause) = (Intervention::Deliver(message), Cause { taken, ..Cause::default() });
             match first {
@@ -272,7 +273,7 @@ impl StateSpace {
         }
     }
 
-    /// Clocks go on, each at its own pace or all together.
+    /// Adds the successors in which one clock ticks, or all tick together.
     fn clocks(&self, now: &[u32], out: &mut Batch) {
         if self.rules.is_synchronous {
             return self.time(now, out);
@@ -302,7 +303,8 @@ impl StateSpace {
         }
     }
 
-    /// On a synchronous network time goes on once all messages have arrived. That shows only in timers that wait for it.
+    /// On a synchronous network, advances time once no message is in flight. The only effect is to enable waiting
+    /// timers.
     fn time(&self, now: &[u32], out: &mut Batch) {
         if now.len() > self.fixed() {
             return;
@@ -319,7 +321,7 @@ impl StateSpace {
         let cause = Cause { is_call: true, ..Cause::default() };
         for client in 0..self.tables.calls.len() {
             let (place, at) = (self.servers() + client, self.at_client(client));
-            // Above: how many it has called; below: how many of these have been answered.
+            // The upper 16 bits count the client's calls, and the lower 16 their responses.
             let (called, answered) = (now[at] >> 16, now[at] & 0xffff);
             let has_more = (called as usize) < self.tables.calls[client];
             if called == answered && has_more && self.tables.about(now[place]).is_up {
@@ -334,7 +336,7 @@ impl StateSpace {
 
     fn faults(&self, now: &[u32], out: &mut Batch) {
         let fixed = self.fixed();
-        // From a set that grows, nothing is lost: what need not arrive is as good as lost.
+        // A `Set` network needs no drops, since a message that is never delivered is effectively lost.
         let drops = self.rules.network != Network::Set && !self.is_spent(now, Kind::Drop);
         let doubles = matches!(self.rules.network, Network::Multiset | Network::Fifo)
             && !self.is_spent(now, Kind::Duplicate);
@@ -395,13 +397,13 @@ impl StateSpace {
         if self.is_spent(now, Kind::Cut) {
             return;
         }
-        // Every way to part the servers in two; the last stays where it is.
+        // Enumerate all two-way splits of the servers. Keeping the last server out of the mask avoids mirror images.
         for side in 1..1_u32 << self.servers().saturating_sub(1) {
             let mut next = out.copy(now);
             self.spend(&mut next, Kind::Cut);
             next[at] = side;
             next.truncate(fixed);
-            // What is on its way across is lost.
+            // Messages in flight across the cut are lost.
             for &message in &now[fixed..] {
                 let (from, to) = self.tables.ends(message);
                 if !self.is_cut(&next, usize::from(from), usize::from(to)) {

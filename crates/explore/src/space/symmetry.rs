@@ -1,17 +1,16 @@
-//! States that differ only in the names of interchangeable nodes, taken for one.
+//! Symmetry reduction: merges states that differ only by a permutation of interchangeable nodes.
 //!
-//! A protocol says which servers may change places ([`interchangeable`](lightcone_sim::explored::Explored::interchangeable)). Two states are then alike if some renaming
-//! within these groups makes one of the other, and of all that are alike one is kept: a true canonical form, the same for all
-//! of them.
+//! A protocol declares groups of [`interchangeable`](lightcone_sim::explored::Explored::interchangeable) servers. Two
+//! states are equivalent if a permutation within these groups maps one to the other. All equivalent states get the same
+//! canonical form, in two steps:
 //!
-//! It is found in two steps. First each node of a group gets a mark: for every node's state, message and history in the state,
-//! the class of the pair of that thing and this node under all renamings, added up. Renaming moves marks along with their
-//! nodes, so that all alike states are brought into the same renamings by sorting nodes by their marks. Then, where marks are
-//! equal, all orders of the nodes that share one are tried, and the least list of numbers is taken. Marks that fail to tell two
-//! nodes apart cost time and change nothing.
+//! 1. Sort each group's nodes by their *marks*. A node's mark sums, over all node states, messages and the history, a
+//!    hash of the equivalence class of the pair (item, node). Permuting the nodes permutes their marks along with them.
+//! 2. Try all orders of the nodes with equal marks, and take the lexicographically least state. Ties cost time, but do
+//!    not affect the result.
 //!
-//! What a node's state, a message and a history is called after two neighbours of a group have changed places is worked out once
-//! and then looked up; every renaming is some such changes, one after the other.
+//! Every permutation is a sequence of swaps of adjacent group members. The effect of each swap on a node state, message
+//! or history is cached.
 
 use lightcone_sim::explored::Names;
 use lightcone_sim::ids::NodeId;
@@ -20,10 +19,9 @@ use super::{StateSpace, TooBig};
 use crate::assumptions::Network;
 use crate::intern::scattered;
 
-/// Not worked out so far.
+/// Marks a cache entry that is not computed yet.
 const NONE: u32 = u32::MAX;
 
-/// What a number names.
 #[derive(Clone, Copy, Debug)]
 enum IdKind {
     Local,
@@ -33,26 +31,26 @@ enum IdKind {
 
 const THINGS: usize = 3;
 
-/// The interchangeable nodes, and what has been worked out about renaming them.
+/// The interchangeable nodes, and the caches for permuting them.
 #[derive(Debug, Default)]
 pub(crate) struct Symmetry {
-    /// Places of nodes, group behind group.
+    /// The node indices of all groups, concatenated.
     members: Vec<u16>,
-    /// Where each group begins among the members, and where it ends.
+    /// The range of each group within `members`.
     groups: Vec<(usize, usize)>,
-    /// The changes of places: each the number among the members of the first of two neighbours.
+    /// The possible swaps. A value `i` swaps `members[i]` and `members[i + 1]`.
     swaps: Vec<usize>,
-    /// By kind of thing, change of places and number: the number it then has.
+    /// An item's number after a swap, indexed by `[kind][swap][number]`.
     renamed: [Vec<Vec<u32>>; THINGS],
-    /// By kind of thing, and by number and member: the class of the pair.
+    /// The equivalence class of each (item, member) pair, indexed by `[kind][number * members.len() + member]`.
     classes: [Vec<u32>; THINGS],
     class_count: u32,
-    /// Room for what is worked on.
+    /// Scratch space for each member's mark in the current state.
     marks: Vec<u64>,
 }
 
 impl Symmetry {
-    /// How many renamings there are.
+    /// Returns the number of permutations.
     fn order(&self) -> u64 {
         self.groups.iter().map(|(from, to)| factorial((to - from) as u64)).product()
     }
@@ -69,7 +67,7 @@ fn factorial(count: u64) -> u64 {
 }
 
 impl StateSpace {
-    /// From now on states that are alike are one; or a sentence on why none are.
+    /// Enables symmetry reduction, or explains why it does not apply.
     pub fn use_symmetry(&mut self) -> Result<(), TooBig> {
         let refused = |why: &str| Err(TooBig(format!("no symmetry: {why}")));
         let nodes = self.tables.nodes;
@@ -101,7 +99,7 @@ impl StateSpace {
         Ok(())
     }
 
-    /// Makes a state the one that is kept of all that are alike, and tells how many these are.
+    /// Replaces a state with its canonical form, and returns the size of its equivalence class.
     pub fn canonical(&mut self, state: &mut Vec<u32>) -> u64 {
         let Some(mut symmetry) = self.symmetry.take() else { return 1 };
         let mut other = self.spare.pop().unwrap_or_default();
@@ -109,7 +107,7 @@ impl StateSpace {
         let mut ties = Vec::new();
         for group in 0..symmetry.groups.len() {
             let (from, to) = symmetry.groups[group];
-            // Neighbours change places until all are in order.
+            // Bubble-sort by mark, since only adjacent swaps are cached.
             for end in (from + 1..to).rev() {
                 for member in from..end {
                     if symmetry.marks[member] > symmetry.marks[member + 1] {
@@ -129,7 +127,8 @@ impl StateSpace {
         alike
     }
 
-    /// The least of all that come of changing places within ties, and how many states are alike in all.
+    /// Replaces a state with the least one among all permutations of tied members. Returns the size of its equivalence
+    /// class.
     fn least(
         &mut self,
         symmetry: &mut Symmetry,
@@ -153,7 +152,8 @@ impl StateSpace {
         if let Some(least) = orbit.into_iter().min() {
             *state = least;
         }
-        // Of the orders of those that tie, each state comes of equally many: of as many as renamings leave it as it is.
+        // Orbit-stabilizer theorem: the ties have `orders` permutations, of which `orders / found` leave the state
+        // unchanged.
         let (mut orders, mut run) = (1_u64, 1_u64);
         for (place, &member) in ties.iter().enumerate() {
             let goes_on = place > 0 && ties[place - 1] + 1 == member;
@@ -163,7 +163,7 @@ impl StateSpace {
         symmetry.order() / (orders / found)
     }
 
-    /// Adds up, for each member, its classes with all things in a state.
+    /// Computes each member's mark, by summing over all items in the state.
     fn mark(&mut self, symmetry: &mut Symmetry, state: &[u32]) {
         symmetry.marks.clear();
         symmetry.marks.resize(symmetry.members.len(), 0);
@@ -191,7 +191,7 @@ impl StateSpace {
         }
     }
 
-    /// Gives a pair of a thing and a member a class, and the same to all pairs that renamings make of it.
+    /// Assigns one class to an (item, member) pair and to all its permutations.
     fn classify(&mut self, symmetry: &mut Symmetry, thing: IdKind, number: u32, member: usize) {
         let count = symmetry.members.len();
         let is_new = |symmetry: &mut Symmetry, number: u32, member: usize| {
@@ -225,7 +225,7 @@ impl StateSpace {
         symmetry.class_count += 1;
     }
 
-    /// The number that a thing has after a change of places.
+    /// Returns an item's number after a swap.
     fn renamed(&mut self, symmetry: &mut Symmetry, thing: IdKind, swap: usize, number: u32) -> u32 {
         let known = symmetry.renamed[thing as usize][swap].get(number as usize);
         if let Some(&known) = known.filter(|&&known| known != NONE) {
@@ -249,7 +249,7 @@ impl StateSpace {
                     .map(|milestone| self.renamed_milestone(milestone, &names))
                     .collect();
                 milestones.sort_unstable();
-                // What clients have seen names no server.
+                // Linearizations mention no server, so they are unchanged.
                 self.history_number(milestones, orders)
             }
         };
@@ -263,7 +263,8 @@ impl StateSpace {
         renamed
     }
 
-    /// The state that has told of it tells of both in the same order, whatever its name.
+    /// Renames a milestone by renaming a node state that reaches it. Relies on renaming preserving the order of that
+    /// state's milestones.
     fn renamed_milestone(&mut self, number: u32, names: &Names<'_>) -> u32 {
         let (local, which) = self.tables.milestone_source(number);
         let renamed = self.model.renamed_local(&mut self.tables, local, names);
@@ -271,7 +272,7 @@ impl StateSpace {
         milestone.map_or(number, |milestone| self.tables.milestone_number(milestone))
     }
 
-    /// A state after a change of places.
+    /// Applies a swap to `state`, and writes the result to `to`.
     fn swap(&mut self, symmetry: &mut Symmetry, swap: usize, state: &[u32], to: &mut Vec<u32>) {
         let (nodes, fixed) = (self.len(), self.fixed());
         let first = symmetry.swaps[swap];
@@ -294,13 +295,13 @@ impl StateSpace {
             to.push(envelope);
         }
         match self.rules.network {
-            // What is on one link keeps its order.
+            // The sort is stable, so messages on one link keep their order.
             Network::Fifo => to[fixed..].sort_by_key(|&envelope| self.tables.link(envelope)),
             _ => to[fixed..].sort_unstable(),
         }
     }
 
-    /// The last server stands on the side that is not named.
+    /// Swaps two servers in a partition mask, and normalizes the mask so that it excludes the last server.
     fn swapped_cut(&self, cut: u32, one: u16, two: u16) -> u32 {
         let differ = (cut >> one ^ cut >> two) & 1;
         let cut = cut ^ (differ << one | differ << two);
@@ -309,7 +310,7 @@ impl StateSpace {
     }
 }
 
-/// The change of places of a member and the one behind it.
+/// Returns the index of the swap between `member` and the next member.
 fn swap_at(symmetry: &Symmetry, member: usize) -> usize {
     symmetry.swaps.partition_point(|&first| first < member)
 }

@@ -1,4 +1,4 @@
-//! What happens, in words.
+//! Describes actions for display.
 
 use lightcone_sim::ids::NodeId;
 
@@ -6,14 +6,13 @@ use super::StateSpace;
 use crate::choice::{Choice, Intervention, Move};
 
 impl StateSpace {
-    /// A move, as it can be told without this space.
+    /// Converts a move to a `Choice`, replacing the outcome number with its choices and crash point.
     pub fn choice(&self, led: Move) -> Choice {
         let of = |outcome| (self.tables.picks(outcome).to_vec(), self.tables.outcome(outcome).crash_after);
         let (answers, crash_after) = led.outcome.map(of).unwrap_or_default();
         Choice { deed: led.deed, answers, crash_after: crash_after.map(u32::from) }
     }
 
-    /// A deed in words.
     pub fn words(&self, deed: Intervention) -> String {
         match deed {
             Intervention::Deliver(message) => self.of_message("", message),

@@ -1,4 +1,4 @@
-//! Hundreds of small systems made at random: every reduction comes to the same verdicts as the whole.
+//! Checks on hundreds of small random protocols that each reduction gives the same verdicts as a full search.
 
 use lightcone_explore::{
     Assumptions, Budgets, Limits, Network, Order, Progress, Report, Search, Space, Strategy, Watched,
@@ -9,13 +9,13 @@ use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
-/// What each node does is drawn from a seed, by what it is and what comes.
+/// A protocol whose behaviour is a pseudo-random function of the seed, the node's state and its input.
 #[derive(Debug)]
 struct RandomProtocol {
     seed: u64,
-    /// Nobody is told apart by its name.
+    /// Whether nodes are symmetric, so that behaviour does not depend on node ids.
     alike: bool,
-    /// After so many steps a node does nothing any more.
+    /// The maximum number of steps per node.
     steps: u8,
 }
 
@@ -27,7 +27,6 @@ struct RandomState {
 }
 
 impl RandomProtocol {
-    /// A number drawn for these words.
     fn draw(&self, words: &[u64], below: u64) -> u64 {
         let mut word = self.seed;
         for &next in words {
@@ -55,7 +54,7 @@ impl RandomProtocol {
         }
         let key = [self.name(ctx.me()), u64::from(mind.mood), input];
         let drawn = |what: u64, below: u64| self.draw(&[key[0], key[1], key[2], what], below);
-        // Some things change nothing.
+        // Ignore some inputs.
         if drawn(0, 4) == 0 && input < 8 {
             return;
         }
@@ -177,7 +176,8 @@ fn explored(
     search.report()
 }
 
-/// Goes through systems of so many seeds, and tells how many states there were in all, whole and reduced.
+/// Compares full and reduced searches for each seed. Returns the total states of each, and the numbers of systems that
+/// hold, deadlock, or violate another property.
 fn compare(seeds: std::ops::Range<u64>, alike: bool, symmetry: bool, por: bool) -> (u64, u64, [u32; 3]) {
     let (mut whole, mut reduced, mut verdicts) = (0, 0, [0; 3]);
     for seed in seeds {
@@ -198,7 +198,7 @@ fn compare(seeds: std::ops::Range<u64>, alike: bool, symmetry: bool, por: bool) 
             let report = explored(drawn(), network, budgets, watched, strategy);
             let what = |report: &Report| report.found.as_ref().map(|found| found.property);
             if order == Order::Depth && what(&plain).is_some() {
-                // It may come upon the other thing that breaks.
+                // Depth-first search may find a different violation first.
                 assert!(what(&report).is_some(), "{seed}: {plain:?} {report:?}");
                 continue;
             }

@@ -10,16 +10,16 @@ use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
-/// A sends 1 and 2 to B, which keeps them in the order in which they come, each once.
+/// A sends 1 and 2 to B, which records each distinct value in arrival order.
 #[derive(Debug, Default)]
 struct Letters {
     /// A sends 1 twice, and no 2.
     same: bool,
-    /// B picks one of so many things as it starts.
+    /// The number of options that B chooses from at boot.
     picks: u64,
-    /// A waits for a timer, and writes to its disk between the two.
+    /// A sends only after a timer fires, and writes to disk between the two sends.
     on_disk: bool,
-    /// What is true when both have come may end the whole.
+    /// Whether ending before both messages have arrived counts as stuck.
     must_come: bool,
 }
 
@@ -92,7 +92,6 @@ impl Explored for Letters {
     }
 }
 
-/// No operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Never {}
 
@@ -126,7 +125,7 @@ fn search(
     let assumptions =
         Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks: None, narrowed: None };
     let mut search = Search::new(Space::new(letters, assumptions).unwrap(), Limits::default());
-    // A state at a time comes to the same as all at once.
+    // Expand one state per call, to exercise resuming the search.
     while search.run(1).unwrap() == Progress::More {}
     search.report()
 }
@@ -134,13 +133,13 @@ fn search(
 #[test]
 fn each_network_allows_its_orders() {
     let distinct = |network| explore(Letters::default(), network, Budgets::default()).distinct;
-    // None, 1, 2, 1 2, 2 1.
+    // B has received [], [1], [2], [1, 2] or [2, 1].
     assert_eq!(distinct(Network::Multiset), 5);
     assert_eq!(distinct(Network::Set), 5);
     assert_eq!(distinct(Network::InboxSet), 5);
-    // None, 1, 1 2.
+    // B has received [], [1] or [1, 2].
     assert_eq!(distinct(Network::Fifo), 3);
-    // Both have come before anything else happens.
+    // Both messages are already delivered in the initial state.
     assert_eq!(distinct(Network::Shared), 1);
 }
 
@@ -150,7 +149,7 @@ fn two_letters_that_say_the_same_are_one_where_sets_are_kept() {
         let report = explore(Letters { same: true, ..Letters::default() }, network, Budgets::default());
         (report.distinct, report.depth)
     };
-    // Two under way, one, none.
+    // Two, one or no messages are in flight.
     assert_eq!(distinct(Network::Multiset), (3, 3));
     assert_eq!(distinct(Network::InboxSet), (2, 2));
 }
@@ -184,7 +183,7 @@ fn faults_come_as_often_as_their_budget_allows() {
 fn a_crash_falls_between_two_effects() {
     let letters = || Letters { on_disk: true, ..Letters::default() };
     let without = explore(letters(), Network::Fifo, Budgets::default());
-    // Waiting; both under way; 1 has come; both have.
+    // The states: timer pending, both messages in flight, one delivered, both delivered.
     assert_eq!(without.distinct, 4);
     let inside = explore(letters(), Network::Fifo, Budgets { inside: 1, ..Budgets::default() });
     assert!(inside.distinct > without.distinct && inside.finished, "{inside:?}");
@@ -192,7 +191,7 @@ fn a_crash_falls_between_two_effects() {
 
 #[test]
 fn what_contradicts_itself_is_found_on_a_shortest_way() {
-    // B gets 2 first, forgets it in a crash, and gets 1 first then; or the other way round.
+    // B receives one message, forgets it in a crash, and then takes the other for the first.
     let budgets = Budgets { crashes: 1, ..Budgets::default() };
     let watched = Watched::Only("order".to_owned());
     let found = search(Letters::default(), Network::Multiset, budgets, watched, false).found.unwrap();
@@ -264,7 +263,7 @@ fn what_is_too_much_is_refused_in_a_sentence() {
     assert!(space(2, 16).unwrap().contains("15 faults"));
 }
 
-/// The search in which B may get 2 first after it got 1 first: it crashes in between.
+/// Runs a search in which a crash makes B see two different messages as the first.
 fn two_firsts(budgets: Budgets) -> Search<Letters> {
     let assumptions = Assumptions {
         nodes: Nodes { servers: 2, clients: 0 },
@@ -297,7 +296,7 @@ fn a_story_that_went_astray_is_made_as_short_as_the_shortest() {
         answers: if node == b { vec![0] } else { Vec::new() },
         ..deed(Intervention::Restart(node))
     };
-    // B crashes once before anything comes, A all the while, and one deed cannot be done at all.
+    // Pad the path with irrelevant crashes, and with a `Heal` that is not enabled.
     let astray =
         [deed(Intervention::Crash(a)), deed(Intervention::Crash(b)), start(b), deed(Intervention::Heal)];
     long.path.splice(0..0, astray);
@@ -305,7 +304,7 @@ fn a_story_that_went_astray_is_made_as_short_as_the_shortest() {
     let short = minimal::minimised(search.space_mut(), &long);
     assert_eq!(short.path.len(), shortest.path.len(), "{short:?}");
     assert_eq!((short.property, &short.text), (shortest.property, &shortest.text));
-    // Without any one of its deeds it is no story any more.
+    // Removing any one action loses the violation, so `shortened` returns its input unchanged.
     for left_out in 0..short.path.len() {
         let mut path = short.path.clone();
         path.remove(left_out);
@@ -319,14 +318,14 @@ fn what_one_leads_to_stands_behind_it() {
     let mut search = two_firsts(Budgets { crashes: 4, ..Budgets::default() });
     let found = search.report().found.unwrap();
     let (a, b) = (NodeId::server(0), NodeId::server(1));
-    // A crashes in between, which has nothing to do with what B does.
+    // Insert a crash of A, which is independent of B's steps.
     let mut mixed = found.clone();
     mixed.path.insert(1, deed(Intervention::Crash(a)));
     let ordered = minimal::in_causal_order(search.space_mut(), &mixed);
-    // It would come last, and by then all is over.
+    // The crash is sorted after the violation, and so is dropped.
     assert_eq!(ordered.path, found.path);
     assert_eq!(minimal::in_causal_order(search.space_mut(), &ordered), ordered);
-    // What is done to B twice and to A twice stands together, though it was tried in turn; all of it comes before the end.
+    // The crashes and restarts of A and B are interleaved. Sorting groups them by node.
     let start = |node, answers| Choice { answers, ..deed(Intervention::Restart(node)) };
     let turns =
         [deed(Intervention::Crash(a)), deed(Intervention::Crash(b)), start(a, Vec::new()), start(b, vec![0])];

@@ -1,4 +1,4 @@
-//! A store with clients: what waits until it is taken, what is seen at once, and what clients are told.
+//! Tests deferred delivery, immediate delivery and linearizability on a small replicated store.
 
 use std::collections::BTreeMap;
 
@@ -14,14 +14,15 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
-/// Servers keep a value. Clients write to the first and read from the last, which hears of writes later.
+/// Each server holds one value. Clients write to the first server and read from the last, which is updated
+/// asynchronously.
 #[derive(Debug)]
 pub struct Store {
-    /// Servers take messages once a timer has fired.
+    /// Servers accept messages only after a timer has fired.
     opens: bool,
-    /// The last server sees at once what is sent to it.
+    /// The last server receives messages immediately, within the sending step.
     at_once: bool,
-    /// Servers send each other what they copied, again and again.
+    /// Servers echo each copy back and forth forever.
     echoes: bool,
     last: NodeId,
 }
@@ -140,13 +141,12 @@ impl Explored for Store {
     }
 }
 
-/// What is asked of the store.
 pub struct Question<'a> {
-    /// Parameters that are true.
+    /// The names of the boolean parameters to enable.
     pub params: &'a [&'a str],
     pub network: Network,
     pub budgets: Budgets,
-    /// What each client calls: 0 reads, all else is written.
+    /// The operations of each client: 0 is a read, and any other value is a write.
     pub ops: &'a [&'a [u8]],
     pub watched: Watched,
     pub strategy: Strategy,
@@ -191,7 +191,7 @@ fn report(question: Question<'_>) -> Report {
     search(question).report()
 }
 
-/// The property that is found broken, and after how many steps.
+/// Returns the violated property and the length of the counterexample.
 fn found(question: Question<'_>) -> Option<(&'static str, usize)> {
     let report = report(question);
     assert!(report.finished || report.found.is_some(), "{report:?}");
@@ -207,13 +207,13 @@ fn what_a_server_does_not_take_waits() {
         budgets: Budgets { timers: Some(0), ..Budgets::default() },
         ..Question::default()
     };
-    // The client has not called, and it has.
+    // Two states: before and after the client's call.
     let report = report(closed());
     assert_eq!((report.distinct, report.finished), (2, true));
     assert_eq!(report.never().collect::<Vec<_>>(), ["open", "written"]);
     let opened = self::report(Question { budgets: Budgets::default(), ..closed() });
     assert!(opened.finished && opened.never().next().is_none(), "{opened:?}");
-    // One that is down takes nothing either: what comes to it is lost.
+    // A crashed server accepts no message either: messages to it are lost.
     let budgets = Budgets { crashes: 1, ..closed().budgets };
     let crashed = self::report(Question { budgets, ..closed() });
     assert!(crashed.finished && crashed.distinct > 2, "{crashed:?}");
@@ -223,7 +223,7 @@ fn what_a_server_does_not_take_waits() {
 #[test]
 fn a_copy_that_comes_late_is_no_linearizable_store() {
     let watched = || Watched::Only(LINEARIZABLE.to_owned());
-    // A call, the write, its answer; a call, the read, its answer.
+    // Three steps each for the write and the read: call, request and response.
     let late = found(Question { watched: watched(), ..Question::default() });
     assert_eq!(late, Some((LINEARIZABLE, 6)));
     let at_once = found(Question { params: &["at_once"], watched: watched(), ..Question::default() });
@@ -256,7 +256,7 @@ fn states_and_steps_are_both_looked_at() {
     };
     assert_eq!(order(Network::Fifo, &[&[1, 2]]), Some(("never 2 after 1", 5)));
     assert_eq!(order(Network::Fifo, &[&[2, 1]]), None);
-    // Both writes and their answers, and the copies in turn.
+    // The writes arrive in order, but their copies can be reordered.
     assert_eq!(order(Network::Multiset, &[&[2, 1]]), Some(("never 2 after 1", 7)));
 }
 
@@ -270,7 +270,7 @@ fn what_is_left_out_does_not_happen() {
     let ops: &[&[u8]] = &[&[1]];
     let all = report(Question { params: &["opens"], ops, ..Question::default() });
     let some = report(Question { params: &["opens"], ops, narrowed, ..Question::default() });
-    // A opens or has not; then the call, the write and its answer: and B never has any part in it.
+    // Only A's timer, the call, the write and its response remain. B never takes a step.
     assert!(some.finished && some.distinct == 6 && all.distinct > 2 * some.distinct, "{some:?} {all:?}");
 }
 
@@ -286,7 +286,7 @@ fn what_never_ends_within_one_step_is_refused() {
             assert!(error.to_string().contains("without end"), "{error}");
         }
     }
-    // Where messages are under way for a while, the echo comes back to where it was.
+    // With asynchronous delivery, the echo returns to a visited state, so the search ends.
     assert_eq!(echoes(Network::Multiset, Order::Breadth, 1).run(u64::MAX), Ok(Progress::All));
 }
 
@@ -298,6 +298,6 @@ fn timers_wait_for_their_clocks() {
             Question { params: &["opens"], watched: Watched::All, ticks: ticks(most), ..Question::default() };
         report(question).never().count()
     };
-    // They are set to 10 ms.
+    // The timers are set to 10 ms, which is two ticks.
     assert_eq!((never(1), never(2)), (2, 0));
 }

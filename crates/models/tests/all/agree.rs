@@ -1,4 +1,4 @@
-//! What the labs on agreement say that the explorer found.
+//! Verifies the explorer results that the labs on agreement quote.
 
 use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
@@ -27,19 +27,17 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Report {
     ask(model, set, property).search.report()
 }
 
-/// Plays a scenario to its end.
 fn run<P: Registered>(scenario: &Scenario) -> Run<P> {
     let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run
 }
 
-/// Whether a run of this scenario breaks a property.
 fn breaks<P: Registered>(scenario: &Scenario, property: &str) -> bool {
     run::<P>(scenario).trace().violations().iter().any(|violation| violation.monitor == property)
 }
 
-/// Whether what was found breaks again as it is played.
+/// Returns whether replaying a counterexample violates the same property.
 fn breaks_again<P: Registered>(query: &Query, found: &Counterexample) -> bool {
     breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
@@ -53,8 +51,8 @@ fn scene<'a>(lab: &'a Lab, title: &str) -> &'a Scenario {
     lab.scenario_of(lab.steps.iter().position(|step| step.title == title).unwrap())
 }
 
-/// What a run of a lab shows is as short as what the explorer finds, and breaks the same: the network waits for the person, and
-/// each further entry is a step.
+/// Asserts that a lab's scenario violates the same property as the explorer's counterexample, in as few steps. The
+/// script has a `HoldAll`, then one entry per step.
 fn is_as_short<P: Registered>(lab: &Lab, title: &str, query: &Query) {
     let found = query.search.report().found.unwrap();
     let scenario = scene(lab, title);
@@ -63,7 +61,7 @@ fn is_as_short<P: Registered>(lab: &Lab, title: &str, query: &Query) {
     assert!(breaks::<P>(scenario, found.property) && breaks_again::<P>(query, &found), "{title}");
 }
 
-/// The lines of a lab's lists that begin like this.
+/// Returns the list items in a lab that start with `begin`.
 fn lines(id: &str, begin: &str) -> Vec<String> {
     let lines = lightcone_labs::find(id).unwrap().lines().filter_map(|line| line.strip_prefix("- "));
     lines.filter(|line| line.starts_with(begin)).map(str::to_owned).collect()
@@ -75,7 +73,7 @@ fn heavy_a_vote_can_split_and_six_steps_are_enough() {
     let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("still decidable", 6));
     is_as_short::<Vote>(&lab("agree/problem"), "What the explorer finds", &query);
-    // Looked at from its end: nothing moves, and nobody was told anything.
+    // The split vote also shows as a deadlock, once all messages are delivered.
     let found = report("majority-vote", &[], Some("never stuck")).found.unwrap();
     assert_eq!((found.property, found.path.len()), ("never stuck", 3 + 3 * 3 + 3 * 3));
 }
@@ -99,7 +97,8 @@ fn a_vote_never_chooses_two_values_and_never_what_nobody_proposed() {
     assert!(breaks_again::<Vote>(&foregone, &found));
 }
 
-/// A row: how many acceptors there are and of what kinds, and what the explorer says.
+/// Explores `n` acceptors with quorums of `n - f` and `m` liars. Returns the report, and the line that the lab should
+/// show.
 fn row(n: u64, f: u64, m: u64) -> (Report, String) {
     let set = [("acceptors", n), ("proposers", 2), ("quorum", n - f), ("liars", m)];
     let report = report("majority-vote", &set, Some("agreement"));
@@ -172,7 +171,7 @@ fn the_splits_of_the_lab_on_bounds_are_the_shortest() {
     is_as_short::<Paxos>(&bounds, "A better protocol does not help", &paxos);
 }
 
-/// All that a node was told and did, in order: what it knows.
+/// Returns a node's local view of a run: its events, in order.
 fn seen(run: &Run<Vote>, node: NodeId) -> Vec<String> {
     let trace = run.trace();
     let events = trace.order().iter().filter(|event| event.node == node);
@@ -181,7 +180,7 @@ fn seen(run: &Run<Vote>, node: NodeId) -> Vec<String> {
         .collect()
 }
 
-/// C voted and fell: those who are left see the same, whichever way it voted.
+/// C crashes after voting. The other nodes see the same events whichever way it voted.
 #[test]
 fn nobody_can_know_how_a_silent_acceptor_voted() {
     let tea = scene(&lab("agree/problem"), "The one who knows").clone();
@@ -194,7 +193,7 @@ fn nobody_can_know_how_a_silent_acceptor_voted() {
         assert!(seen(&one, node).len() > 2, "{node}");
         assert_eq!(seen(&one, node), seen(&other, node), "{node}");
     }
-    // And yet each has chosen another value, as is found out when C is back.
+    // Yet the two runs have chosen different values, which shows once C recovers.
     for (mut scenario, chosen) in [(tea, "chosen tea"), (coffee, "chosen coffee")] {
         scenario.push(Ns::ms(150), Action::Recover { node: NodeId::server(2) });
         let run = run::<Vote>(&scenario);
@@ -203,7 +202,7 @@ fn nobody_can_know_how_a_silent_acceptor_voted() {
     }
 }
 
-/// Every rule by which a general could decide: for each number of messengers that may come, attack or stay.
+/// Enumerates all decision rules. A rule maps the number of messengers received to attacking or staying.
 #[test]
 fn every_rule_of_two_generals_fails() {
     let told = lines("net/two-generals", "n = ");
@@ -257,7 +256,7 @@ fn a_bully_election_has_one_coordinator_where_messages_arrive_in_time() {
     assert!(in_time.finished && in_time.found.is_none() && in_time.never().next().is_none(), "{in_time:?}");
     let unhalted = ask("bully", &[("crashes", 1), ("variant", 2)], None);
     assert!(breaks_again::<Bully>(&unhalted, &unhalted.search.report().found.unwrap()));
-    // Elsewhere nobody has to crash: time passes, and no message has come.
+    // On an asynchronous network no crash is needed: a timeout can fire before a message arrives.
     let set = vec![("synchronous".to_owned(), "0".to_owned())];
     let question = Question { set, network: Some(Network::Fifo), ..Question::default() };
     let mut late = find("bully").unwrap().ask(&question).unwrap();
@@ -292,7 +291,7 @@ fn a_gift_card_is_spent_twice_where_the_lab_says_so_and_never_elsewhere() {
     let lines = lightcone_labs::find("txn/acidrain").unwrap().lines();
     let lines: Vec<&str> = lines.filter_map(|line| line.strip_prefix("- ")).collect();
     assert_eq!(lines, told);
-    // Whatever the level and the lock: a check in a transaction of its own checks nothing.
+    // If the check runs in a separate transaction, neither serializability nor a lock helps.
     let apart = ask("gift-card", &[("level", 6), ("lock", 1), ("scope", 1)], None);
     assert!(breaks_again::<TxnStore>(&apart, &apart.search.report().found.unwrap()));
 }

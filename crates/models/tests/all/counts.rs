@@ -1,7 +1,7 @@
-//! What others have counted: distinct states and depth of published specifications, each on its own network.
+//! Compares state counts and depths with those of published specifications, each on its own network model.
 //!
-//! The figures come from tlaplus/Examples (the `manifest.json` of each specification), unless a comment names another source.
-//! "Recounted" ones come from a separate breadth-first search. Systems of more than a million states are left to the benchmark.
+//! The figures come from tlaplus/Examples (the `manifest.json` of each specification), unless a comment names another
+//! source. Systems of more than a million states are left to the benchmark.
 
 use lightcone_explore::{Network, Progress, Report};
 use lightcone_models::{Question, find};
@@ -27,7 +27,7 @@ fn transaction_commit() {
     // Stateright 0.31, example `2pc`.
     counts("two-phase", &[("rms", 5)], 8_832, 17);
     counts("two-phase", &[("rms", 7)], 296_448, 23);
-    // Recounted.
+    // Expected values from a separate breadth-first search.
     counts("tcommit", &[("rms", 5)], 274, 11);
     counts("two-phase", &[("rms", 4)], 1_568, 14);
     counts("two-phase", &[("rms", 6)], 50_816, 20);
@@ -37,14 +37,14 @@ fn transaction_commit() {
 fn paxos() {
     counts("paxos-tla", &[("acceptors", 1), ("values", 1), ("ballots", 2)], 25, 9);
     counts("paxos-tla", &[("acceptors", 3), ("values", 2), ("ballots", 2)], 3_921, 17);
-    // Recounted.
+    // Expected values from a separate breadth-first search.
     counts("paxos-tla", &[("acceptors", 3), ("values", 1), ("ballots", 2)], 1_681, 17);
 }
 
 #[test]
 fn mutual_exclusion() {
     counts("lamport-mutex", &[("nodes", 3), ("max_clock", 6)], 724_274, 61);
-    // Recounted.
+    // Expected values from a separate breadth-first search.
     counts("lamport-mutex", &[("nodes", 2), ("max_clock", 6)], 1_043, 40);
     counts("lamport-mutex", &[("nodes", 3), ("max_clock", 4)], 70_472, 41);
 }
@@ -53,7 +53,7 @@ fn mutual_exclusion() {
 fn waves_and_elections() {
     counts("chang-roberts", &[("nodes", 3)], 137, 10);
     counts("echo", &[("nodes", 3)], 75, 16);
-    // Recounted.
+    // Expected values from a separate breadth-first search.
     counts("chang-roberts", &[("nodes", 4)], 823, 15);
     counts("chang-roberts", &[("nodes", 5)], 5_455, 21);
 }

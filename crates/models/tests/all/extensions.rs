@@ -1,4 +1,4 @@
-//! Raft's extensions, through every schedule: a rule that is left out is found, and with it nothing is.
+//! Explores Raft's extensions: omitting a rule causes a violation, and keeping it does not.
 
 use lightcone_explore::{Counterexample, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
@@ -18,7 +18,7 @@ fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
     query
 }
 
-/// Plays what was found, and tells what broke in that run.
+/// Replays a counterexample, and returns the violated properties.
 fn played(query: &Query, found: &Counterexample) -> Vec<&'static str> {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = Raft::start_run(scenario.clone()).unwrap();
@@ -26,7 +26,7 @@ fn played(query: &Query, found: &Counterexample) -> Vec<&'static str> {
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
 }
 
-/// One server asks, another hears the question: two steps.
+/// The two steps: one server sends a pre-vote request, and another receives it.
 #[test]
 fn a_term_that_is_only_asked_about_is_entered_after_two_steps() {
     let query = ask(&[("pre_vote", 1), ("variant", 7), ("timeouts", 2)]);
@@ -37,7 +37,7 @@ fn a_term_that_is_only_asked_about_is_entered_after_two_steps() {
     assert!(right.finished && right.found.is_none(), "{right:?}");
 }
 
-/// A client writes once, and asks again when it hears nothing in time.
+/// A client writes once, and retries after a timeout.
 #[test]
 fn without_sessions_some_schedule_executes_a_request_twice() {
     let client = [("clients", 1), ("noop", 0), ("timeouts", 3), ("narrow", 1), ("idle", 0)];
@@ -59,12 +59,11 @@ fn a_read_without_one_of_its_rules_is_stale_in_some_schedule() {
         assert_eq!((found.property, found.path.len()), ("no stale read", steps));
         assert_eq!(played(&query, &found), ["no stale read"]);
     }
-    // As deep as both of these, nothing is wrong with the rules.
+    // With both rules in place, there is no violation up to the same depth.
     let right = ask_to_depth(17, &[reads.as_slice(), &[("timeouts", 3)]].concat()).search.report();
     assert!(right.depth >= 16 && right.found.is_none(), "{right:?}");
 }
 
-/// Whenever a leader hands over, and whenever a server discards its log: elections and what is committed are as safe as ever.
 #[test]
 fn no_schedule_with_transfers_or_snapshots_breaks_anything() {
     for extension in [[("transfer", 1), ("clients", 0)], [("snapshots", 1), ("clients", 1)]] {

@@ -10,7 +10,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::trace::FateKind;
 
-/// An adversary who looks at so many states at most to see what can be decided from one.
+/// Creates an adversary whose searches are limited to `limit` states each.
 fn against(inputs: &str, limit: usize) -> Adversary<BenOr> {
     let nodes = Nodes { servers: 3, clients: 0 };
     let params = Params { inputs: inputs.to_owned(), coin: Coin::Other, rounds: 0 };
@@ -39,7 +39,7 @@ fn heavy_where_they_begin_differently_either_can_be_decided() {
     }
 }
 
-/// A state with its rounds counted from the least that a process is in, and what is under way, in the order in which it waited.
+/// Formats a state and its pending messages (oldest first), with round numbers relative to the lowest current round.
 fn but_for_the_round(adversary: &Adversary<BenOr>, stop: &Stop) -> String {
     let world = adversary.space().world(&stop.state);
     let processes: Vec<_> = world.nodes.iter().map(|(_, local)| local.state.clone().unwrap()).collect();
@@ -70,13 +70,13 @@ fn heavy_it_goes_on_for_ever_and_nothing_waits_for_ever() {
     for stop in &schedule.stops {
         assert!(adversary.valency(&stop.state).is_bivalent());
     }
-    // Each stage ends with what had waited longest as it began.
+    // Each stage ends with the event that was oldest when the stage began.
     let begins = [0].into_iter().chain(schedule.stages.iter().copied());
     for (begin, &end) in begins.zip(&schedule.stages) {
         assert_eq!(schedule.stops[begin].waiting[0], schedule.path[end - 1].deed);
     }
-    // It comes to a state in which it has been, but for the number of the round, and all that waited there has come since: the
-    // same way can be gone again, and again.
+    // State 34 repeats state 10 except for the round number, and every message pending at 10 has been delivered. So
+    // this fair cycle can repeat forever.
     let keys: Vec<String> = schedule.stops.iter().map(|stop| but_for_the_round(&adversary, stop)).collect();
     assert_eq!(keys.iter().position(|key| *key == keys[34]), Some(10));
     let waits = |stop: usize| schedule.stops[stop].waiting.iter();

@@ -1,4 +1,4 @@
-//! Questions asked of a run where it has come to: what may follow, and that it follows when it is played.
+//! Tests searches that start from a point in a run, and the replay of their results.
 
 use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
@@ -40,7 +40,7 @@ fn run<P: Registered>(scenario: &Scenario, until: Ns) -> Run<P> {
     run
 }
 
-/// The moment at which somebody leads.
+/// Returns the first whole millisecond at which a server is leader.
 fn led(scenario: &Scenario) -> Ns {
     let leads = |run: &Run<Raft>, node| {
         let local = run.local(node).unwrap();
@@ -62,7 +62,7 @@ fn beside_a_leader_another_one_can_come_and_the_run_until_then_stays_what_it_was
     let (query, report) = answer(&scenario, &asking(Some(at), shown("leader", 2)));
     let found = report.found.unwrap();
     assert_eq!(found.property, ASKED_FOR);
-    // A follower's time runs out, one vote is asked for and given.
+    // Three steps: a follower times out, its vote request arrives, and the vote arrives.
     assert_eq!(found.path.len(), 3, "{:?}", query.search.story(&found));
     let told = query.search.scenario(&found).unwrap();
     assert!(told.is_same_world(&scenario), "an edit of the same run");
@@ -78,7 +78,7 @@ fn beside_a_leader_another_one_can_come_and_the_run_until_then_stays_what_it_was
 
 #[test]
 fn what_was_once_so_counts_from_a_moment_on() {
-    // One has been elected in term 1 by all. Where both others forget it, they elect another one.
+    // Term 1 already has a leader. If both followers lose their disks, they can elect a second one.
     let scenario = raft(3);
     let at = led(&scenario);
     let mut question = asking(Some(at), Watched::Only("election safety".to_owned()));
@@ -200,7 +200,8 @@ fn what_clients_are_told_is_judged_from_the_start_and_from_within_a_run_that_is_
     assert!(reduced.starts_with("no partial-order reduction: "), "{reduced}");
 }
 
-/// What the page asks first: of a system that grows too fast about few, from their start, and else from the playhead on.
+/// Runs the web page's default search: from boot on a reduced scenario if the state space is large, and otherwise also
+/// from mid-run.
 #[test]
 fn the_first_question_about_every_protocol_comes_to_an_answer_and_something_happens() {
     let names = [

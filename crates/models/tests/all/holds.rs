@@ -1,4 +1,4 @@
-//! What is right holds, whatever happens next within the bounds; and the same bounds are wide enough for what is wrong to show.
+//! Checks that correct protocols hold within given bounds, and that the same bounds expose their faulty variants.
 
 use lightcone_explore::{Limits, Network, Progress, Report};
 use lightcone_models::{Question, find};
@@ -14,7 +14,7 @@ fn explored(model: &str, set: Set<'_>, network: Option<Network>, depth: u32) -> 
     query.search.report()
 }
 
-/// What is broken, and in how many steps.
+/// Returns the violated property and the length of the counterexample.
 fn broken(report: Report) -> Option<(&'static str, usize)> {
     report.found.map(|found| (found.property, found.path.len()))
 }
@@ -24,10 +24,10 @@ fn two_phase_commit_is_atomic_whatever_one_fault_and_one_time_out_do() {
     for fault in ["crashes", "inside", "drops", "duplicates", "cuts"] {
         let report = explored("2pc", &[(fault, 1), ("timeouts", 1)], None, u32::MAX);
         assert!(report.finished && report.found.is_none(), "{fault}: {report:?}");
-        // And not for want of decisions.
+        // The result is not vacuous: both commit and abort are reachable.
         assert!(report.sometimes.len() == 2 && report.never().next().is_none(), "{fault}: {report:?}");
     }
-    // Within the same bounds each rule is missed that is left out.
+    // Each variant that omits a rule fails within these bounds.
     for (variant, steps) in [(1, 11), (2, 13), (3, 14)] {
         let report =
             explored("2pc", &[("crashes", 1), ("timeouts", 1), ("variant", variant)], None, u32::MAX);

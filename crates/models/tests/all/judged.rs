@@ -1,4 +1,4 @@
-//! What clients were told, held to an object that does one call after another; what must be so sometimes; what no step may do.
+//! Tests linearizability, `sometimes` properties and transition properties.
 
 use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
@@ -23,7 +23,7 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) 
     ask(model, set, property, depth).unwrap().search.report()
 }
 
-/// Plays what was found, and tells what clients saw in that run up to what cannot be explained.
+/// Replays the counterexample, and returns the client history up to the first non-linearizable response.
 fn story<P: Explored + Registered>(query: &Query) -> Vec<String> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
@@ -82,14 +82,14 @@ fn calls_at_once_may_take_effect_in_any_order_and_others_not() {
         assert_eq!(wrong(&[&both[..], &[value(1, seen), ok(0)]].concat()), None);
     }
     assert_eq!(wrong(&[&both[..], &[value(1, Some("2"))]].concat()), Some(2));
-    // Once one has read it, nobody reads what was before.
+    // Once a client has read the new value, no later read may return the old one.
     let one_after_another = [value(1, Some("1")), called(2, "get x"), value(2, None)];
     assert_eq!(wrong(&[&both[..], &one_after_another].concat()), Some(4));
     // A write that was never answered may have taken effect, or take effect later.
     let open =
         [called(0, "put x 1"), called(1, "get x"), value(1, None), called(1, "get x"), value(1, Some("1"))];
     assert_eq!(wrong(&open), None);
-    // Two may swap the same value only once.
+    // Only one of two `cas` operations from the same value may succeed.
     let swaps = [called(0, "cas x nil 1"), called(1, "cas x nil 2"), ok(0), ok(1)];
     assert_eq!(wrong(&swaps), Some(3));
 }
@@ -109,11 +109,11 @@ fn what_must_be_so_sometimes_is_or_the_search_says_that_it_never_is() {
     let both = report("2pc", &[("timeouts", 1)], None, u32::MAX);
     assert_eq!(both.sometimes, [("a transaction commits", true), ("a transaction aborts", true)]);
     assert!(both.finished && both.never().next().is_none());
-    // Where no timer fires, nobody becomes a candidate.
+    // Without clients, no value is proposed, so none is learned.
     let none = report("paxos", &[("clients", 0), ("timeouts", 1), ("proposers", 1)], None, u32::MAX);
     assert!(none.finished && none.found.is_none());
     assert_eq!(none.never().collect::<Vec<_>>(), ["a value is learned"]);
-    // As long as not all was gone through, nobody knows.
+    // An unfinished search cannot conclude that a property never holds.
     let open = report("raft", &[], None, 2);
     assert_eq!(open.sometimes, [("a leader is elected", false), ("an entry is committed", false)]);
     assert!(open.never().next().is_none());

@@ -1,4 +1,4 @@
-//! Servers that lie: how soon that breaks what crashes cannot, and that it breaks again when it is played.
+//! Tests that Byzantine messages cause violations that crashes cannot, and that these replay.
 
 use lightcone_explore::{Intervention, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
@@ -16,7 +16,7 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -
     query
 }
 
-/// Plays what was found: what broke in that run, and how many messages were rewritten in it.
+/// Replays the counterexample. Returns the violated properties and the number of rewritten messages.
 fn played<P: Registered>(query: &Query) -> (Vec<&'static str>, usize) {
     let scenario = query.search.scenario(&query.search.report().found.unwrap()).unwrap();
     let mut run = P::start_run(scenario.clone()).unwrap();
@@ -36,7 +36,7 @@ fn one_vote_that_is_no_vote_elects_two_leaders_of_one_term() {
         let (broken, rewritten) = played::<Raft>(&query);
         assert!(broken.contains(&"election safety") && rewritten == 1, "{network}: {broken:?}");
     }
-    // Nothing but the lie does it.
+    // Without the lie, there is no violation.
     let honest = ask("raft", &[("timeouts", 2), ("idle", 0)], Some(Network::InboxSet), u32::MAX);
     let report = honest.search.report();
     assert!(report.finished && report.found.is_none());

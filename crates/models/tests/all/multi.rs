@@ -1,9 +1,9 @@
-//! Multi-Paxos and its family, through every schedule.
+//! Explores Multi-Paxos and its variants.
 
 use lightcone_explore::{Network, Progress, Report};
 use lightcone_models::{Question, find};
 
-/// What the search finds for these settings, on links that keep their order.
+/// Runs a search with these settings on FIFO links.
 fn in_order(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let question = Question { set, network: Some(Network::Fifo), ..Question::default() };
@@ -19,7 +19,7 @@ fn in_no_schedule_of_a_collision_two_values_are_chosen() {
     assert!(report.finished && report.found.is_none(), "{report:?}");
 }
 
-/// The shortest way to break flexible quorums that do not meet, as the lab says.
+/// The shortest counterexample for non-intersecting flexible quorums, as quoted in the lab.
 #[test]
 fn two_leaders_that_need_nobody_choose_two_commands_for_one_slot() {
     let set = [("variant", 4), ("nodes", 2), ("prepare", 1), ("accept", 1), ("clients", 2)];
@@ -27,8 +27,8 @@ fn two_leaders_that_need_nobody_choose_two_commands_for_one_slot() {
     assert_eq!((found.property, found.path.len()), ("one command a slot", 6));
 }
 
-/// One leader and a client that writes once. The rules that need a second leader are broken in random runs, with the protocol's own
-/// tests: here two leaders have millions of states.
+/// One leader, and a client that writes once. Two leaders would take millions of states, so the protocol's own
+/// randomized tests cover that case.
 #[test]
 fn in_no_schedule_of_one_leader_two_commands_are_chosen_for_one_slot() {
     let set = [("clients", "1"), ("timeouts", "1"), ("idle", "0")];

@@ -1,9 +1,9 @@
-//! Protocols that bring a small system of their own keep what they promise there, and break it as they say.
+//! Checks that each model with a `broken_by` list holds by default, and fails under the listed settings.
 
 use lightcone_explore::{Progress, Report};
 use lightcone_models::{Model, Question, all};
 
-/// What `lightcone protocol new` writes, with its own tests.
+/// The template that `lightcone protocol new` generates, including its tests.
 #[path = "../../../cli/src/commands/protocol/template.rs"]
 mod template;
 

@@ -1,10 +1,10 @@
-//! What labs quote of the command line can be asked in the page.
+//! Checks that the web page can run every `lightcone explore` command that a lab quotes.
 
 use lightcone_explore::{Limits, Progress};
 use lightcone_labs::catalog;
 use lightcone_models::ask_written;
 
-/// All questions that stand in the labs, each with its lab.
+/// Returns the (lab id, arguments) of every `lightcone explore` command in the labs.
 fn quoted() -> Vec<(String, String)> {
     let commands = |text: &str| -> Vec<String> {
         let parts = text.split('`').skip(1).step_by(2);

@@ -11,7 +11,7 @@ use lightcone_protocols::reference::paxos_tla::PaxosTla;
 use lightcone_protocols::reference::tcommit::TCommit;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 
-/// A system: its model, what is set, and its network if not the model's own.
+/// The model's name, its settings, and an optional network override.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);
 
 fn explored(&(model, set, network): &System, strategy: Strategy, depth: u32) -> Result<Query, String> {
@@ -27,12 +27,12 @@ fn reduced(symmetry: bool, por: bool) -> Strategy {
     Strategy { symmetry, por, ..Strategy::default() }
 }
 
-/// What is said in the end: what is broken, or whether all was gone through.
+/// Returns the violated property as an error, or else whether the search finished.
 fn verdict(report: &Report) -> Result<bool, &'static str> {
     report.found.as_ref().map_or(Ok(report.finished), |found| Err(found.property))
 }
 
-/// Those in which nothing breaks.
+/// Systems without a violation.
 const RIGHT: &[System] = &[
     ("tcommit", &[("rms", 3)], None),
     ("tcommit", &[("rms", 5)], None),
@@ -63,7 +63,7 @@ const RIGHT: &[System] = &[
     ("raft", &[("timeouts", 2)], None),
 ];
 
-/// Those in which something does.
+/// Systems with a violation.
 const BROKEN: &[System] = &[
     ("tcommit", &[("rms", 3)], Some(Network::Multiset)),
     ("two-phase", &[("rms", 2), ("amnesias", 1)], None),
@@ -96,7 +96,7 @@ fn verdicts_are_the_same_with_every_reduction() {
                         assert!(report.distinct <= plain.distinct, "{system:?}: {report:?}");
                     }
                     if plain.finished && !por {
-                        // No state is lost, and none is told apart from one that is alike.
+                        // The equivalence classes must add up to exactly the unreduced state count.
                         assert_eq!(
                             (report.stand_for, report.depth),
                             (plain.distinct, plain.depth),
@@ -117,10 +117,9 @@ fn verdicts_are_the_same_with_every_reduction() {
     }
 }
 
-/// What plays a story.
 type Play = fn(&Query) -> Vec<&'static str>;
 
-/// Plays what was found, and tells what broke in that run.
+/// Replays the counterexample, and returns the violated properties.
 fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
@@ -167,12 +166,12 @@ fn depth_first_meets_the_same_states() {
 
 #[test]
 fn depth_first_ends_at_its_depth() {
-    // Timers fire again and again: there is no end to it.
+    // Unlimited timeouts make the state space infinite.
     let strategy = Strategy { order: Order::Depth, ..Strategy::default() };
     let raft: System = ("raft", &[], None);
     let report = explored(&raft, strategy, 6).unwrap().search.report();
     assert!(!report.finished && report.found.is_none() && report.depth == 6, "{report:?}");
-    // What can break in four steps is found in ten.
+    // A depth limit of 10 is enough to find a violation that needs four steps.
     let paxos: System = ("paxos", &[("variant", 3), ("timeouts", 1)], None);
     let found = explored(&paxos, strategy, 10).unwrap();
     assert!(played::<Paxos>(&found).contains(&"agreement"));

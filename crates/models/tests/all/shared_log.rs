@@ -1,4 +1,4 @@
-//! Viewstamped Replication and Zab, through every schedule of a client that writes once. Links keep order, as Zab needs it.
+//! Explores Viewstamped Replication and Zab with a client that writes once. Links are FIFO, as Zab requires.
 
 use lightcone_explore::{Network, Progress, Report};
 use lightcone_models::{Question, find};

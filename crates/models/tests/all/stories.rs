@@ -1,4 +1,4 @@
-//! What breaks, how soon, and that it breaks again when it is played.
+//! Tests known counterexamples: the violated property, the path length, and the replay.
 
 use lightcone_explore::{Counterexample, Network, Progress};
 use lightcone_models::{Query, Question, find};
@@ -19,7 +19,7 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
     query
 }
 
-/// Plays what was found, and tells what broke in that run.
+/// Replays a counterexample, and returns the violated properties and the scenario.
 fn played<P: Registered>(query: &Query, found: &Counterexample) -> (Vec<&'static str>, Scenario) {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = P::start_run(scenario.clone()).unwrap();
@@ -34,7 +34,7 @@ fn one_amnesia_elects_two_leaders_of_one_term_in_eight_steps() {
     assert_eq!((found.property, found.path.len()), ("election safety", 8));
     let (broken, scenario) = played::<Raft>(&query, &found);
     assert!(broken.contains(&"election safety"), "{broken:?}");
-    // An entry for each step, behind the one that makes everything wait.
+    // The initial `HoldAll`, plus one entry per step.
     assert_eq!(scenario.script.len(), 9);
 }
 
@@ -140,14 +140,14 @@ fn a_vote_without_a_look_at_the_log_elects_who_lacks_what_is_committed() {
 
 #[test]
 fn figure_8_an_older_terms_entry_counted_as_committed_is_overwritten() {
-    // With its own entry at the beginning of each term a leader needs no client, if entries travel one by one.
+    // No client is needed: each leader appends a no-op entry, and entries are sent one at a time.
     let set = [("variant", 4), ("max_entries", 1), ("timeouts", 4), ("narrow", 1), ("idle", 0)];
     let query = ask("raft", &set, Some(Network::InboxSet));
     let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("leader completeness", 18));
     let broken = played::<Raft>(&query, &found).0;
     assert!(broken.contains(&"leader completeness"), "{broken:?}");
-    // Raft itself, in the same schedules, does not, and all of them are gone through.
+    // Unmodified Raft has no violation in a complete search with the same bounds.
     let right = ask(
         "raft",
         &[("max_entries", 1), ("timeouts", 4), ("narrow", 1), ("idle", 0)],
@@ -170,7 +170,8 @@ fn what_is_left_out_makes_no_story_longer() {
     }
 }
 
-/// One client writes and then reads; a leader answers reads by itself for one unit of its clock, and followers wait for one.
+/// One client writes and then reads. A leader serves reads locally for one tick of its clock, and followers wait one
+/// tick.
 const LEASE: [(&str, u64); 7] =
     [("clients", 1), ("reads", 1), ("noop", 0), ("lease", 1), ("timeouts", 3), ("narrow", 1), ("idle", 0)];
 
@@ -181,7 +182,7 @@ fn a_lease_is_trusted_while_another_clock_runs_ahead_and_the_read_is_stale() {
     assert_eq!((found.property, found.path.len()), ("no stale read", 18));
     let (broken, scenario) = played::<Raft>(&query, &found);
     assert_eq!(broken, ["no stale read"]);
-    // The same deeds, with reads through the log: the story itself is at fault for nothing.
+    // Control: the same schedule has no violation if reads go through the log.
     let mut scenario = scenario;
     scenario.params.insert("lease".to_owned(), 0.into());
     let mut run = Raft::start_run(scenario.clone()).unwrap();

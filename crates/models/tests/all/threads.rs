@@ -1,9 +1,9 @@
-//! Several threads come to the same report as one, by the same steps.
+//! Checks that a parallel search gives the same report as a single-threaded one.
 
 use lightcone_explore::{Limits, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
 
-/// A system: its model, what is set, what is watched alone, and when it is given up.
+/// The model's name, its settings, the single property to check (if any), and the limits.
 type System = (&'static str, &'static [(&'static str, u64)], Option<&'static str>, Limits);
 
 fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limits, threads: u16) -> Query {
@@ -17,7 +17,7 @@ fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limi
 fn report(mut query: Query, slice: u64) -> Report {
     while query.search.run(slice).unwrap() == Progress::More {}
     let report = query.search.report();
-    // How much room was taken beforehand is nothing that was found out.
+    // Ignore memory use, which depends on preallocation.
     Report { bytes: 0, ..report }
 }
 

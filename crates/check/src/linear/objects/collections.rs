@@ -9,18 +9,16 @@ use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{shown, unknown, whole};
 use crate::value::{elements, identity};
 
-/// Puts a value in, takes one out, or counts them.
+/// A call on a queue or a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Move {
-    /// This comes in.
     In(Value),
-    /// This came out, null if there was nothing; `None`: nobody knows what.
+    /// Removes a value. Holds the result (null if the collection was empty), or `None` if it is unknown.
     Out(Option<Value>),
-    /// There were so many.
+    /// A `len` call, with its result.
     Len(i128),
 }
 
-/// What there is at the beginning.
 fn list(initial: Option<&Value>) -> Result<&[Value], String> {
     match initial {
         None | Some(Value::Null) => Ok(&[]),
@@ -29,15 +27,14 @@ fn list(initial: Option<&Value>) -> Result<&[Value], String> {
     }
 }
 
-/// The number that `len` returned.
 fn len(value: &Value) -> Result<Option<Move>, String> {
     let len = whole(value).ok_or_else(|| format!("`len` returns a number, not {}", shown(value)))?;
     Ok(Some(Move::Len(len)))
 }
 
-/// `enqueue` at the end, `dequeue` from the front; an empty queue returns null.
+/// A FIFO queue with `enqueue`, `dequeue` and `len`. Dequeuing from an empty queue returns null.
 pub struct Queue {
-    /// Whether there is something in it at the beginning.
+    /// Whether the queue is initially non-empty.
     pub is_filled: bool,
 }
 
@@ -78,7 +75,7 @@ impl Sequential for Queue {
         let leaves = match call {
             Move::Len(_) => StateAfter::Same,
             _ if self.is_filled => StateAfter::Any,
-            // Who gets null cannot tell this from an empty queue.
+            // A dequeued null is indistinguishable from an empty queue.
             Move::In(Value::Null) => StateAfter::Any,
             Move::In(value) => StateAfter::In(alone(value)),
             Move::Out(result) => StateAfter::Out(result.as_ref().map(alone)),
@@ -91,7 +88,7 @@ impl Sequential for Queue {
     }
 }
 
-/// `push` on top, `pop` from there; an empty stack returns null. It is written with its top last.
+/// A stack with `push`, `pop` and `len`. Popping an empty stack returns null. The initial value lists the top last.
 pub struct Stack;
 
 impl Sequential for Stack {
@@ -135,7 +132,7 @@ impl Sequential for Stack {
     }
 }
 
-/// Whether a call can have returned what it did, with this to come out next and so many in all.
+/// Returns whether a call's result matches a collection with `len` elements, of which `next` is removed first.
 fn can_return(call: &Move, next: Option<&Value>, len: usize) -> bool {
     match call {
         Move::Out(Some(result)) => next.unwrap_or(&Value::Null) == result,
@@ -149,15 +146,12 @@ fn hint<S>(call: &Move) -> Hint<S> {
     Hint { needs: None, leaves }
 }
 
-/// `add` of elements, `read` of all of them in any order.
+/// A grow-only set: `add` inserts an element, and `read` returns all elements in any order.
 pub struct Set;
 
-/// A call of a set.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum SetCall {
-    /// This comes in.
     Add(EcoString),
-    /// These were there.
     Read(BTreeSet<EcoString>),
 }
 

@@ -1,4 +1,4 @@
-//! Registers: one, one of texts, several at once.
+//! Single registers, string registers and multi-registers.
 
 use std::collections::BTreeMap;
 
@@ -9,18 +9,18 @@ use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{pair, shown, text, unknown};
 use crate::history::{History, OpStatus, Operation};
 
-/// What it means that a `cas` failed.
+/// The meaning of a failed `cas`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailedCas {
-    /// It was done and found another value than it wanted.
+    /// The `cas` was executed and found an unexpected value.
     Compared,
-    /// It was not done, for whatever reason.
+    /// The `cas` was not executed.
     Refused,
 }
 
 impl FailedCas {
-    /// What it means in a history. Where reads or writes failed too, and nothing says why, a failure is a refusal, which can have
-    /// met a `cas` as well.
+    /// Infers the meaning from a history. If reads or writes also fail without an error message, the system refuses
+    /// operations, and may have refused a `cas` too.
     pub fn of(history: &History) -> FailedCas {
         let is_refused =
             |one: &Operation| one.outcome == OpStatus::Fail && one.f != "cas" && one.told.is_null();
@@ -28,28 +28,23 @@ impl FailedCas {
     }
 }
 
-/// `read` and `write` of a value, and `cas` if it has that.
+/// A register with `read`, `write` and optionally `cas`.
 pub struct Register {
-    /// What a failed `cas` means, if there is `cas`.
+    /// `None` if the register does not support `cas`.
     pub cas: Option<FailedCas>,
 }
 
-/// A call of a register that holds `V`.
+/// A call on a register that holds a `V`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Access<V> {
-    /// It returned this.
     Read(V),
-    /// It writes this.
     Write(V),
-    /// It adds this at the end.
     Append(V),
-    /// It writes `to` if it finds `from`; whether it did, if that is known.
+    /// Writes `to` if the register holds `from`.
     Cas {
-        /// What it wants to find.
         from: V,
-        /// What it writes then.
         to: V,
-        /// Whether it did.
+        /// Whether the swap succeeded, or `None` if unknown.
         done: Option<bool>,
     },
 }
@@ -83,7 +78,6 @@ impl<V: Clone + Eq> Access<V> {
     }
 }
 
-/// A `cas` with its answer.
 fn cas<V>(from: V, to: V, answer: Answer<'_>) -> Access<V> {
     let done = match answer {
         Answer::Told(_) => Some(true),
@@ -125,16 +119,16 @@ impl Sequential for Register {
     }
 }
 
-/// `get`, `put`, `append` and `cas` of a text, which is empty at the beginning. Other values may be put, and come back as they are.
+/// A string register, initially empty, with `get`, `put`, `append` and `cas`. Other JSON values can be stored too, and
+/// are read back unchanged.
 pub struct Texts {
-    /// What a failed `cas` means.
     pub cas: FailedCas,
 }
 
-/// Begins what a key holds if that is no text; the value follows as JSON.
+/// The prefix that marks a stored value as JSON rather than a plain string.
 const OTHER: char = '\0';
 
-/// What a key holds when this is put there. Null is the empty text.
+/// Encodes a value as a register state. Null becomes the empty string.
 fn content(value: &Value) -> EcoString {
     match value {
         Value::Null => EcoString::new(),
@@ -143,7 +137,7 @@ fn content(value: &Value) -> EcoString {
     }
 }
 
-/// A content as a part of a longer text: a number is its digits then.
+/// Strips the `OTHER` prefix for concatenation, so that a number contributes only its digits.
 fn as_part(content: &str) -> &str {
     content.strip_prefix(OTHER).unwrap_or(content)
 }
@@ -196,16 +190,14 @@ impl Sequential for Texts {
     }
 }
 
-/// Several registers, read and written together: `txn` of `["read", key, value]` and `["write", key, value]`, one after the
-/// other and nothing between. Who was told null of a register was told nothing.
+/// Several registers, accessed atomically by a `txn`: a sequence of `["read", key, value]` and `["write", key, value]`
+/// steps. A read that returns null is ignored.
 pub struct MultiRegister;
 
-/// A step of a transaction: of which register, and what was read or is written.
+/// A step of a transaction: the register's key, and the value read or written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
-    /// This was read.
     Read(EcoString, Value),
-    /// This is written.
     Write(EcoString, Value),
 }
 

@@ -1,4 +1,4 @@
-//! Objects that hold little: a mutex, a decision, a sum.
+//! Objects with a small state: mutex, consensus and counter.
 
 use serde_json::Value;
 
@@ -6,13 +6,13 @@ use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{shown, unknown, whole};
 use crate::value::Numerals;
 
-/// `acquire`, which waits until it is free, and `release`, by anybody.
+/// A lock: `acquire` waits until it is free, and any client may `release` it.
 pub struct Mutex;
 
 impl Sequential for Mutex {
-    /// Whether it is held.
+    /// Whether the mutex is held.
     type State = bool;
-    /// Whether it is held afterwards; before, it was not so.
+    /// `true` for `acquire`, `false` for `release`.
     type Call = bool;
 
     fn begin(&self, initial: Option<&Value>) -> Result<bool, String> {
@@ -41,13 +41,13 @@ impl Sequential for Mutex {
     }
 }
 
-/// `propose` of a value, which returns the one that was chosen: the first that was proposed.
+/// A consensus object: every `propose` returns the first value that was proposed.
 pub struct Consensus;
 
 impl Sequential for Consensus {
-    /// What is chosen.
+    /// The chosen value.
     type State = Option<Value>;
-    /// What is proposed, and what was returned if that is known.
+    /// The proposed value, and the result if it is known.
     type Call = (Value, Option<Value>);
 
     fn begin(&self, initial: Option<&Value>) -> Result<Option<Value>, String> {
@@ -77,15 +77,12 @@ impl Sequential for Consensus {
     }
 }
 
-/// `add` of whole numbers, `read` of their sum. A number may be written as a text.
+/// A counter: `add` takes an integer, and `read` returns the sum. Numbers may be given as strings.
 pub struct Counter;
 
-/// A call of a counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Sum {
-    /// This is added.
     Add(i128),
-    /// This was the sum.
     Read(i128),
 }
 
@@ -116,7 +113,7 @@ impl Sequential for Counter {
 
     fn apply(&self, state: &i128, call: &Sum) -> Option<i128> {
         match call {
-            // Fewer than 2^64 numbers of 64 bits cannot overflow it.
+            // Fewer than 2^64 additions of 64-bit numbers cannot overflow the sum.
             Sum::Add(added) => Some(state.wrapping_add(*added)),
             Sum::Read(result) => (result == state).then_some(*state),
         }
@@ -130,7 +127,7 @@ impl Sequential for Counter {
     }
 }
 
-/// A [`Counter`] that returns its sum as its clients wrote what they added: as a number, or as a text.
+/// A `Counter` whose reads must have the same JSON type (number or string) as the added values.
 pub(crate) struct ExactCounter(pub Numerals);
 
 impl Sequential for ExactCounter {
@@ -143,7 +140,7 @@ impl Sequential for ExactCounter {
 
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Sum>, String> {
         match (f, answer) {
-            // No sum is so small.
+            // No sum equals `i128::MIN`, so a result of the wrong type never matches.
             ("read", Answer::Told(result)) if self.0.differ_from(result) => Ok(Some(Sum::Read(i128::MIN))),
             _ => Counter.call(f, argument, answer),
         }
