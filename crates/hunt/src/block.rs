@@ -1,8 +1,8 @@
-//! A block of runs that learn from each other.
+//! A block of runs that share coverage information.
 //!
 //! Runs come in chains. A chain begins with a freshly drawn system, or at a situation that few runs have reached. Each
-//! next run repeats the one before up to some moment, and adds faults there. By the light-cone law, the past of that moment
-//! stays as it was. So a fault can be aimed at a leader, a message or a timer that only this run has.
+//! next run repeats the one before up to some moment, and adds faults there. By the light-cone law, the past of that
+//! moment stays as it was. So a fault can be aimed at a leader, a message or a timer that only this run has.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -20,35 +20,31 @@ use crate::trial::{Finding, Scope, Trial};
 /// The number of runs in a block. Blocks share nothing.
 pub const BLOCK: u64 = 2_000;
 
-/// A chain does not go on from a later event than this: long runs cost more than they find.
+/// Chains continue only from a run's first `LAST_EVENT` events: long runs cost more than they find.
 const LAST_EVENT: usize = 1_200;
 
-/// A block begins with so many runs that have few faults, because their failures shrink well. Then storms are mixed in.
+/// The number of runs at the start of a block that have no fault storms. Failures with few faults shrink better.
 const CALM_RUNS: u64 = 200;
 
-/// This percentage of runs get a second ending, with a fault that lasts.
+/// The percentage of runs that are repeated with a permanent fault.
 const LASTING: u64 = 8;
 
-/// A situation keeps runs of so many systems.
+/// The maximum number of systems for which a situation keeps a run.
 const SYSTEMS: usize = 4;
 
-/// A run replaces another of its system unless it reaches their situation more than this much later.
+/// A run replaces the kept run of the same system if it reaches the situation at most this much later.
 const LATER: Ns = Ns::ms(30);
 
-/// Counts of a hunt's runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tally {
-    /// The runs.
     pub runs: u64,
-    /// Their events.
     pub events: u64,
-    /// The runs that could not be judged whole, by reason.
+    /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
 }
 
 impl Tally {
-    /// Adds the counts of other runs.
     pub fn add(&mut self, other: &Tally) {
         self.runs += other.runs;
         self.events += other.events;
@@ -58,7 +54,6 @@ impl Tally {
     }
 }
 
-/// A run from which a chain can go on.
 #[derive(Clone)]
 struct Link {
     trial: Rc<Trial>,
@@ -66,26 +61,24 @@ struct Link {
     mix: Mix,
     /// The next faults come after this time.
     from: Ns,
-    /// The situation at that time, if the chain begins there.
+    /// The situation at `from`, if the chain begins there.
     situation: Option<Situation>,
 }
 
 impl Link {
-    /// Whether the attempt to mislead at its situation has many choices. Then runs that only pass by do not make it less rare, and
-    /// a chain tries it several times.
+    /// Whether the attack on this situation has many random choices. If so, a chain tries it several times, and runs
+    /// that merely reach the situation do not count as visits.
     fn needs_many_tries(&self) -> bool {
         matches!(self.situation, Some(Situation::Rejoined(_) | Situation::TwoLeaders(_)))
     }
 }
 
-/// How a drawn run fits into its chain.
 struct Plan {
     mix: Mix,
-    /// When its first and its last added fault begin.
+    /// The start times of the first and the last added fault.
     times: [Ns; 2],
-    /// How many more runs its chain has.
     left: u64,
-    /// Whether it only prepares a stale answer, which the next run is to ask for.
+    /// Whether this run only sets up a stale read, which the next run then attempts.
     is_prepared: bool,
     /// The link from which the next run tries again.
     again: Option<Link>,
@@ -96,7 +89,7 @@ struct Plan {
 struct Reached {
     /// For each of a few systems, the run that reached it soonest. Such a run is quick to repeat, and has few faults in the way.
     links: Vec<Link>,
-    /// How many runs reached it, or began there.
+    /// The number of runs that reached this situation or started from it.
     visits: u64,
 }
 
@@ -128,7 +121,6 @@ impl Block {
         Block { hunt, first_seed, tally: Tally::default(), reached: BTreeMap::new(), chain: None }
     }
 
-    /// The runs so far. The block is over after [`BLOCK`] of them.
     pub fn tally(&self) -> &Tally {
         &self.tally
     }
@@ -158,7 +150,8 @@ impl Block {
         finding
     }
 
-    /// Judges service during faults, on a second ending of some runs. No chain goes on from there, because the fault never ends.
+    /// Sometimes repeats `parent` with a permanent fault, to check service during faults. No chain continues from such
+    /// a run, because the fault never ends.
     fn try_lasting_fault(&mut self, parent: &Trial, dice: &mut Dice) -> Option<Finding> {
         let scope = Scope { only: Some(Guarantee::ServiceDuringFaults), ..self.hunt.scope };
         let is_wanted =
@@ -172,7 +165,6 @@ impl Block {
         Some(Finding { scenario: trial.scenario, failure: judgement.failure? })
     }
 
-    /// The next run of the present chain, or the first of another.
     fn draw(&mut self, seed: u64, dice: &mut Dice) -> (Scenario, Plan) {
         let may_storm = self.chain.is_none() && !self.hunt.is_sparing && self.tally.runs >= CALM_RUNS;
         let is_storm = may_storm && dice.percent(25);
@@ -196,7 +188,7 @@ impl Block {
         (scenario, Plan { mix, times, left: left - 1, is_prepared, again })
     }
 
-    /// Notes the situations of a run that did not fail, and how its chain goes on.
+    /// Records the situations that a passing run reached, and decides how its chain continues.
     fn learn(&mut self, trial: Trial, plan: Plan, dice: &mut Dice) {
         let Plan { mix, times: [first, last], left, is_prepared, again } = plan;
         let mut moments = Moments::of(&*trial.session, first);
@@ -223,9 +215,10 @@ impl Block {
         };
     }
 
-    /// A chain that begins at a situation; the fewer visits it has had, the likelier. `None`: draw a fresh system instead.
+    /// Starts a chain at a known situation, favouring rarely visited ones. `None` means that the caller should draw a
+    /// fresh system.
     fn rare_situation(&mut self, dice: &mut Dice) -> Option<(Link, u64)> {
-        // A young block knows too few systems to tell what is rare.
+        // Early in a block, too few systems are known to tell which situations are rare.
         if !dice.percent((self.tally.runs / 4).min(85)) {
             return None;
         }

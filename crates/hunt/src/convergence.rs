@@ -1,4 +1,4 @@
-//! Judges convergence: once faults and calls are over, all servers show the same.
+//! Judges convergence: once faults and calls are over, all servers show the same state.
 //!
 //! A protocol promises it as the model `convergence of FIELD`, with a field of its servers' view.
 
@@ -13,7 +13,7 @@ use crate::coverage::servers;
 use crate::service::{GRACE, is_healed};
 use crate::trial::Evidence;
 
-/// The field on which servers converge, if that is what the guarantee says.
+/// Extracts `FIELD` from the guarantee `convergence of FIELD`.
 pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
     match guarantee {
         Guarantee::Model(name) => name.strip_prefix("convergence of "),

@@ -1,4 +1,5 @@
-//! What a run reaches: combinations of role, epoch and message, and the moments at which a fault might matter.
+//! Coverage of a run: the combinations of role, epoch and message that it reaches, and the moments at which a fault
+//! might matter.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -13,51 +14,51 @@ use lightcone_sim::trace::{Cause, EventKind, Trace};
 /// Logs are compared up to this entry.
 const LONGEST_LOG: u64 = 150;
 
-/// What counts as many messages of one kind.
+/// The message count above which `Situation::Reelected` sets `are_many`.
 const MANY: u32 = 24;
 
-/// What counts as a moment ago.
+/// The window within which a message counts as recent.
 const A_MOMENT: Ns = Ns::ms(100);
 
 /// A situation, without the names and numbers that differ from run to run. Epochs count only as older, equal or newer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Situation {
-    /// A message arrives.
     Receipt {
-        /// The sender's epoch when it sent, against the receiver's.
+        /// The sender's epoch at send time, compared with the receiver's.
         epoch: Option<Ordering>,
         /// Whether the receiver has changed its role or epoch since the message was sent.
         is_outdated: bool,
-        /// Whether the sender led when it sent, and leads again in a later epoch.
+        /// Whether the sender was leader at send time, and is leader again in a later epoch.
         is_from_last_reign: bool,
         is_answered: bool,
         kind: &'static str,
         /// The receiver's role before and after.
         roles: [&'static str; 2],
     },
-    /// A server begins to lead, and this is how the log of another one compares with its own.
+    /// A new leader's log, compared with another server's.
     Logs {
-        /// Whether the two differ in an entry that both have.
+        /// Whether the logs differ at an index that both have.
         have_diverged: bool,
-        /// The other's last epoch and length, against the leader's.
+        /// The other log's last epoch compared with the leader's. Likewise for `length`.
         last_epoch: Ordering,
         length: Ordering,
     },
     /// A server leads for a second time, so that its old messages of this kind could be taken for current ones.
     Reelected {
         kind: &'static str,
-        /// Whether it has sent many of them, so that the numbers in them are ahead of those that it begins with.
+        /// Whether the server has sent many such messages, so that their numbers are ahead of those in its new epoch.
         are_many: bool,
     },
-    /// A server begins to lead, although another one led a moment ago, and has sent messages of this kind.
+    /// A server becomes leader while the old leader has recently heard from a peer. Holds a message kind that the old
+    /// leader has sent.
     Overtaken(&'static str),
-    /// A message of this kind makes a server leave the role in which it has restarted.
+    /// A restarted server leaves its initial role on receiving a message of this kind.
     Rejoined(&'static str),
-    /// Among so many servers, one begins to lead while a deposed one leads on, and the protocol has rare operations.
+    /// A new and a deposed leader coexist, in a protocol with rare operations. Holds the number of servers.
     TwoLeaders(u16),
     /// A server begins to lead, or a client is answered, while a server of an older epoch still leads.
     Rivals {
-        /// Whether another server is still in that older epoch.
+        /// Whether another server is still in the deposed leader's epoch.
         has_followers: bool,
         /// Whether the deposed leader heard from another server only a moment ago, so that a lease could still hold.
         is_recent: bool,
@@ -67,14 +68,12 @@ pub(crate) enum Situation {
     },
 }
 
-/// An event and its time.
 pub(crate) type Moment = (Ns, EventId);
 
-/// The events of a run, sorted by why a fault might be aimed at them. Each list is in order of time.
+/// The events of a run, grouped by why a fault might be aimed at them. Each list is in order of time.
 #[derive(Default)]
 pub(crate) struct Moments {
     pub all: Vec<Moment>,
-    /// A server began to lead.
     pub leads: Vec<Moment>,
     /// A server changed its role or epoch.
     pub changes: Vec<Moment>,
@@ -84,14 +83,14 @@ pub(crate) struct Moments {
     pub rivals: Vec<Moment>,
     /// A server left the role in which it had restarted.
     pub rejoins: Vec<Moment>,
-    /// A message arrived, by its kind. A draw by kind finds the rare ones.
+    /// Message arrivals, grouped by kind so that rare kinds are drawn as often as common ones.
     pub receipts: BTreeMap<&'static str, Vec<Moment>>,
-    /// The situations of the part of the run that is its own, each with its first moment.
+    /// The situations reached after this run diverged from its parent, each with its first moment.
     pub situations: BTreeMap<Situation, Moment>,
 }
 
 impl Moments {
-    /// The moments of a run, and its situations from a time on.
+    /// Collects all moments of a run, and the situations at or after `from`.
     pub fn of(session: &dyn Session, from: Ns) -> Moments {
         let trace = session.trace();
         let (mut moments, mut sent_by_kind) = (Moments::default(), SentByKind::new());
@@ -159,7 +158,7 @@ impl Moments {
         moments
     }
 
-    /// Whether a client is answered from a time on, while a deposed leader leads on.
+    /// Whether a client is answered at or after `from` while a deposed leader still acts as leader.
     pub fn has_rival_answer(&self, from: Ns) -> bool {
         self.rivals.iter().any(|&(at, event)| at >= from && event.node.is_client())
     }
@@ -177,7 +176,7 @@ pub(crate) fn servers(trace: &Trace) -> impl Iterator<Item = NodeId> + use<> {
     (0..trace.nodes().servers).map(NodeId::server)
 }
 
-/// The clients that wait for no answer at a time.
+/// Returns the clients with no call in flight at `at`.
 pub(crate) fn idle_clients(trace: &Trace, at: Ns) -> Vec<NodeId> {
     let is_idle = |&client: &NodeId| {
         let now = trace.node_count_until(client, Key::end_of(at));
@@ -188,7 +187,7 @@ pub(crate) fn idle_clients(trace: &Trace, at: Ns) -> Vec<NodeId> {
     (0..trace.nodes().clients).map(NodeId::client).filter(is_idle).collect()
 }
 
-/// Whether the node's status at this event is its second since it was down, and has another role than the first.
+/// Whether the node's latest status change is its first since restarting, and changed its role.
 fn has_rejoined(trace: &Trace, event: EventId) -> bool {
     let statuses = trace.lane(event.node).map_or(&[][..], |lane| &lane.statuses);
     let so_far = &statuses[..statuses.partition_point(|&(from, _)| from <= event.index)];
@@ -237,7 +236,7 @@ fn logs(session: &dyn Session, leader: NodeId, now: Key) -> Vec<Situation> {
     let log =
         |node| session.log(node, now, 0, LONGEST_LOG).filter(|log| log.shared.is_some()).map(|log| log.items);
     let Some(mut own) = log(leader) else { return Vec::new() };
-    // What the leader has added in this very step says nothing about its election.
+    // Ignore entries of the new epoch: they played no part in the election.
     let present = epoch(session.trace().status(leader, now));
     own.retain(|item| item.epoch != present);
     let last = |log: &[LogItem]| log.last().map_or((0, None), |item| (item.index, item.epoch));
@@ -253,7 +252,6 @@ fn logs(session: &dyn Session, leader: NodeId, now: Key) -> Vec<Situation> {
     servers(session.trace()).filter(|&node| node != leader).filter_map(log).map(compare).collect()
 }
 
-/// The messages of one kind that a node has sent.
 #[derive(Clone, Copy)]
 struct Sent {
     /// The index of the event that sent the first one.
@@ -261,7 +259,6 @@ struct Sent {
     count: u32,
 }
 
-/// By sender and kind.
 type SentByKind = BTreeMap<(NodeId, &'static str), Sent>;
 
 fn rivals(
@@ -296,7 +293,7 @@ fn kinds_sent(sent_by_kind: &SentByKind, node: NodeId) -> impl Iterator<Item = (
         .map(|(&(_, kind), &sent)| (kind, sent))
 }
 
-/// Whether a server heard from another one a moment ago.
+/// Whether `node` recently received a message from a server.
 fn is_in_touch(trace: &Trace, node: NodeId, now: Key) -> bool {
     let events =
         trace.lane(node).map_or(&[][..], |lane| &lane.events[..trace.node_count_until(node, now) as usize]);

@@ -11,17 +11,16 @@ impl Dice {
         Dice(SplitMix64::seed_from_u64(seed))
     }
 
-    /// A number from `least` to `most`.
     pub fn between(&mut self, least: u64, most: u64) -> u64 {
         self.0.random_range(least..=most.max(least))
     }
 
-    /// A place in a list of this length.
+    /// Returns a random index below `length`, or 0 if `length` is 0.
     pub fn place(&mut self, length: usize) -> usize {
         self.between(0, (length as u64).saturating_sub(1)) as usize
     }
 
-    /// True in so many of a hundred cases.
+    /// Returns true with a probability of `share` percent.
     pub fn percent(&mut self, share: u64) -> bool {
         self.between(1, 100) <= share
     }
@@ -34,12 +33,11 @@ impl Dice {
         items[self.place(N)]
     }
 
-    /// Whole milliseconds from `least` to `most`.
     pub fn ms(&mut self, least: u64, most: u64) -> Ns {
         Ns::ms(self.between(least, most))
     }
 
-    /// A number no further from zero than this.
+    /// Returns a number in `-most..=most`.
     pub fn around_zero(&mut self, most: u64) -> i64 {
         self.between(0, 2 * most) as i64 - most as i64
     }

@@ -1,4 +1,4 @@
-//! Judges the clients' history on a consistency model.
+//! Checks the clients' history against a consistency model.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +13,11 @@ use serde_json::Value;
 
 use crate::trial::Evidence;
 
-/// A history that needs more steps than this costs as much as a hundred runs.
+/// The checker's step budget, which costs about as much as a hundred runs.
 const STEPS: u64 = 100_000;
 
-/// How the history up to a time violates a model, if it does. The error says why the checker cannot tell.
+/// Checks the history up to `until` against `model`. Returns evidence of a violation, if any, or an error if the
+/// checker cannot decide.
 pub(crate) fn violation(session: &dyn Session, model: &str, until: Ns) -> Result<Option<Evidence>, String> {
     let RunHistory { mut history, ids, .. } = runs::history_of(session, Key::end_of(until));
     split_at_restarts(&mut history, &ids, session.trace());
@@ -72,7 +73,7 @@ fn split_at_restarts(history: &mut History, ids: &[OpId], trace: &Trace) {
     }
 }
 
-/// For each key, the same transactions with their steps on that key alone.
+/// Splits a history into one per key, keeping only that key's steps in each transaction.
 fn by_key(history: &History) -> Vec<History> {
     let steps = history.operations.iter().filter_map(|op| op.asked.as_array()).flatten();
     let keys: BTreeSet<&str> = steps.filter_map(|step| step[1].as_str()).collect();

@@ -1,4 +1,4 @@
-//! What to hunt: a scenario, and what the hunter may change in it.
+//! The configuration of a hunt: a scenario, and the parts of it that may vary.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
@@ -15,22 +15,21 @@ use crate::trial::{Finding, Scope};
 /// The parts of a scenario that all runs of a hunt keep. The hunter draws the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FixedParts {
-    /// Parameters, by name.
     pub params: Vec<String>,
-    /// The number of servers.
+    /// Whether the number of servers is fixed.
     pub nodes: bool,
-    /// The clients and their calls.
+    /// Whether the clients and their calls are fixed.
     pub workload: bool,
 }
 
 impl FixedParts {
-    /// All that a scenario file states. If nobody calls in it, the hunter adds clients that do.
+    /// Fixes the scenario's parameters, size and workload. If it has no calls, the hunter may add clients.
     pub fn all(scenario: &Scenario) -> FixedParts {
         let has_calls = !scenario.workload.ops.is_empty() || scenario.script.iter().any(script::is_call);
         FixedParts { params: scenario.params.keys().cloned().collect(), nodes: true, workload: has_calls }
     }
 
-    /// The parts in which a scenario differs from its protocol's usual one.
+    /// Fixes the parts that differ from the protocol's default scenario.
     pub fn changed(entry: &ProtocolEntry, scenario: &Scenario) -> FixedParts {
         let (usual, defaults) = ((entry.scenario)(Some(scenario.nodes)), (entry.default_params)());
         let changed = scenario
@@ -45,7 +44,6 @@ impl FixedParts {
     }
 }
 
-/// A scenario whose variations are to be tried.
 #[derive(Clone, Debug)]
 pub struct Hunt {
     pub(crate) entry: ProtocolEntry,
@@ -53,11 +51,10 @@ pub struct Hunt {
     pub(crate) fixed: FixedParts,
     pub(crate) promises: Promises,
     pub(crate) scope: Scope,
-    /// Whether a person has written the script or the workload. Then runs keep them.
+    /// Whether the user supplied the script or the workload. If so, runs build on them.
     pub(crate) is_own: bool,
-    /// Whether runs do without storms and without chance in the network.
+    /// Whether to avoid storms and random loss, duplication and reordering.
     pub(crate) is_sparing: bool,
-    /// Whether the clocks of clients jump too, and not only those of servers.
     pub(crate) sets_client_clocks: bool,
 }
 
@@ -99,29 +96,27 @@ impl Hunt {
         })
     }
 
-    /// With `true`, the hunt uses all kinds of faults, and also judges what is not promised.
+    /// With `true`, the hunt uses all kinds of faults, and also checks guarantees that are not promised.
     pub fn beyond(self, is_beyond: bool) -> Hunt {
         Hunt { scope: Scope { is_beyond, ..self.scope }, ..self }
     }
 
-    /// Looks for a failure of this guarantee alone.
     pub fn only(self, guarantee: Guarantee) -> Hunt {
         Hunt { scope: Scope { only: Some(guarantee), ..self.scope }, ..self }
     }
 
-    /// What the protocol promises with the scenario's parameters.
     pub fn promises(&self) -> &Promises {
         &self.promises
     }
 
-    /// The scenario's own faults that no promise tolerates. Runs leave them out, unless the hunt goes beyond.
+    /// Returns the scenario's own faults that no promise tolerates. Runs omit them unless `beyond` is set.
     pub fn left_out(&self) -> Hazards {
         let tolerated = self.promises.list.iter().filter_map(|promise| promise.under);
         let beyond = tolerated.fold(self.promises.hazards(&self.scenario), Hazards::beyond);
         if self.scope.is_beyond || !self.is_own { Hazards::NONE } else { beyond }
     }
 
-    /// The block with this number, counted from 0. Its seeds begin [`BLOCK`] times that number after the scenario's.
+    /// Creates block `number`, counted from 0. Its first seed is the scenario's plus `number` × [`BLOCK`].
     pub fn block(&self, number: u64) -> Block {
         Block::new(self.clone(), self.scenario.seed.wrapping_add(number.wrapping_mul(BLOCK)))
     }
@@ -143,12 +138,11 @@ impl Hunt {
         )
     }
 
-    /// Begins to shrink what this hunt has found.
     pub fn shrinker(&self, finding: Finding) -> Shrinker {
         Shrinker::new(self.clone(), finding)
     }
 
-    /// Shrinks what this hunt has found, to the end.
+    /// Runs the shrinker to completion.
     pub fn shrink(&self, finding: Finding) -> Finding {
         let mut shrinker = self.shrinker(finding);
         while shrinker.step() {}

@@ -1,17 +1,17 @@
-//! Tries to break a protocol: runs many hostile variations of a scenario, judges each on what the protocol promises, and
-//! shrinks the first failure to a short story.
+//! A fuzzer for protocols: runs many hostile variations of a scenario, checks each against the protocol's promises, and
+//! shrinks the first failure to a short story. Read `hunt.rs` first, and then `block.rs` for the main loop.
 //!
 //! | step | where |
 //! |---|---|
-//! | what to hunt | [`Hunt`] |
-//! | draw a system, then add faults at moments of its run | `draw` |
-//! | go on from runs that reached something new | [`Block`], `coverage` |
-//! | judge invariants, clients' history, convergence, and service during and after faults | [`judge`] |
-//! | remove all that the failure does not need | [`Shrinker`] |
-//! | tell it | [`story`] |
+//! | configure the hunt | [`Hunt`] |
+//! | generate a system, then add faults at moments of its run | `draw` |
+//! | continue from runs that reached a rare situation | [`Block`], `coverage` |
+//! | check invariants, clients' history, convergence, and service during and after faults | [`judge`] |
+//! | minimize the failing scenario | [`Shrinker`] |
+//! | describe the failure | `story` |
 //!
-//! [`Block`] and [`Shrinker`] work one run at a time, so that a page stays responsive. [`Hunt::search`] spreads blocks over
-//! threads. The hunter knows no protocol and no variant: it reads roles, epochs and kinds of messages from the run.
+//! [`Block`] and [`Shrinker`] work one run at a time, so that a page stays responsive. [`Hunt::search`] spreads blocks
+//! over threads. The hunter has no protocol-specific code: it reads roles, epochs and message kinds from the run.
 //!
 //! Each run has its own mix of faults (Groce et al., *Swarm Testing*, ISSTA 2012).
 

@@ -9,7 +9,6 @@ use lightcone_sim::trace::Trace;
 
 use crate::coverage::servers;
 
-/// The groups of servers, and how many of each make a quorum.
 pub(crate) fn groups(trace: &Trace, promises: &Promises) -> (Vec<Vec<NodeId>>, usize) {
     let count = trace.nodes().servers;
     let (needed, group) = promises.quorum.unwrap_or((count / 2 + 1, count));

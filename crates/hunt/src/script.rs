@@ -9,13 +9,13 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// The copy that the network makes by chance has this number. One that an entry makes has the entry's id beyond it.
+/// The copy number of a random network duplicate. A scripted duplicate has this number plus its entry's id.
 const CHANCE_COPY: u32 = 2;
 
-/// The entries of one fault in order of time: a crash and its restart, or all that is done to one message.
+/// The script entries of one fault, in time order: for example a crash and its restart, or all actions on one message.
 pub(crate) type Fault<'a> = Vec<&'a Entry>;
 
-/// What an entry does to something that lasts.
+/// The target of a lasting fault, used to pair its start with its end.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
     Down(NodeId),
@@ -61,7 +61,7 @@ pub(crate) fn faults(scenario: &Scenario) -> Vec<Fault<'_>> {
     let mut entries: Vec<&Entry> = scenario.script.iter().filter(|entry| !is_call(entry)).collect();
     entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     let mut faults: Vec<Fault<'_>> = Vec::new();
-    // The places of the faults that have not ended, oldest first.
+    // Indices into `faults` of those that have not ended, oldest first.
     let mut open: BTreeMap<Subject, Vec<usize>> = BTreeMap::new();
     for entry in entries {
         let Some((subject, is_end)) = subject(entry) else {
@@ -89,7 +89,7 @@ pub fn count_faults(scenario: &Scenario) -> usize {
     faults(scenario).len()
 }
 
-/// The time at which an entry ends by itself, if it can.
+/// Returns the `until` field of a cut, a partition or a Byzantine fault.
 pub(crate) fn end_of(action: &mut Action) -> Option<&mut Option<Ns>> {
     match action {
         Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } => {
@@ -99,7 +99,7 @@ pub(crate) fn end_of(action: &mut Action) -> Option<&mut Option<Ns>> {
     }
 }
 
-/// When the script's last fault begins or ends.
+/// Returns the last time at which a scripted fault begins or ends.
 pub(crate) fn last_fault(scenario: &Scenario) -> Ns {
     let end = |entry: &Entry| match entry.action {
         Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } => {
@@ -111,7 +111,7 @@ pub(crate) fn last_fault(scenario: &Scenario) -> Ns {
     scenario.script.iter().filter(is_fault).map(end).max().unwrap_or_default()
 }
 
-/// Whether each fault that lasts has an end. Crashes and cuts are left to the trace, which shows whether they are over.
+/// Whether every lasting fault has an end. Ignores crashes and cuts, which callers check in the trace.
 pub(crate) fn do_all_faults_end(scenario: &Scenario) -> bool {
     let ends = |last: &Entry| match subject(last) {
         Some((Subject::Down(_), _)) => true,
@@ -122,7 +122,6 @@ pub(crate) fn do_all_faults_end(scenario: &Scenario) -> bool {
         && faults(scenario).iter().filter_map(|fault| fault.last()).all(|last| ends(last))
 }
 
-/// The message that an entry names.
 pub(crate) fn message_of(entry: &Entry) -> Option<MsgId> {
     match entry.action.target() {
         Target::Message(message) | Target::Copy(message) => Some(message),
@@ -161,15 +160,14 @@ impl<'a> Writer<'a> {
         self.push(arrives.max(sent + Ns(2)), Action::Deliver { message });
     }
 
-    /// The message arrives as it would, and once more at this time.
     pub fn repeat(&mut self, message: MsgId, sent: Ns, arrives: Ns) {
         let entry = self.push(sent + Ns(1), Action::Duplicate { message });
         self.delay(copy_of(message, entry), sent + Ns(1), arrives);
     }
 }
 
-/// The same run on a network that loses, copies and holds back nothing by chance: the script does it, for all messages that are
-/// sent up to a time.
+/// Turns off random loss, duplication and reordering, and adds script entries that reproduce them for messages sent up
+/// to `until`.
 pub(crate) fn pin_chance(session: &dyn Session, scenario: &Scenario, until: Ns) -> Scenario {
     let mut pinned = scenario.clone();
     let network = &mut pinned.network;

@@ -8,7 +8,6 @@ use crate::block::{BLOCK, Tally};
 use crate::hunt::Hunt;
 use crate::trial::Finding;
 
-/// What came of a hunt.
 #[derive(Clone, Debug, Default)]
 pub struct HuntResult {
     /// The runs up to the first failure, or all of them.
@@ -17,7 +16,6 @@ pub struct HuntResult {
     pub finding: Option<Finding>,
 }
 
-/// What the threads share.
 struct Shared {
     next_block: AtomicU64,
     /// The lowest block with a failure so far. Later blocks are given up.
@@ -27,8 +25,9 @@ struct Shared {
 }
 
 impl Hunt {
-    /// Tries so many runs, and stops at the first failure. After each run on the calling thread, `goes_on` gets the number of
-    /// runs so far, and can stop the hunt. Unless it does, the outcome does not depend on `threads`.
+    /// Tries up to `runs` runs, and stops at the first failure. After each run on the calling thread, `goes_on` gets
+    /// the number of runs so far, and can return false to cancel. Unless cancelled, the result does not depend on
+    /// `threads`.
     pub fn search(&self, runs: u64, threads: usize, goes_on: &mut dyn FnMut(u64) -> bool) -> HuntResult {
         let shared = Shared {
             next_block: AtomicU64::new(0),
@@ -55,7 +54,6 @@ impl Hunt {
         all
     }
 
-    /// Takes one block after another.
     fn work(
         &self,
         runs: u64,

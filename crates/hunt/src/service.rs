@@ -12,10 +12,10 @@ use lightcone_sim::trace::{EventKind, OpRecord, Trace};
 use crate::trial::Evidence;
 use crate::{quorum, script};
 
-/// A healed system has so long to serve each client.
+/// The time within which a healed system must serve each client.
 pub(crate) const GRACE: Ns = Ns::s(10);
 
-/// A client counts as calling at a time if a call of its is open then, or was made at most so long before.
+/// A client counts as active if it has a call open, or began one within this time.
 const RECENT: Ns = Ns::s(2);
 
 /// A client that has called throughout the last [`GRACE`] of a run, on a healed system, and was not served.
@@ -41,7 +41,7 @@ pub(crate) fn violation_during_faults(
 ) -> Option<Evidence> {
     let trace = session.trace();
     let from = Ns(scenario.until.0.checked_sub(quorum_grace(scenario).0)?);
-    // After a change of members, the declared quorum may be none.
+    // Removing a server may invalidate the declared quorum size.
     let changes_members =
         || trace.ops().filter_map(|call| session.op(call.id)).any(|(op, _)| op.contains("remove-server "));
     if !is_steady(trace, scenario, promises, from)
@@ -85,7 +85,7 @@ fn unserved(
     Some((scenario.named_of_all(text), until, None))
 }
 
-/// Whether each client has been served since a time, or has nothing more to call.
+/// Whether every client has been served after `since`, or is idle.
 pub(crate) fn are_all_served(session: &dyn Session, since: Ns) -> bool {
     let trace = session.trace();
     let is_idle = |client| {
@@ -101,7 +101,7 @@ pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises,
         && (0..scenario.nodes).all(|server| trace.status(NodeId::server(server), Key::end_of(from)).is_some())
 }
 
-/// Whether no fault begins or ends after this time, and only crashes and cuts last.
+/// Whether no fault begins or ends after `from`, and the only faults still active are crashes and cuts.
 fn is_steady(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
     // A crash inside a step can come later than its entry says.
     let is_steady = |node: NodeId| {
@@ -132,8 +132,8 @@ fn calls(trace: &Trace, client: NodeId) -> impl DoubleEndedIterator<Item = (&OpR
         .filter_map(move |op| Some((op, at(op.invoked)?, op.returned.and_then(at))))
 }
 
-/// Whether a call has succeeded after a time. An atomic commit also succeeds by an abort. So does a transaction that loses to
-/// those of other clients: no protocol here promises fairness.
+/// Whether one of the client's calls has succeeded after `since`. An abort counts for an atomic commit. It also counts
+/// for a transaction if other writes succeed, since no protocol here promises fairness.
 fn is_served(session: &dyn Session, client: NodeId, since: Ns) -> bool {
     let answers = |client| {
         let late = calls(session.trace(), client)

@@ -1,4 +1,4 @@
-//! Tells a failing run in words: its faults, its leaders, and what clients called and were told.
+//! Describes a failing run in words: its faults, its leaders, and the clients' calls and results.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::protocol::Weight;
@@ -9,15 +9,12 @@ use lightcone_sim::time::Ns;
 use crate::script::{self, Fault};
 use crate::trial::Failure;
 
-/// One line of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Line {
-    /// When it happens.
     pub at: Ns,
-    /// What happens, in a sentence.
     pub text: String,
-    /// Whether it is a fault, or the end of one.
+    /// Whether the line describes the start or end of a fault.
     pub is_fault: bool,
 }
 
@@ -27,7 +24,7 @@ pub fn system(scenario: &Scenario) -> String {
     let mut text =
         format!("{} and {}", count(scenario.nodes, "server"), count(scenario.workload.clients, "client"));
     for (place, (key, value)) in scenario.params.iter().enumerate() {
-        // Parameters of a millisecond or more are times.
+        // Assume that a value of 1,000,000 or more is a time in nanoseconds.
         let time = value
             .as_u64()
             .map(Ns)
@@ -55,7 +52,7 @@ pub fn system(scenario: &Scenario) -> String {
     scenario.named_of_all(text)
 }
 
-/// What happens in a computed run up to its failure, in order.
+/// Describes a computed run up to its failure, in time order.
 pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let (trace, words) = (session.trace(), Names(session));
     let mut lines: Vec<Line> = Vec::new();
@@ -102,11 +99,10 @@ pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     lines
 }
 
-/// What things are called in a story.
 struct Names<'a>(&'a dyn Session);
 
 impl Names<'_> {
-    /// A message that is held and delivered is told as one that is late.
+    /// Describes a fault. A hold and its delivery are merged into one line.
     fn fault(&self, fault: &Fault<'_>) -> Vec<(Ns, String)> {
         let actions: Vec<&Action> = fault.iter().map(|entry| &entry.action).collect();
         match actions[..] {

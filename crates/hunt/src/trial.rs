@@ -10,31 +10,27 @@ use lightcone_sim::validate::{BadScenario, MAX_UNTIL};
 use crate::hunt::Hunt;
 use crate::{convergence, history, script, service};
 
-/// A run is given up after so many events.
 const MOST_EVENTS: u64 = 200_000;
 
 /// A run is computed in slices of this length, so that it can end soon after a failure.
 const SLICE: Ns = Ns::ms(100);
 
-/// How long a run goes on after its last fault, at least.
+/// The minimum time that a run continues after its last fault.
 const AFTERMATH: Ns = Ns::ms(300);
 
-/// How long clients wait on a network that still loses messages, before the run is repeated with that network healed.
+/// The time that clients wait on a lossy network before the run is repeated with the network healed.
 const PATIENCE: Ns = Ns::s(2);
 
 /// A guarantee that a run has broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Failure {
-    /// The guarantee: one invariant, a model, or service.
     pub guarantee: Guarantee,
-    /// What happened, in a sentence.
     pub text: String,
-    /// When the failure shows.
     pub at: Ns,
-    /// The event at which it shows, if there is one.
     pub event: Option<EventId>,
-    /// The run's faults that the guarantee does not tolerate. `None`: it is not promised with these parameters at all.
+    /// The run's faults that the guarantee does not tolerate. `None` if the guarantee is not promised with these
+    /// parameters at all.
     pub beyond: Option<Hazards>,
 }
 
@@ -44,13 +40,14 @@ impl Failure {
         self.beyond == Some(Hazards::NONE)
     }
 
-    /// Whether the clients' history shows it. An invariant and convergence are judged on the servers' state.
+    /// Whether the failure shows in the clients' history, rather than in the servers' state.
     pub fn is_of_clients(&self) -> bool {
         matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service | Guarantee::ServiceDuringFaults)
             && convergence::field(self.guarantee).is_none()
     }
 
-    /// The assumption that the run broke, in a sentence. `None`: it broke none, so the protocol is wrong.
+    /// Describes the protocol's assumption that the run broke. `None` means that it broke none, so the failure is a
+    /// bug.
     pub fn excuse(&self) -> Option<String> {
         let guarantee = self.guarantee;
         match self.beyond {
@@ -63,37 +60,30 @@ impl Failure {
     }
 }
 
-/// A run that fails.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Finding {
-    /// The run.
     pub scenario: Scenario,
-    /// Its failure.
     pub failure: Failure,
 }
 
-/// The verdict on one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Judgement {
-    /// The first guarantee that it breaks.
     pub failure: Option<Failure>,
-    /// Why a guarantee could not be judged, if one could not.
+    /// The reason why a guarantee could not be judged, if any.
     pub unjudged: Option<String>,
 }
 
-/// Which guarantees of a run are judged.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scope {
-    /// Whether those count that are not promised under the run's faults.
+    /// Whether to include guarantees that are not promised under the run's faults.
     pub is_beyond: bool,
-    /// Only this one.
     pub only: Option<Guarantee>,
 }
 
-/// Judges a run that has been computed to its scenario's end. A broken promise comes first. Without one, the failure may be of
-/// a guarantee that is not promised in this run: see [`Failure::excuse`].
+/// Judges a completed run. A broken promise takes priority. If there is none, the failure may concern a guarantee that
+/// is not promised under this run's faults: see [`Failure::excuse`].
 pub fn judge(session: &dyn Session) -> Judgement {
     let Some(promises) = session.promises() else { return Judgement::default() };
     let scenario = session.scenario();
@@ -103,7 +93,6 @@ pub fn judge(session: &dyn Session) -> Judgement {
     Judgement { failure, ..within }
 }
 
-/// A run, with what is needed to judge it.
 struct Case<'a> {
     session: &'a dyn Session,
     /// The session's scenario, perhaps with an earlier end.
@@ -138,7 +127,6 @@ impl Case<'_> {
             .any(|one| one.guarantee == Guarantee::Service && self.is_judged(one.guarantee, one.under, scope))
     }
 
-    /// The field on which servers must converge, if that is judged.
     fn converging_field(&self, scope: Scope) -> Option<&'static str> {
         let mut judged =
             self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope));
@@ -173,10 +161,9 @@ impl Case<'_> {
     }
 }
 
-/// What went wrong, when, and at which event.
+/// A failure's description, time and event.
 pub(crate) type Evidence = (String, Ns, Option<EventId>);
 
-/// A run that has been played.
 pub(crate) struct Trial {
     pub session: Box<dyn Session>,
     /// The session's scenario, which ends where the run was stopped.
@@ -267,7 +254,7 @@ impl Trial {
         let (trial, judgement) =
             trial.play(scope, |trial, now| now >= least && (now >= most || !is_unsettled(trial)));
         if judgement.failure.is_none() && network != Hazards::NONE && is_unsettled(&trial) {
-            // Chance never heals. So write what it did into the script, up to the last fault.
+            // Random network faults never end. Script those up to the last fault, and rerun without the rest.
             let pinned = script::pin_chance(&*trial.session, &trial.scenario, calm);
             let rest = trial.promises.hazards_of_network(&pinned.network);
             if rest == Hazards::NONE {

@@ -1,4 +1,4 @@
-//! Changes a scenario: the lines and sweeps of charts, and the scenarios and controls of labs.
+//! Applies JSON overrides to a scenario. Used by chart lines and sweeps, and by lab scenarios and controls.
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -13,8 +13,8 @@ pub(crate) fn protocol<'a>(name: &str, registry: &'a [ProtocolEntry]) -> Result<
     registry.iter().find(|entry| entry.name == name).ok_or_else(|| format!("there is no protocol `{name}`"))
 }
 
-/// A scenario with changes, which are [merged](merge) in. `also` adds to the script, and another `protocol` starts from that
-/// protocol's default scenario.
+/// Returns `base` with `changes` [merged](merge) in. The key `also` appends to the script. A different `protocol`
+/// starts from that protocol's default scenario.
 pub fn changed(
     base: &Scenario,
     changes: &Map<String, Value>,
@@ -38,10 +38,11 @@ pub fn changed(
     fitted(whole, entry)
 }
 
-/// Keys whose value is one of several distributions or models. Another one takes its place.
+/// Keys that hold an enum, such as a distribution, and so are replaced instead of merged.
 const CHOICES: [&str; 4] = ["latency", "timing", "work", "slow_work"];
 
-/// Merges tables, and replaces all else. A table changes the items of a list that its keys name.
+/// Merges objects recursively, and replaces other values. When an object is merged into a list, its keys select items
+/// by index or name.
 pub fn merge(base: &mut Value, changes: Value) -> Result<(), String> {
     match changes {
         Value::Object(changes) if base.is_object() || base.is_array() => {
@@ -55,13 +56,13 @@ pub fn merge(base: &mut Value, changes: Value) -> Result<(), String> {
     Ok(())
 }
 
-/// The place of a list's item, by its number from 0 or by its `name`.
+/// Finds a list item by its index or its `name`.
 fn item(items: &[Value], part: &str) -> Option<usize> {
     let numbered = part.parse().ok().filter(|&place: &usize| place < items.len());
     numbered.or_else(|| items.iter().position(|item| item["name"] == part))
 }
 
-/// A field of a table, which is added if it is not there; or an item of a list.
+/// Returns a list's item or an object's field. A missing field is created.
 fn part_mut<'a>(within: &'a mut Value, part: &str) -> Result<&'a mut Value, String> {
     match within {
         Value::Array(items) => match item(items, part) {
@@ -110,8 +111,8 @@ pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) ->
     Ok(())
 }
 
-/// Reads a scenario, with what follows from its parameters ([`ProtocolEntry::fit`]). That is set first, since the script may
-/// name nodes that only the parameters bring.
+/// Parses a scenario, and derives the settings that follow from its parameters ([`ProtocolEntry::fit`]). These are
+/// derived before validation, since the script may name nodes that the parameters add.
 pub fn fitted(mut whole: Value, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let mut world = whole.as_object().cloned().unwrap_or_default();
     world.retain(|name, _| name != "script" && name != "faults");

@@ -1,4 +1,4 @@
-//! A chart as it is written: what to plot, and over what.
+//! The specification of a chart: its quantities, axes and variants.
 
 use lightcone_diagram::chart::Axis;
 use lightcone_sim::time::Ns;
@@ -7,27 +7,26 @@ use serde_json::{Map, Value};
 
 use crate::query::{By, Query, time};
 
-/// A sweep has at most so many points, and about so many steps unless it says otherwise.
+/// The maximum number of steps in a sweep's range.
 const MAX_POINTS: f64 = 200.0;
 const USUAL_STEPS: f64 = 12.0;
 
-/// What to plot. It holds no numbers: a [`Job`](crate::Job) computes them for a scenario.
+/// A chart's specification, without data. A [`Job`](crate::Job) computes the data for a scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Chart {
-    /// The heading.
     #[serde(skip_serializing_if = "is_default")]
     pub title: String,
-    /// The quantities. Without any: the median and the p99, or the latency in a histogram or a CDF.
+    /// The quantities to plot. Defaults to the median and p99, or to latency in a histogram or CDF.
     #[serde(skip_serializing_if = "is_default")]
     pub plot: Vec<Query>,
-    /// What the horizontal axis is, unless there is a sweep.
+    /// The horizontal axis, unless there is a sweep.
     #[serde(skip_serializing_if = "is_default")]
     pub kind: Kind,
     /// A value of the scenario that changes along the horizontal axis.
     #[serde(skip_serializing_if = "is_default")]
     pub sweep: Option<Sweep>,
-    /// How many runs each point has, each with the next seed; one if absent.
+    /// The number of runs per point, with consecutive seeds. Defaults to 1.
     #[serde(skip_serializing_if = "is_default")]
     pub seeds: Option<u32>,
     /// Changes for all runs.
@@ -39,19 +38,18 @@ pub struct Chart {
     /// Splits the quantities that have no `by` of their own.
     #[serde(skip_serializing_if = "is_default")]
     pub by: Option<By>,
-    /// From when, for the quantities that do not say.
+    /// The start time, for quantities that have none of their own.
     #[serde(with = "time", skip_serializing_if = "is_default")]
     pub from: Option<Ns>,
-    /// Until when.
+    /// The end time, for quantities that have none of their own.
     #[serde(with = "time", skip_serializing_if = "is_default")]
     pub to: Option<Ns>,
-    /// The span that one point sums up, over time.
+    /// The time span that each point covers in a chart over time.
     #[serde(with = "time", skip_serializing_if = "is_default")]
     pub window: Option<Ns>,
     /// Whether the vertical axes are logarithmic.
     #[serde(skip_serializing_if = "is_default")]
     pub log: bool,
-    /// Whether the horizontal axis is.
     #[serde(skip_serializing_if = "is_default")]
     pub log_x: bool,
 }
@@ -60,11 +58,9 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// The horizontal axis of a chart without a sweep.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// The time of the run.
     #[default]
     Time,
     /// Durations, with the share of calls in each bin.
@@ -73,16 +69,13 @@ pub enum Kind {
     Cdf,
 }
 
-/// A named change of a chart's scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Variant {
-    /// Its label.
     pub name: String,
-    /// Its changes.
     #[serde(default, skip_serializing_if = "is_default")]
     pub scenario: Map<String, Value>,
-    /// A window in place of the chart's.
+    /// Overrides the chart's window.
     #[serde(default, with = "time", skip_serializing_if = "is_default")]
     pub window: Option<Ns>,
 }
@@ -93,30 +86,28 @@ pub struct Variant {
 pub struct Sweep {
     /// A path into the scenario: `workload.mode.poisson`.
     pub key: String,
-    /// The first value.
     #[serde(skip_serializing_if = "is_default")]
     pub from: Value,
-    /// The last value.
     #[serde(skip_serializing_if = "is_default")]
     pub to: Value,
-    /// The distance between values; a round one if absent.
+    /// The distance between values. Defaults to a round number.
     #[serde(skip_serializing_if = "is_default")]
     pub step: Value,
     /// The values, in place of a range.
     #[serde(skip_serializing_if = "is_default")]
     pub values: Vec<Value>,
-    /// What the axis is called; the end of the key if absent.
+    /// The axis label. Defaults to the last part of the key.
     #[serde(skip_serializing_if = "is_default")]
     pub label: Option<String>,
-    /// The unit of the values. That of times is `ms`.
+    /// The unit of the values. Times always use `ms`.
     #[serde(skip_serializing_if = "is_default")]
     pub unit: Option<String>,
-    /// What a value is multiplied by for the scenario: 10000 from percent to parts per million.
+    /// A multiplier from axis values to scenario values, such as 10000 from percent to parts per million.
     #[serde(skip_serializing_if = "is_default")]
     pub factor: Option<f64>,
 }
 
-/// A number as it is, or a time such as `"50ms"` in milliseconds.
+/// Reads a number, or converts a time such as `"50ms"` to milliseconds.
 pub fn numeric(value: &Value) -> Option<f64> {
     let time = value.as_str().filter(|text| text.ends_with('s')).and_then(|text| text.parse::<Ns>().ok());
     value.as_f64().or(time.map(|time| time.0 as f64 / 1e6))
@@ -167,7 +158,8 @@ impl Sweep {
         Ok(places.into_iter().map(point).collect())
     }
 
-    /// Without a step: both ends, and round values between them. Between whole numbers they are whole.
+    /// Lists the values from `from` to `to`. Without a step, picks round values between the ends, and integers if both
+    /// ends are integers.
     fn range(&self, from: f64, to: f64, step: Option<f64>) -> Result<Vec<f64>, String> {
         let least = if self.from.is_i64() && self.to.is_i64() { 0 } else { -6 };
         let mut round =

@@ -19,7 +19,7 @@ pub(crate) struct Gauges {
     windows: Windows,
     members: Members,
     unit: &'static str,
-    /// The number of windows' edges that the run has passed. The first is the beginning of the first window.
+    /// The number of window boundaries passed, including the start of the first window.
     edges: usize,
     /// Each node's sums in each window.
     nodes: BTreeMap<NodeId, Vec<Sums>>,
@@ -42,13 +42,13 @@ impl Gauges {
         self.edges.checked_sub(1)
     }
 
-    /// The next edge of a window.
+    /// Returns the time of the next window boundary.
     pub fn due(&self) -> Option<Ns> {
         let Some(window) = self.window() else { return Some(self.windows.span().0) };
         (window < self.windows.len()).then(|| self.windows.get(window).1)
     }
 
-    /// Adds a node's sums over a span that crosses no edge.
+    /// Adds a node's sums for a span that lies within the current window.
     pub fn add(&mut self, node: NodeId, metered: &[(Gauge, Sums)]) {
         let count = self.windows.len();
         let Some(window) = self.window().filter(|&window| window < count && self.includes(node)) else {
@@ -67,12 +67,11 @@ impl Gauges {
         }
     }
 
-    /// Goes on to the next window if this moment is an edge.
+    /// Advances to the next window if `now` is a boundary.
     pub fn pass(&mut self, now: Ns) {
         self.edges += usize::from(self.due() == Some(now));
     }
 
-    /// A series for each group, with the windows that have been read to their end.
     pub fn series(&self, scenario: &Scenario) -> Vec<Series> {
         let mut groups: BTreeMap<Group, Vec<&[Sums]>> = BTreeMap::new();
         for (node, sums) in &self.nodes {
@@ -94,7 +93,7 @@ impl Gauges {
         series.collect()
     }
 
-    /// The number of some nodes in a window. The level of a node that is down counts as 0.
+    /// Combines the nodes' gauges in window `place`. The level of a node that is down counts as 0.
     fn value(&self, nodes: &[Sums], place: usize) -> Option<f64> {
         let (from, to) = self.windows.get(place);
         let value = |(part, whole): Sums| match self.unit {

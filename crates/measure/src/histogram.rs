@@ -1,4 +1,4 @@
-//! A histogram of durations, exact to 1 %, that keeps an example of each.
+//! A histogram of durations, accurate to 1 %, that keeps an example request per bucket.
 
 use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
@@ -6,25 +6,23 @@ use lightcone_sim::time::Ns;
 /// Each power of two has 2⁷ buckets, so a bucket is at most 0.8 % wide.
 const BITS: u32 = 7;
 
-/// One request among those that a number sums up.
+/// A representative request behind a measured value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Example {
-    /// The client's call, if it belongs to one.
     pub call: Option<OpId>,
-    /// When it began.
     pub from: Ns,
-    /// When it ended, or when the run did.
+    /// The end of the request, or of the run if the request is unfinished.
     pub to: Ns,
 }
 
-/// Counts durations. Every percentile is the duration of a request that it can name. [`Ns::NEVER`] is longer than all others.
+/// A histogram in which every percentile is the duration of an actual request. [`Ns::NEVER`] sorts last.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Histogram {
-    /// For each bucket from `first` on: its place in `buckets`, counted from 1; 0 if it is empty.
+    /// For each bucket number from `first` on: its 1-based index in `buckets`, or 0 if it is empty.
     places: Vec<u16>,
     first: usize,
     buckets: Vec<Bucket>,
-    /// Zero and never lie far from the other durations, so they stand apart.
+    /// `Ns::ZERO` and `Ns::NEVER` are stored separately, because they lie far from other durations.
     zero: Option<Bucket>,
     never: Option<Bucket>,
     longest: Option<(Ns, Example)>,
@@ -35,13 +33,12 @@ pub struct Histogram {
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Bucket {
     count: u64,
-    /// The first that fell into it.
+    /// The first duration added to this bucket.
     value: Ns,
     example: Example,
 }
 
 impl Histogram {
-    /// Counts a duration.
     pub fn add(&mut self, value: Ns, example: Example) {
         self.count += 1;
         self.sum += u128::from(value.0);
@@ -77,19 +74,18 @@ impl Histogram {
         &mut self.buckets[usize::from(self.places[index]) - 1]
     }
 
-    /// How many durations it has counted.
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// Each bucket that is not empty, from the shortest: a duration in it, how many it holds, and that duration's request.
+    /// Iterates over non-empty buckets in ascending order, as (example's duration, count, example).
     pub fn buckets(&self) -> impl Iterator<Item = (Ns, u64, Example)> + '_ {
         let between =
             self.places.iter().filter_map(|&place| self.buckets.get(usize::from(place).checked_sub(1)?));
         self.zero.iter().chain(between).chain(&self.never).map(|it| (it.value, it.count, it.example))
     }
 
-    /// The duration that so many percent do not exceed, by nearest rank. At 100 it is the longest, exactly.
+    /// Returns a percentile by nearest rank. At 100 it is the exact maximum.
     pub fn percentile(&self, percent: f64) -> Option<(Ns, Example)> {
         let rank = ((percent / 100.0 * self.count as f64 - 1e-9).ceil() as u64).max(1);
         if rank >= self.count {
@@ -110,7 +106,7 @@ impl Histogram {
     }
 }
 
-/// A duration in milliseconds. Never is infinity.
+/// Converts to milliseconds. `Ns::NEVER` becomes infinity.
 pub(crate) fn ms(time: Ns) -> f64 {
     if time == Ns::NEVER { f64::INFINITY } else { time.0 as f64 / 1e6 }
 }

@@ -8,10 +8,9 @@ use crate::chart::Chart;
 use crate::plan::Plan;
 use crate::recorder::{Readings, Recorder};
 
-/// To start a run costs about as much as so many events.
+/// The approximate cost of starting a run, in events.
 const START: u64 = 500;
 
-/// A chart that is being computed, one run after another.
 pub struct Job {
     plan: Plan,
     finished: Vec<Readings>,
@@ -19,12 +18,11 @@ pub struct Job {
 }
 
 impl Job {
-    /// Begins a chart of a scenario, or says what is wrong with it.
     pub fn new(chart: &Chart, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Job, String> {
         Ok(Job { plan: Plan::new(chart, scenario, registry)?, finished: Vec::new(), running: None })
     }
 
-    /// Computes about so many more events, and says whether the chart is complete.
+    /// Computes about `max_events` more events. Returns whether the chart is complete.
     pub fn advance(&mut self, mut max_events: u64) -> Result<bool, String> {
         while self.finished.len() < self.plan.runs() && max_events > 0 {
             let mut run = self.running.take().map_or_else(|| self.plan.start(self.finished.len()), Ok)?;
@@ -39,19 +37,18 @@ impl Job {
         Ok(self.finished.len() == self.plan.runs())
     }
 
-    /// How much is done, from 0 to 1.
+    /// Returns the fraction completed, from 0 to 1.
     pub fn progress(&self) -> f64 {
         (self.finished.len() as f64 + self.running.as_ref().map_or(0.0, Recorder::progress))
             / self.plan.runs() as f64
     }
 
-    /// The points so far.
     pub fn plot(&self) -> Plot {
         let running = self.running.as_ref().filter(|_| self.plan.is_over_time()).map(Recorder::readings);
         self.plan.plot(&self.finished.iter().chain(&running).collect::<Vec<_>>())
     }
 
-    /// Why each quantity that has no point in the finished runs has none.
+    /// Explains each quantity that has no points in the finished runs.
     pub fn gaps(&self) -> Vec<String> {
         self.plan.gaps(&self.finished.iter().collect::<Vec<_>>())
     }

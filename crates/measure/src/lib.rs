@@ -1,10 +1,12 @@
-//! Numbers and charts of runs, for every protocol. `docs/measuring.md` describes how they are written.
+//! Metrics and charts of runs, for every protocol. Read `query.rs` first, and then `recorder.rs`. `docs/measuring.md`
+//! describes the syntax of queries and charts.
 //!
-//! - A [`Query`] names a quantity: a percentile, a rate, a share or a gauge, of some of the calls.
+//! - A [`Query`] names a quantity: a percentile, a rate, a share or a gauge, with optional filters.
 //! - A [`Recorder`] computes a run without a trace, and answers several queries at once.
-//! - A [`Chart`] says what to plot over what. Its [`Plan`] lists the runs that it needs, and a [`Job`] computes them in slices.
+//! - A [`Chart`] specifies quantities and axes. Its [`Plan`] lists the runs that it needs, and a [`Job`] computes them
+//!   in slices.
 //!
-//! Memory follows the number of windows and the calls under way, not the length of a run.
+//! Memory use depends on the number of windows and calls in flight, not on the length of a run.
 
 mod change;
 mod chart;

@@ -1,15 +1,15 @@
-//! Sums up the gauges of nodes step by step. A level is weighted by the time for which it holds, so it cannot alias.
+//! Accumulates node gauges after every step. Levels are weighted by time, which avoids sampling artefacts.
 
 use lightcone_sim::numbers::{Gauge, Reading};
 use lightcone_sim::time::Ns;
 
-/// A level's integral over nanoseconds and 0, a total's growth and 0, or the growth of a share's part and whole.
+/// A gauge's accumulators: (integral over nanoseconds, 0) for a level, (increase, 0) for a total, and the increases of
+/// (part, whole) for a share.
 pub(crate) type Sums = (f64, f64);
 
-/// The gauges of one node.
 #[derive(Default)]
 pub(crate) struct Meters {
-    /// The gauges since the last change, and for each its sums until then.
+    /// The latest readings, parallel to `sums`.
     gauges: Vec<Gauge>,
     sums: Vec<Sums>,
     since: Ns,
@@ -18,7 +18,7 @@ pub(crate) struct Meters {
 }
 
 impl Meters {
-    /// Takes the gauges that hold from `now` on.
+    /// Accumulates up to `now`, and stores the new readings.
     pub fn set(&mut self, now: Ns, gauges: Vec<Gauge>) {
         let span = now.since(std::mem::replace(&mut self.since, now)).0 as f64;
         let mut is_same_list = gauges.len() == self.gauges.len();
@@ -45,7 +45,7 @@ impl Meters {
         self.gauges = gauges;
     }
 
-    /// The sums since the last call. A gauge may come more than once.
+    /// Returns and resets the sums. A gauge may appear more than once.
     pub fn take(&mut self, now: Ns) -> Vec<(Gauge, Sums)> {
         self.set(now, self.gauges.clone());
         let current = self.gauges.iter().copied().zip(self.sums.iter_mut().map(std::mem::take));

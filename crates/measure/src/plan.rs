@@ -12,7 +12,6 @@ use crate::recorder::{Readings, Recorder, Series};
 use crate::targets;
 use crate::windows::Windows;
 
-/// A chart has at most so many runs and quantities.
 const MAX_RUNS: usize = 2_000;
 const MAX_QUANTITIES: usize = 32;
 
@@ -20,11 +19,11 @@ const MAX_QUANTITIES: usize = 32;
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub(crate) chart: Chart,
-    /// The chart's quantities, with what they take from the chart.
+    /// The chart's queries, with its `by`, `from` and `to` filled in as defaults.
     pub(crate) queries: Vec<Query>,
     pub(crate) cases: Vec<Case>,
     seeds: usize,
-    /// Whether each line is one number.
+    /// Whether each line is a single number for the whole run.
     pub(crate) is_whole: bool,
 }
 
@@ -35,17 +34,16 @@ pub(crate) struct Case {
     pub x: f64,
     pub scenario: Scenario,
     entry: ProtocolEntry,
-    /// For each query.
+    /// One entry per query.
     windows: Vec<Windows>,
 }
 
 impl Plan {
-    /// Plans a chart of a scenario, or says what is wrong with it.
     pub fn new(chart: &Chart, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Plan, String> {
         Plan::of(chart, scenario, registry, false)
     }
 
-    /// The same with the whole run as one window, so that each line is one number and has its full name.
+    /// Like `new`, but with the whole run as one window, so that each line is one number and has its full name.
     pub fn whole(chart: &Chart, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Plan, String> {
         Plan::of(chart, scenario, registry, true)
     }
@@ -84,7 +82,7 @@ impl Plan {
                 plan.add(variant, *x, swept, entry)?;
             }
         }
-        // A tier that some variants lack has no line there.
+        // A query need only be valid in one case: some variants may lack its tier.
         for query in &plan.queries {
             if !plan.cases.iter().any(|case| query.check(&case.scenario).is_ok()) {
                 query.check(&plan.cases[0].scenario)?;
@@ -117,23 +115,19 @@ impl Plan {
         !self.is_whole && self.chart.sweep.is_none() && self.chart.kind == Kind::Time
     }
 
-    /// What is measured in each run.
     pub fn queries(&self) -> &[Query] {
         &self.queries
     }
 
-    /// How many runs there are.
     pub fn runs(&self) -> usize {
         self.cases.len() * self.seeds
     }
 
-    /// The scenario of a run.
     pub fn scenario(&self, run: usize) -> Scenario {
         let scenario = &self.cases[run % self.cases.len()].scenario;
         Scenario { seed: scenario.seed.wrapping_add((run / self.cases.len()) as u64), ..scenario.clone() }
     }
 
-    /// Begins a run.
     pub fn start(&self, run: usize) -> Result<Recorder, String> {
         let case = &self.cases[run % self.cases.len()];
         let measured = (case.entry.start)(self.scenario(run)).and_then(|session| Measured::of(&*session));
@@ -144,13 +138,13 @@ impl Plan {
         Ok(Recorder::new(measured, self.queries.iter().cloned().zip(case.windows.iter().copied())))
     }
 
-    /// The plot of the first runs, of which these are the readings.
+    /// Builds the plot from the readings of the first `readings.len()` runs.
     pub fn plot(&self, readings: &[&Readings]) -> Plot {
         crate::plotting::plot(self, readings)
     }
 
-    /// A sentence on the calls whose end could still change the plot, if there are any. It is about the line with the largest
-    /// share of them.
+    /// Warns about unfinished calls whose outcome could still change the plot. Reports the line with the largest share
+    /// of them.
     pub fn undecided(&self, readings: &[&Readings]) -> Option<String> {
         let counts = |series: &Series| {
             series
@@ -195,7 +189,7 @@ impl Plan {
         pairs.filter(|(one, next)| one.names != next.names).find_map(|(one, next)| targets::moved(one, next))
     }
 
-    /// Why each quantity that has no point in these readings has none, unless [`Plan::undecided`] says so.
+    /// Explains each quantity that has no points, except those that [`Plan::undecided`] covers.
     pub fn gaps(&self, readings: &[&Readings]) -> Vec<String> {
         let gap = |(place, query): (usize, &Query)| {
             let mut samples =

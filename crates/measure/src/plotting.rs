@@ -10,16 +10,15 @@ use crate::plan::Plan;
 use crate::query::{Quantity, name_of};
 use crate::recorder::{Readings, Sample, Series};
 
-/// A histogram has about so many bins.
 const BINS: f64 = 40.0;
 /// A line with fewer windows is drawn as steps.
 const FEW_WINDOWS: usize = 25;
-/// A script's calls get marks if it has at most so many. More of them are a workload.
+/// Scripted calls are marked on a chart only if there are at most this many.
 const MARKED_CALLS: usize = 3;
 /// Points that are closer than this share of a panel's height hide each other.
 const SAME: f64 = 0.01;
 
-/// The series of one line: one for each run that has any.
+/// The data of one line: a series from each run that has one.
 struct Source<'a> {
     variant: usize,
     query: usize,
@@ -60,7 +59,7 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
             names.retain(|name| !name.is_empty());
             // Colour tells variants and groups apart, and then dashes tell quantities apart.
             let (hue, dash) = match kinds.len() {
-                // Offered load often hides behind goodput.
+                // Dash the offered load, which often coincides with goodput.
                 1 => (
                     source.query,
                     usize::from(plan.queries[source.query].quantity == Quantity::Load && own.len() > 1),
@@ -100,7 +99,7 @@ fn uncover(lines: &mut [Line]) {
     }
 }
 
-/// The place of an item in a list, to which it is added if it is not there.
+/// Returns the index of `item`, appending it if absent.
 fn place_of<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
     list.iter().position(|known| *known == item).unwrap_or_else(|| {
         list.push(item);
@@ -132,7 +131,6 @@ fn sources<'a>(plan: &Plan, readings: &[&'a Readings]) -> Vec<Source<'a>> {
     sources
 }
 
-/// The plot without its panels.
 fn frame(plan: &Plan) -> Plot {
     let chart = &plan.chart;
     let mut plot = Plot { title: chart.title.clone(), is_over_time: plan.is_over_time(), ..Plot::default() };
@@ -177,7 +175,7 @@ fn mark(entry: &Entry, scenario: &Scenario) -> Option<Span> {
     Some(Span { name, from: entry.at.as_secs_f64(), to: to.as_secs_f64() })
 }
 
-/// Makes one span of a pause and its end, and of a crash and its recovery. The marks are in order.
+/// Merges each pause with its resume, and each crash with its recovery, into one span. `marks` must be sorted by time.
 fn joined(marks: Vec<Span>) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     for mark in marks {
@@ -212,7 +210,7 @@ fn cause(run: usize, Example { call, from, to }: Example) -> Cause {
     Cause { run, call, from, to }
 }
 
-/// The mean of some runs' samples, with their spread. Its cause lies in the run that is nearest to the mean.
+/// Averages the runs' samples into a point with their spread. The point links to the run nearest to the mean.
 fn point(x: f64, samples: &[(usize, Sample)]) -> Point {
     let values = || samples.iter().filter_map(|(_, sample)| sample.value);
     let y = values().reduce(|sum, value| sum + value).map(|sum| sum / values().count() as f64);
@@ -229,7 +227,8 @@ fn point(x: f64, samples: &[(usize, Sample)]) -> Point {
     Point { x, span: None, y, spread, cause }
 }
 
-/// A group that a run lacks had no requests there. Its rate or its share of errors is 0, and it has no duration.
+/// Returns the sample for a group that had no requests in a run: 0 for rates, counts and errors by outcome, otherwise
+/// no value.
 fn absent(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
     let query = &plan.queries[source.query];
     let is_zero = match query.quantity {
@@ -242,7 +241,7 @@ fn absent(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
     Sample { window: like.window, value: is_zero.then_some(0.0), example: None, undecided: 0, begun: 0 }
 }
 
-/// The sample at a place in each of these runs.
+/// Returns each run's sample for window `place`.
 fn samples(
     plan: &Plan,
     source: &Source<'_>,

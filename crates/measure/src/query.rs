@@ -1,4 +1,4 @@
-//! What can be measured, and how it is written: `"p99"`, or `{ p99 = { is = "get" } }`.
+//! Queries and their syntax: `"p99"`, or `{ p99 = { is = "get" } }`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,33 +11,31 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-/// A kind of number.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Quantity {
-    /// The duration that so many percent of the calls do not exceed.
+    /// A percentile of call duration, from 0 to 100.
     Percentile(f64),
-    /// The mean duration.
     Mean,
-    /// The same, called `latency`: the name for histograms and CDFs.
+    /// An alias of `Mean`, used in histograms and CDFs.
     Latency,
     /// The mean time in servers' queues.
     Waited,
-    /// Calls that begin, a second.
+    /// Calls started per second.
     Load,
-    /// Calls that end, a second.
+    /// Calls completed per second.
     Throughput,
-    /// Calls that succeed in time, a second.
+    /// Calls per second that succeed in time.
     Goodput,
     /// The share of calls that succeed in time.
     Success,
-    /// The share of calls that do not.
+    /// The share of calls that fail or are late.
     Errors,
-    /// How often a call was tried.
+    /// The mean number of attempts per call.
     Attempts,
-    /// How many calls began.
+    /// The number of calls started.
     Count,
-    /// How many calls are under way, on average.
+    /// The mean number of calls in flight.
     UnderWay,
     /// A number that nodes publish.
     Gauge,
@@ -69,12 +67,11 @@ impl Quantity {
         NAMES.into_iter().map(|(name, _)| name)
     }
 
-    /// Whether it sums up durations.
     pub fn is_duration(self) -> bool {
         matches!(self, Quantity::Percentile(_) | Quantity::Mean | Quantity::Latency | Quantity::Waited)
     }
 
-    /// What its numbers count. A gauge's unit shows only in a run: [`Series::unit`](crate::Series::unit).
+    /// Returns the unit. A gauge's unit is known only after a run: see [`Series::unit`](crate::Series::unit).
     pub fn unit(self) -> &'static str {
         match self {
             _ if self.is_duration() => "ms",
@@ -109,91 +106,76 @@ impl fmt::Display for Quantity {
     }
 }
 
-/// What tells the lines of one quantity apart.
+/// The attribute by which a quantity is split into lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum By {
     /// The operation's first word.
     Class,
-    /// Who called.
     Client,
-    /// The server.
     Node,
-    /// The server's tier.
     Tier,
-    /// The version that answered.
     Version,
     /// `ok`, or the kind of error.
     Outcome,
 }
 
-/// A part of a request's time at a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Part {
-    /// In the queue.
     Waited,
-    /// With a worker.
     Worked,
 }
 
-/// How the gauges of several nodes combine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Across {
-    /// All together.
     Sum,
-    /// The mean node.
     Mean,
-    /// The highest node.
     Max,
 }
 
-/// Which calls a quantity is of. What is absent holds for all.
+/// A query's filters and options. An unset filter matches all calls.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Keys {
-    /// Their class: the operation's first word.
+    /// The class of the calls: the operation's first word.
     pub is: Option<String>,
-    /// Their client, by id or name.
+    /// The calling client, by id or name.
     pub client: Option<String>,
-    /// Requests as the servers of this tier saw them.
+    /// Measures requests at this tier's servers, instead of calls at clients.
     pub tier: Option<String>,
-    /// Requests as this server saw them, by id or name.
+    /// Measures requests at this server, given by id or name.
     pub node: Option<String>,
-    /// The version that answered.
+    /// Selects calls that this version answered.
     pub version: Option<u32>,
     /// `ok`, `error`, or a kind of error.
     pub outcome: Option<String>,
-    /// From when.
+    /// The start of the measured period.
     #[serde(with = "time")]
     pub from: Option<Ns>,
-    /// Until when.
+    /// The end of the measured period.
     #[serde(with = "time")]
     pub to: Option<Ns>,
     /// A call that takes longer is late.
     #[serde(with = "time")]
     pub within: Option<Ns>,
-    /// Which part of their time at a server.
+    /// Measures only this part of a request's time at a server.
     pub of: Option<Part>,
-    /// The gauge.
+    /// The name of the gauge.
     pub name: Option<String>,
-    /// How the gauges of several nodes combine.
     pub across: Option<Across>,
-    /// One line for each of these.
+    /// Splits the result into one line per group.
     pub by: Option<By>,
-    /// What a chart calls it.
+    /// Overrides the label in a chart.
     pub label: Option<String>,
 }
 
-/// A quantity of some calls.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Query {
-    /// What is measured.
     pub quantity: Quantity,
-    /// Of which calls.
     pub keys: Keys,
 }
 
@@ -204,7 +186,7 @@ impl From<Quantity> for Query {
 }
 
 impl Query {
-    /// What a chart calls it: `p99`, `depth at web`.
+    /// Returns the label for a chart: `p99`, `depth at web`.
     pub fn label(&self) -> String {
         let keys = &self.keys;
         let own = || {
@@ -223,7 +205,7 @@ impl Query {
         keys.label.clone().unwrap_or_else(own)
     }
 
-    /// Whether the nodes that it names are in a scenario, and if not, which there are.
+    /// Checks that the named nodes and tier exist in `scenario`. The error lists valid names.
     pub fn check(&self, scenario: &Scenario) -> Result<(), String> {
         let nodes = scenario.node_set();
         for name in self.keys.client.iter().chain(&self.keys.node) {
@@ -241,7 +223,7 @@ impl Query {
         }
     }
 
-    /// Whether it counts requests at servers rather than calls at clients.
+    /// Whether the query counts requests at servers rather than calls at clients.
     pub(crate) fn is_at_servers(&self) -> bool {
         let Keys { tier, node, of, by, .. } = &self.keys;
         tier.is_some()
@@ -251,13 +233,13 @@ impl Query {
             || self.quantity == Quantity::Waited
     }
 
-    /// Whether it selects or groups calls by their answer, which an open call lacks.
+    /// Whether the query selects or groups calls by their answer, which an open call lacks.
     pub(crate) fn sorts_by_answer(&self) -> bool {
         let Keys { version, outcome, by, .. } = &self.keys;
         version.is_some() || outcome.is_some() || matches!(by, Some(By::Version | By::Outcome))
     }
 
-    /// Whether its keys suit its quantity.
+    /// Rejects keys that do not apply to the quantity.
     fn checked(self) -> Result<Query, String> {
         let (keys, is_gauge) = (&self.keys, self.quantity == Quantity::Gauge);
         let is_of_calls =
@@ -325,12 +307,11 @@ impl Serialize for Query {
     }
 }
 
-/// What people call a node.
 pub(crate) fn name_of(scenario: &Scenario, node: NodeId) -> String {
     scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
 }
 
-/// A node answers to its id, to `web 2` and `web.2`, and to its tier's name.
+/// Whether `name` matches the node's id, its display name (`web 2` or `web.2`), or its tier.
 pub(crate) fn is_called(scenario: &Scenario, node: NodeId, name: &str) -> bool {
     let own = name_of(scenario, node);
     own == name
@@ -348,7 +329,6 @@ pub(crate) fn tier_of(scenario: &Scenario, node: NodeId) -> String {
     }
 }
 
-/// The tiers of a scenario, in the order of their nodes.
 pub(crate) fn tiers(scenario: &Scenario) -> Vec<String> {
     let mut tiers = Vec::new();
     for tier in scenario.node_set().iter().map(|node| tier_of(scenario, node)) {

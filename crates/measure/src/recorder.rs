@@ -15,22 +15,21 @@ use crate::query::{By, Quantity, Query, listed};
 use crate::tally::{Request, Tally};
 use crate::windows::Windows;
 
-/// A run has at most so many events, without a trace and with one.
+/// The event limits of a run: (without a trace, with a trace).
 const MAX_EVENTS: (u64, u64) = (200_000_000, 2_000_000);
-/// A server may finish a request long after its client gave up. The classes of so many calls are kept for that.
+/// The number of recent calls whose class is remembered, since a server may finish a request long after its client gave
+/// up.
 const REMEMBERED: usize = 100_000;
 
-/// A quantity in one window.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Sample {
-    /// From when to when.
     pub window: (Ns, Ns),
-    /// The number; `None` if there were no such calls, and infinity for never.
+    /// `None` if no calls matched. Infinity stands for `Ns::NEVER`.
     pub value: Option<f64>,
-    /// One request of that kind.
+    /// A request that is representative of the value.
     pub example: Option<Example>,
-    /// The calls whose end could still change the number.
+    /// The number of unfinished calls that could still change the value.
     pub undecided: u64,
     /// The calls that began in the window, the undecided ones included.
     pub begun: u64,
@@ -40,9 +39,8 @@ pub struct Sample {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Series {
-    /// The class, node or the like. It is empty if the query has no `by`.
+    /// The name of the group, such as a class or node. Empty if the query has no `by`.
     pub group: String,
-    /// What its numbers count.
     pub unit: &'static str,
     /// The windows that have ended.
     pub samples: Vec<Sample>,
@@ -50,7 +48,6 @@ pub struct Series {
     pub durations: Histogram,
 }
 
-/// What a [`Recorder`] has found.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Readings {
@@ -58,14 +55,12 @@ pub struct Readings {
     pub series: Vec<Vec<Series>>,
     /// The names of the gauges that nodes published, if any gauge was read.
     pub gauges: BTreeSet<&'static str>,
-    /// The classes of the run's calls.
     pub classes: Vec<String>,
-    /// How many events there were.
     pub events: u64,
 }
 
 impl Readings {
-    /// Why a query may have found nothing.
+    /// Suggests why a query found no data.
     pub fn why_empty(&self, query: &Query) -> String {
         match (&query.keys.name, &query.keys.is) {
             (Some(name), _) if self.gauges.is_empty() => {
@@ -83,21 +78,20 @@ impl Readings {
     }
 }
 
-/// A run that is being measured.
 pub struct Recorder {
     run: Measured,
     counters: Counters,
     gauges: Vec<Gauges>,
-    /// Whether each query is that of a gauge.
+    /// For each query in order: true if it is in `gauges`, false if it is a tally.
     order: Vec<bool>,
     names: BTreeSet<&'static str>,
-    /// No query needs what happens after this.
+    /// The time at which measuring stops.
     end: Ns,
 }
 
 struct Counters {
     tallies: Vec<Tally>,
-    /// The classes of recent calls and their order, if a query needs them at servers.
+    /// The classes of recent calls, and their order for eviction. `None` unless a query needs classes at servers.
     classes: Option<(BTreeMap<OpId, usize>, VecDeque<OpId>)>,
     nodes: Nodes,
     /// By the node's index; `None`: no query reads its gauges.
@@ -142,7 +136,7 @@ impl Recorder {
         Recorder::new(run, queries).finish()
     }
 
-    /// Computes at most so many more events, and says whether the run has ended.
+    /// Computes at most `max_events` more events. Returns whether the run has ended.
     pub fn advance(&mut self, max_events: u64) -> Result<bool, String> {
         let most = if self.run.is_traced() { MAX_EVENTS.1 } else { MAX_EVENTS.0 };
         let enough = self.run.events().saturating_add(max_events).min(most);
@@ -171,23 +165,21 @@ impl Recorder {
         self.gauges.iter_mut().for_each(|gauges| gauges.pass(now));
     }
 
-    /// Computes the rest of the run.
     pub fn finish(mut self) -> Result<Readings, String> {
         self.advance(u64::MAX)?;
         Ok(self.readings())
     }
 
-    /// How many events there have been.
     pub fn events(&self) -> u64 {
         self.run.events()
     }
 
-    /// How much of the run's time has passed, from 0 to 1.
+    /// Returns the fraction of simulated time that has passed, from 0 to 1.
     pub fn progress(&self) -> f64 {
         self.run.reached().as_secs_f64() / self.end.max(Ns(1)).as_secs_f64()
     }
 
-    /// The numbers so far. Calls under way, and the requests that servers hold, count with their age.
+    /// Returns the results so far. Unfinished calls and requests count with their current age as their duration.
     pub fn readings(&self) -> Readings {
         let (scenario, classes, now) = (self.run.scenario(), self.run.classes(), self.run.reached());
         let mut of_calls = self.counters.tallies.iter().map(|tally| {

@@ -1,6 +1,6 @@
-//! One request of a run that is too long to trace.
+//! Shows one request of a run that is too long to trace.
 //!
-//! The run is computed without a trace, and only the spans around the request are kept. They open as a recording does.
+//! The run is computed without a trace. Only the spans around the request are kept, and they become a recording.
 
 use lightcone_diagram::chart::Cause;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -12,10 +12,9 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
 
-/// At most so many spans of other requests are kept.
 const OTHERS: usize = 300;
 
-/// The stretch of a run around a point's cause, while it is computed.
+/// Replays a run to collect the spans around the request behind a chart point.
 pub struct Stretch {
     run: Measured,
     collector: SpanCollector,
@@ -24,7 +23,7 @@ pub struct Stretch {
 struct SpanCollector {
     cause: Cause,
     spans: Vec<Span>,
-    /// What nodes did for other calls meanwhile.
+    /// Spans of other calls in the same period.
     others: Vec<Span>,
 }
 
@@ -34,9 +33,9 @@ struct Span {
     lasted: Ns,
     words: String,
     failed: bool,
-    /// The span of which it is a part, by its place.
+    /// The index of the enclosing span.
     parent: Option<usize>,
-    /// Whether it is work for another request. That has a lane of its own.
+    /// Whether this is work for another request, which is drawn in a separate lane.
     is_other: bool,
 }
 
@@ -82,22 +81,21 @@ impl Observer for SpanCollector {
 }
 
 impl Stretch {
-    /// Begins with a run in which nothing has happened yet.
+    /// `run` must not have started yet.
     pub fn new(run: Measured, cause: Cause) -> Stretch {
         Stretch { run, collector: SpanCollector { cause, spans: Vec::new(), others: Vec::new() } }
     }
 
-    /// Computes at most so many more events, and says whether the stretch has ended.
+    /// Computes at most `max_events` more events. Returns whether the stretch has ended.
     pub fn advance(&mut self, max_events: u64) -> bool {
         self.run.run_until(self.collector.cause.to, max_events, &mut self.collector) == Progress::Done
     }
 
-    /// How many events there have been.
     pub fn events(&self) -> u64 {
         self.run.events()
     }
 
-    /// The scenario that opens the stretch. It has the request, and what its servers did for others meanwhile.
+    /// Returns a recorded scenario that shows the request, and its servers' other work in the same period.
     pub fn recording(mut self) -> Result<Scenario, String> {
         let call = self.collector.cause.call;
         for node in self.run.scenario().node_set().iter() {
@@ -127,7 +125,7 @@ fn record(scenario: &Scenario, spans: &[Span]) -> Result<Recording, String> {
     rows.sort_by_key(|&(node, is_other)| (!node.is_client(), node, is_other));
     rows.dedup();
     let lane = |span: &Span| rows.iter().position(|&other| other == row(span)).unwrap_or(0) as u32;
-    // The events of a lane must stand in their order.
+    // A lane's events must be in time order.
     let mut order: Vec<usize> = (0..spans.len()).collect();
     order.sort_by_key(|&place| spans[place].from);
     let event = |place| order.iter().position(|&other| other == place).map(|event| event as u32);

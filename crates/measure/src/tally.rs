@@ -14,24 +14,24 @@ use crate::recorder::{Sample, Series};
 use crate::windows::Windows;
 
 const OK: &str = "ok";
-/// A chart leaves a window empty if more than one in so many of its calls may still end either way. The calls that have
-/// ended are the quick ones, so an overload would seem to pass at the end of each run.
+/// A chart leaves a window empty if more than one in `UNDECIDED` of its calls is undecided. Only the quick calls have
+/// ended, so an overload would otherwise seem to ease at the end of each run.
 const UNDECIDED: u64 = 20;
 
 /// A call at a client, or a request at a server.
 #[derive(Clone, Copy)]
 pub(crate) struct Request {
     pub example: Example,
-    /// The server, if it is seen from there.
+    /// `None` for a call measured at its client.
     pub server: Option<NodeId>,
     pub class: Option<usize>,
     pub waited: Ns,
     pub worked: Ns,
-    /// `None`: it has not ended.
+    /// `None` if the request has not ended.
     pub outcome: Option<CallResult>,
 }
 
-/// The line that something counts for.
+/// The key that assigns a request or gauge to a line of a chart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Group {
     All,
@@ -44,11 +44,11 @@ pub(crate) enum Group {
     Unknown,
 }
 
-/// Which nodes a query is about, and the group of each.
+/// The nodes that a query selects, and the group of each.
 #[derive(Clone)]
 pub(crate) struct Members {
     nodes: Nodes,
-    /// By the node's index; `None`: it does not count.
+    /// Indexed by node; `None` if the node is not selected.
     groups: Vec<Option<Group>>,
 }
 
@@ -89,7 +89,6 @@ impl Group {
     }
 }
 
-/// What one group has counted in one window.
 #[derive(Clone, Default)]
 struct Cell {
     count: u64,
@@ -117,12 +116,12 @@ pub(crate) struct Tally {
 impl Tally {
     pub fn new(query: Query, windows: Windows, run: &Measured) -> Tally {
         let (keys, scenario) = (&query.keys, run.scenario());
-        // An operator's calls count only in a line of their own.
+        // Count operator calls only if the query selects their class or groups by class.
         let counts = |class: &String| match &keys.is {
             Some(is) => is == class,
             None => keys.by == Some(By::Class) || !run.operator_ops().contains(&class.as_str()),
         };
-        // A rate of nothing is 0, so its line is there before anything is counted.
+        // Create the group up front, so that a run without calls shows a rate of 0.
         let groups = keys.by.is_none().then(|| (Group::All, vec![Cell::default(); windows.len()]));
         Tally {
             is_at_servers: query.is_at_servers(),
@@ -190,7 +189,7 @@ impl Tally {
         if quantity.is_duration() {
             return cell.durations.add(duration, request.example);
         }
-        // The example is the first that counts, or the first that was tried again.
+        // Keep the first contributing request as the example, but prefer the first retried one.
         let is_first_retry = amount > 1 && cell.sum == cell.count as f64;
         if amount > 0 && cell.example.is_none() || is_first_retry {
             cell.example = Some(request.example);
@@ -210,12 +209,13 @@ impl Tally {
             (Quantity::Waited, None) | (_, Some(Part::Waited)) if is_wanted => {
                 request.waited >= request.example.to - request.example.from
             }
-            // Its age is only a lower bound on its duration.
+            // An open request's age is only a lower bound on its duration.
             _ => !is_overdue || quantity.is_duration() && is_wanted,
         }
     }
 
-    /// The group of a request as far as it is known before the answer; `None` if the query is not about it.
+    /// Returns the request's group as far as it is known before the answer, or `None` if the query excludes the
+    /// request.
     fn origin(&self, request: &Request) -> Option<Group> {
         let keys = &self.query.keys;
         if request.server.is_some() != self.is_at_servers
@@ -265,7 +265,6 @@ impl Tally {
         }
     }
 
-    /// A series for each group, with the windows that have ended.
     pub fn series(&self, now: Ns, scenario: &Scenario, classes: &[String]) -> Vec<Series> {
         let is_by_kind = self.query.quantity == Quantity::Errors && self.query.keys.by == Some(By::Outcome);
         let groups = self.groups.iter().filter(|(group, _)| !is_by_kind || **group != Group::Outcome(OK));
@@ -296,7 +295,8 @@ impl Tally {
         series.collect()
     }
 
-    /// Whether a point over time rests on undecided calls: there are too many, or a percentile is the age of one.
+    /// Whether a point over time is unreliable: too many calls are undecided, or its percentile is just an open call's
+    /// age.
     fn misleads(&self, sample: &Sample, now: Ns) -> bool {
         let is_age = matches!(self.query.quantity, Quantity::Percentile(_))
             && sample.example.is_some_and(|call| call.to == now);
@@ -305,7 +305,7 @@ impl Tally {
             && (sample.undecided * UNDECIDED > sample.begun || sample.undecided > 0 && is_age)
     }
 
-    /// `among`: of how many requests a share is.
+    /// `among` is the denominator for shares and per-call means.
     fn sample(&self, cell: &Cell, place: usize, among: u64) -> Sample {
         let window = self.windows.get(place);
         let timed = |found: Option<(Ns, Example)>| (found.map(|it| ms(it.0)), found.map(|it| it.1));

@@ -1,13 +1,12 @@
-//! The spans of time that numbers sum up.
+//! The time windows over which measurements are aggregated.
 
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 use crate::query::Keys;
 
-/// A chart over time has at most so many windows.
 const MAX_WINDOWS: u64 = 5_000;
-/// And about so many, unless it says otherwise.
+/// The approximate number of windows if the chart sets no width.
 const USUAL_WINDOWS: u64 = 80;
 
 /// Spans of one width, one after another. The end of the run may cut the last one short.
@@ -33,7 +32,8 @@ impl Windows {
         }
     }
 
-    /// The windows that cover that span. Each begins at a multiple of its width, which is a round time unless it is given.
+    /// Returns windows that cover the span of `keys`, aligned to multiples of `width`. The default width is a round
+    /// time.
     pub fn covering(keys: &Keys, scenario: &Scenario, width: Option<Ns>) -> Result<Windows, String> {
         let Windows { from, to, width: span, .. } = Windows::whole(keys, scenario);
         let mut round = (0..19).flat_map(|power| [1, 2, 5].map(|factor| Ns(factor * 10u64.pow(power))));
@@ -53,12 +53,10 @@ impl Windows {
         self.to.since(self.from).0.div_ceil(self.width.0) as usize
     }
 
-    /// From the beginning of the first to the end of the last.
     pub(crate) fn span(&self) -> (Ns, Ns) {
         (self.from, self.to)
     }
 
-    /// The window that holds a moment.
     pub(crate) fn at(&self, time: Ns) -> Option<usize> {
         (self.from..self.to).contains(&time).then(|| ((time.0 - self.from.0) / self.width.0) as usize)
     }
@@ -74,7 +72,6 @@ impl Windows {
         to.since(from.max(self.idle_until)).as_secs_f64()
     }
 
-    /// How many have ended by a moment.
     pub(crate) fn ended(&self, now: Ns) -> usize {
         if now >= self.to { self.len() } else { self.at(now).unwrap_or(0) }
     }

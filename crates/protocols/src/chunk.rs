@@ -1,7 +1,7 @@
-//! The chunks of WebAssembly in which the page has the protocols' code, with the feature `split`.
+//! Loads protocols on demand as WebAssembly chunks, with the feature `split`.
 //!
-//! A chunk shares the memory of the page's main module. A protocol whose chunk has not been fetched says so when it is started.
-//! The page begins with Raft, so plain runs of Raft need no chunk. Its chunk has the rest: connections, and resuming a run.
+//! A chunk shares the memory of the page's main module. Starting a protocol before its chunk is fetched returns an
+//! error. The page opens with Raft, so plain Raft runs need no chunk. Raft's chunk adds connections and resuming a run.
 
 use std::sync::{LazyLock, OnceLock};
 
@@ -17,11 +17,11 @@ use crate::consensus::raft::Raft;
 struct Chunk {
     protocol: &'static str,
     fetch: fn() -> Fetching<&'static ProtocolEntry>,
-    /// The whole entry, once it has been fetched.
+    /// The full entry, once fetched.
     here: OnceLock<&'static ProtocolEntry>,
 }
 
-/// The chunk of a protocol; `None`: its code is part of the program.
+/// Returns `None` if the protocol's code is in the main module.
 fn chunk(protocol: &str) -> Option<&'static Chunk> {
     static CHUNKS: LazyLock<Vec<Chunk>> = LazyLock::new(|| {
         let chunk = |line: ChapterEntry| {
@@ -32,7 +32,6 @@ fn chunk(protocol: &str) -> Option<&'static Chunk> {
     CHUNKS.iter().find(|chunk| chunk.protocol == protocol)
 }
 
-/// The protocol's entry, if its chunk has been loaded.
 pub(crate) fn fetched(protocol: &str) -> Option<&'static ProtocolEntry> {
     chunk(protocol)?.here.get().copied()
 }
@@ -43,7 +42,6 @@ fn missing(scenario: &Scenario) -> Option<&'static Chunk> {
     chunk(&scenario.protocol).filter(|chunk| !is_first && chunk.here.get().is_none())
 }
 
-/// Whether a scenario can be started at once.
 pub fn is_here(scenario: &Scenario) -> bool {
     missing(scenario).is_none()
 }
@@ -91,7 +89,6 @@ pub(crate) fn first_view(line: ChapterEntry) -> ProtocolEntry {
 pub(crate) const RECORDED: ChapterEntry =
     ChapterEntry { entry: recorded::ENTRY, chunk: "run_log", fetch: None };
 
-/// The same, in a chunk.
 #[cfg(feature = "split")]
 pub(crate) const RECORDED: ChapterEntry = ChapterEntry {
     entry: ProtocolEntry::elsewhere(recorded::NAME, "Recorded run", ""),
@@ -105,12 +102,11 @@ fn run_log() -> Result<&'static ProtocolEntry, NotFetched> {
     Ok(Box::leak(Box::new(recorded::ENTRY)))
 }
 
-/// The entry that runs sketches. It is in no list either.
+/// The entry that runs sketches. Like `RECORDED`, it is found by name but not listed.
 #[cfg(not(feature = "split"))]
 pub(crate) const SKETCH: ChapterEntry =
     ChapterEntry { entry: lightcone_sketch::ENTRY, chunk: "run_sketch", fetch: None };
 
-/// The same, in a chunk.
 #[cfg(feature = "split")]
 pub(crate) const SKETCH: ChapterEntry = ChapterEntry {
     entry: ProtocolEntry::elsewhere(recorded::SKETCH, "Sketch", ""),

@@ -1,4 +1,4 @@
-//! Released paths and names. Our own code names a protocol with its chapter.
+//! Re-exports that keep released paths working. Code in this repository uses the chapters' paths instead.
 
 pub use lightcone_kit::{client, connection, fifo, hybrid, list, register, switch, tree};
 
@@ -13,7 +13,7 @@ pub use crate::consistency::{abd, backup, causal, dynamo, hat, search, session, 
 pub use crate::nodes::{counter, floodmin, metrics, oral, ping, stream, transfer, two_generals};
 pub use crate::transactions::two_phase_commit;
 
-/// What several protocols share: see [`kit`](crate::kit).
+/// Code that several protocols share: see [`kit`](crate::kit).
 pub mod common {
     pub use super::{client, connection, fifo, hybrid, list, register, switch, tree};
     pub use crate::chunk;
@@ -23,7 +23,7 @@ pub(crate) mod of_consensus {
     pub use lightcone_kit::{one_log, quorum, synod};
     pub use lightcone_transactions::groups;
 
-    /// Records that a protocol above a log writes to it.
+    /// Log records for protocols built on a replicated log.
     pub mod record {
         pub use lightcone_kit::replicated::Record;
     }

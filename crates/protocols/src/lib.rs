@@ -1,4 +1,5 @@
-//! The catalogue: the protocols of all chapters, by name.
+//! The catalogue: re-exports all chapters, and looks up their protocols by name. Start with `all` and `find` in this
+//! file. `chunk.rs` loads protocols on demand in the browser.
 //!
 //! Each chapter is a crate in `crates/chapters`. A protocol is a module there, and a line in that crate's list.
 
@@ -39,7 +40,7 @@ pub mod transactions {
     pub use crate::compat::of_transactions::*;
 }
 
-/// Joins a list of each chapter, in the order in which chapters are offered.
+/// Concatenates `$list()` of all chapters, in display order.
 macro_rules! of_all_chapters {
     ($list:ident) => {
         [
@@ -58,7 +59,6 @@ macro_rules! of_all_chapters {
     };
 }
 
-/// The lines of all chapters' lists.
 pub fn listed() -> Vec<ChapterEntry> {
     of_all_chapters!(protocols)
 }
@@ -68,22 +68,22 @@ pub fn models() -> Vec<Model> {
     of_all_chapters!(models)
 }
 
-/// Every protocol, in the order in which it is offered.
+/// Returns every protocol, in display order.
 pub fn all() -> &'static [ProtocolEntry] {
     static ALL: LazyLock<Vec<ProtocolEntry>> =
         LazyLock::new(|| listed().into_iter().map(chunk::first_view).collect());
     &ALL
 }
 
-/// The protocol of this name, or what runs recordings or sketches; one that is in a chunk has no more than its names until that has been
-/// fetched.
+/// Looks up a protocol by name, including the entries for recordings and sketches. Until a protocol's chunk is fetched,
+/// its entry is a stub that holds only names.
 pub fn find(name: &str) -> Option<&'static ProtocolEntry> {
     chunk::fetched(name).or_else(|| {
         all().iter().chain([&chunk::RECORDED.entry, &chunk::SKETCH.entry]).find(|entry| entry.name == name)
     })
 }
 
-/// The one name of a protocol, for any of its spellings: `multi-paxos` is `multi_paxos`.
+/// Returns a protocol's canonical name: `multi-paxos` becomes `multi_paxos`.
 pub fn one_name(spelling: &str) -> String {
     match spelling {
         "majority-vote" => "vote",

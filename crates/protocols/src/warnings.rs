@@ -1,4 +1,4 @@
-//! Warnings about a scenario that runs, but cannot mean what it says.
+//! Warnings about scenarios that are valid but probably mistaken.
 
 use lightcone_production::services::fields::{CALL, Field, Kind, TIER};
 use lightcone_production::services::{self, Services};
@@ -8,11 +8,11 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-/// Shorter times are doubtful, unless the protocol's usual network is that quick.
+/// Times below this probably lack a unit, unless the protocol's default network is that fast.
 const SHORT: Ns = Ns(10_000);
 
-/// A sentence for each time that seems to lack its unit, and for each part of a system of services that has no effect.
-/// A parameter that is still a text with a unit gets no warning.
+/// Returns a warning for each time that seems to lack its unit, and for each `services` setting that has no effect.
+/// Parameters given as text with a unit get no warning.
 pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     let entry = entry.carried(&scenario.params);
     let is_simulated =
@@ -24,7 +24,7 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     let mut times = BareTimes { least_wait: latency.clamp(SHORT, Ns::ms(1)), warnings: Vec::new() };
     times.check("`until`", scenario.until, times.least_wait);
     times.check("`workload`: `every`", scenario.workload.every, SHORT.min(latency));
-    // A latency of 1 ns is the way to write none.
+    // By convention, 1 ns means no latency.
     if latency > Ns(1) {
         times.check("`network`: `latency`", latency, Ns(1_000));
     }
@@ -45,7 +45,7 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     times.warnings
 }
 
-/// A time, or the longest time of a distribution. A time with a unit counts as endless.
+/// Returns a bare time, or the longest in a distribution. Text with a unit gives `Ns::NEVER`, so it causes no warning.
 fn longest(value: &Value) -> Ns {
     let longest = match value {
         Value::Array(times) => times.iter().map(longest).max(),
@@ -58,7 +58,7 @@ fn longest(value: &Value) -> Ns {
 }
 
 struct BareTimes {
-    /// A timeout or another wait is doubtful if it is shorter than a message's way.
+    /// Timeouts and other waits below this get a warning. Derived from the network latency.
     least_wait: Ns,
     warnings: Vec<String>,
 }

@@ -1,4 +1,5 @@
-//! Chapter 3: protocols that need no agreement.
+//! Chapter 3: protocols that avoid consensus, such as broadcast, gossip, failure detection and CRDTs. Each protocol has
+//! its own module. Read `gossip` first: it is the shortest.
 
 pub mod broadcast;
 pub mod calm;
@@ -27,7 +28,6 @@ lightcone_kit::chapter! {
     run_calm: calm::Calm => explored,
 }
 
-/// Nodes for a reader.
 fn names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {
     nodes.into_iter().join_or(", ", "nobody")
 }

@@ -1,6 +1,6 @@
-//! Tracks the messages that servers have received, for the protocols that send every message to everybody. Both promise the
-//! same (Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*, 1994): nobody takes
-//! a message twice, and the servers that stay up all have the same messages in the end.
+//! Tracks delivered messages for `broadcast` and `plumtree`, and checks two properties: no server delivers a message
+//! twice, and servers that stay up end with the same messages (Hadzilacos and Toueg, *A Modular Approach to
+//! Fault-Tolerant Broadcasts and Related Problems*, 1994).
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -12,30 +12,29 @@ use lightcone_sim::protocol::{Ctx, Protocol, View};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 
-/// Nobody takes a message twice (*integrity*).
+/// No server delivers a message twice (*integrity*).
 pub const ONCE: &str = "no message is taken twice";
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Received {
-    /// How often the server has started.
+    /// The number of times that the server has booted.
     pub starts: u32,
-    /// Its messages by their text, which tells them apart.
+    /// The delivered messages, keyed by their unique text.
     pub messages: Map<EcoString, Arrival>,
 }
 
-/// How a message came to a server first.
+/// The first receipt of a message at a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Arrival {
-    /// Who sent it: another server, or the client that began it.
+    /// Another server, or the client that started the broadcast.
     pub from: NodeId,
-    /// Over how many links between servers it has come.
+    /// Counts only hops between servers.
     pub hops: u32,
-    /// In which of the server's lives it came.
+    /// The server's boot count (`Received::starts`) when the message arrived.
     pub life: u32,
 }
 
-/// A server starts. With `forgets`, it begins without the messages that it had before.
+/// Counts a boot. With `forgets`, also discards the delivered messages.
 pub fn start<P: Protocol<Stable = Received>>(forgets: bool, ctx: &mut Ctx<'_, P>) {
     ctx.persist(|disk| {
         disk.starts += 1;
@@ -45,7 +44,7 @@ pub fn start<P: Protocol<Stable = Received>>(forgets: bool, ctx: &mut Ctx<'_, P>
     });
 }
 
-/// Keeps a message. Says over how many links it has come; `None`: the server had it already.
+/// Records a message as delivered and returns `hops`, or `None` for a duplicate.
 pub fn take<P: Protocol<Stable = Received>>(
     text: &EcoString,
     from: NodeId,
@@ -63,18 +62,17 @@ pub fn take<P: Protocol<Stable = Received>>(
     Some(hops)
 }
 
-/// Adds a server's messages to its view.
 pub fn view(view: View, disk: &Received) -> View {
     disk.messages.keys().fold(view, |view, text| view.durable("message", text))
 }
 
-/// A server's messages, and after them others that it has only heard of. Without any, nothing is drawn.
+/// Draws the delivered messages, then the announced ones. Returns `None` if there are neither.
 pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Option<Picture> {
     let items = disk.messages.keys().map(Item::new).chain(announced).collect_vec();
     (!items.is_empty()).then(|| Picture::set("messages", items))
 }
 
-/// The messages that a server has taken: two that speak of one message and two arrivals break [`ONCE`].
+/// Returns one milestone per delivered message. Two different arrivals of one message at a server violate [`ONCE`].
 pub fn milestones<P: Protocol<Stable = Received>>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let taken = |(text, arrival): (&EcoString, &Arrival)| {
         let text_of_it = format!("{me} took “{text}” from {}", arrival.from);

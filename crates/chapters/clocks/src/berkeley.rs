@@ -1,10 +1,10 @@
-//! The Berkeley algorithm (Gusella and Zatti, *The Accuracy of the Clock Synchronization Achieved by TEMPO in Berkeley UNIX
-//! 4.3BSD*, IEEE Transactions on Software Engineering 15(7), 1989).
+//! The Berkeley algorithm (Gusella and Zatti, *The Accuracy of the Clock Synchronization Achieved by TEMPO in Berkeley
+//! UNIX 4.3BSD*, IEEE Transactions on Software Engineering 15(7), 1989).
 //!
-//! There is no right clock. A master asks all others for their time, and reckons how far each is from its own, half the
-//! round trip taken for the way back. It averages over the largest set of clocks of which no two are further apart than
-//! γ, so that one that is far off pulls nobody, and tells every node, itself too, by how much to correct its clock. (How
-//! a master is elected is left out: it is A.)
+//! There is no reference clock. A master polls all nodes and estimates each clock's offset, assuming that the reply
+//! took half the round trip. To exclude outliers, it averages the largest set of clocks that lie within γ of each
+//! other. It then gives every node, including itself, a correction. Master election is not implemented: the master is
+//! always A.
 
 use itertools::Itertools;
 use lightcone_kit::params;
@@ -18,10 +18,8 @@ use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
 use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::{LocalNs, Ns};
 
-/// The master.
 pub const MASTER: NodeId = NodeId::server(0);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Berkeley {
     params: Params,
@@ -38,52 +36,47 @@ params! {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// What does your clock show? With the number of the round.
+    /// Requests a clock reading for the given round.
     Ask(u32),
-    /// This.
+    /// The round and the sender's clock reading.
     Clock(u32, LocalNs),
-    /// Correct it by so much: that is wrong by half of this round trip at most.
+    /// The round, the correction in ns, and the measured round trip. Half the round trip bounds the error.
     Adjust(u32, i64, Ns),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The next round.
     Period,
-    /// Nodes that have not answered are left out.
+    /// Ends the round, leaving out nodes that have not replied.
     Wait,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct State {
-    /// What its clock shows beyond the wall clock of its machine.
+    /// The offset added to the machine's wall clock, in ns.
     correction: i64,
-    /// The last round in which it was corrected, what its clock then showed, and the round trip that this rests on.
+    /// The last correction: its round, the corrected clock reading, and the measured round trip.
     pub adjusted: Option<(u32, LocalNs, Ns)>,
-    /// The master: what it has heard in this round.
+    /// Master only: the round in progress.
     round: Option<Round>,
-    /// The master: how many rounds there were.
+    /// The number of the latest round that this node has started or answered.
     rounds: u32,
-    /// The master: who counted in the last round.
+    /// Master only: the nodes included in the last average.
     counted: Vec<NodeId>,
 }
 
-/// What the master has heard in a round.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Round {
-    /// When it asked, by its monotonic clock.
+    /// The time of the poll, on the monotonic clock.
     asked: Ns,
-    /// How far each clock is from its own, and after what round trip it was heard.
+    /// Each node's clock offset from the master's in ns, and the measured round trip.
     differences: Map<NodeId, (i64, Ns)>,
 }
 
-/// The average of the largest set of numbers of which no two are further apart than γ (of several, the least numbers), and
-/// which of them lie in it.
+/// Averages the largest subset of `numbers` whose spread is at most `gamma`; the lowest such subset wins a tie. Also
+/// returns, for each number, whether it was included.
 pub fn fault_tolerant_average(numbers: &[i64], gamma: Ns) -> (i64, Vec<bool>) {
     let mut sorted = numbers.to_vec();
     sort(&mut sorted);
@@ -106,7 +99,7 @@ pub fn fault_tolerant_average(numbers: &[i64], gamma: Ns) -> (i64, Vec<bool>) {
 impl Protocol for Berkeley {
     type Params = Params;
     type State = State;
-    /// The latest round that it has begun or answered, so that no message from before a restart counts.
+    /// The latest round started or answered. Persisted so that messages from before a restart are ignored.
     type Stable = u32;
     type Msg = Msg;
     type Timer = Timer;
@@ -136,7 +129,7 @@ impl Protocol for Berkeley {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.workload.clients = 0;
         scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
-        // The last one is far off; the others are near to one another.
+        // The last node's clock is an outlier.
         for node in (1..scenario.nodes).map(NodeId::server) {
             let is_last = node.number() + 1 == scenario.nodes;
             let offset = match node.number() % 2 {
@@ -184,7 +177,8 @@ impl Protocol for Berkeley {
                 round.differences.get_or_insert(from, (difference, round_trip));
             }
             Event::Message { msg: &Msg::Adjust(round, by, round_trip), .. } => {
-                // A correction is relative to the reading that it last gave. The next round corrects a later reading in full.
+                // Ignore stale and duplicate corrections: each is relative to its own round's reading, and a later
+                // round corrects the full offset anyway.
                 if round == state.rounds && state.adjusted.is_none_or(|(last, ..)| round > last) {
                     state.adjust(round, by, round_trip, ctx);
                 }
@@ -317,11 +311,12 @@ impl State {
     }
 }
 
-/// Invariants: clocks that were corrected in one round agree but for half the round trips that it rests on, and for
-/// what they drifted meanwhile. It fails where a clock is set in the middle of a round, or drifts by more than ρ.
+/// Checks that two clocks corrected in one round differ by at most half of each round trip, plus drift. Fails if a
+/// clock jumps during a round or drifts by more than ρ.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
-    /// The round, when it began, and whose clock was how far from true time when it was corrected, and what that rests on.
+    /// The current round. `corrected` holds each of its corrections: the event, the error against true time in ns, and
+    /// the round trip.
     round: u32,
     began: Ns,
     corrected: Vec<(EventId, i64, Ns)>,
@@ -344,7 +339,7 @@ impl Monitor<Berkeley> for Agreement {
         }
         let error = clock.saturating_sub(seen.at.0 as LocalNs);
         let rho = u128::from(seen.protocol.params.rho_ppm);
-        // Both may have drifted apart since the round began; and rounding.
+        // Allow for both clocks' drift since the round began, and for rounding.
         let drifted = (u128::from(seen.at.since(self.began).0) * 3 * rho / 1_000_000) as u64 + 2;
         for &(event, other, trip) in &self.corrected {
             let allowed = Ns(round_trip.0 / 2 + trip.0 / 2 + drifted);

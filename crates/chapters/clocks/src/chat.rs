@@ -1,9 +1,8 @@
-//! A chat among friends: the author of a line sends ites a line sends it to all others, and each shows lines as they come.
+//! A peer-to-peer chat: the author of a line sends it to all others, who show lines in order of arrival.
 //!
-//! There is no server in the middle and no order but that of arrival. A node that reads a question thinks for a while and
-//! then answers it. So there are events that cause one another, and events that have nothing to do with one another; and
-//! now and then an answer overtakes its question, for which Lamport's *Time, Clocks, and the Ordering of Events in a
-//! Distributed System* (1978) has the words, and vector clocks (Fidge; Mattern, both 1988) the means to see it.
+//! A node that reads a question answers it after a delay. Some events are thus causally related and others concurrent,
+//! and an answer can overtake its question. Lamport's *Time, Clocks, and the Ordering of Events in a Distributed
+//! System* (1978) defines this ordering, and vector clocks (Fidge; Mattern, both 1988) detect it.
 
 use lightcone_kit::list::List;
 use lightcone_kit::params;
@@ -16,7 +15,6 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Chat {
     params: Params,
@@ -30,26 +28,22 @@ params! {
     }
 }
 
-/// Which line: its writer's n-th, counted from 1.
+/// A line's author and that author's sequence number, from 1.
 type LineId = (NodeId, u32);
 
-/// A line of the chat.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Line {
-    /// Which it is.
     which: LineId,
-    /// What it says.
     text: String,
-    /// The question that it answers.
+    /// The question that this line answers, if any.
     answers: Option<LineId>,
 }
 
-/// What friends send.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A person types this.
+    /// A client asks a node to post this text.
     Type(String),
-    /// A friend has written this line.
+    /// The author broadcasts a line.
     Wrote(Line),
 }
 
@@ -105,7 +99,7 @@ impl Protocol for Chat {
         let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
-                // A client writes on the phone of the friend with its number.
+                // By default, a client uses the node with its own number.
                 let phone = usize::from(me.number()) % ctx.server_count();
                 ctx.send(at.unwrap_or(NodeId::server(phone as u16)), Msg::Type(op));
                 ctx.reply(id, "typed");
@@ -163,7 +157,6 @@ impl Protocol for Chat {
 }
 
 impl Chat {
-    /// A line comes in: it is shown, and if it is a question, thought about.
     fn read(&self, line: &Line, ctx: &mut Ctx<'_, Chat>) {
         let me = ctx.me();
         if ctx.stable().iter().any(|shown| shown.which == line.which) {
@@ -177,7 +170,6 @@ impl Chat {
     }
 }
 
-/// Shows a line of one's own, and sends it to all others.
 fn write(text: String, answers: Option<LineId>, ctx: &mut Ctx<'_, Chat>) {
     let me = ctx.me();
     let own = ctx.stable().iter().filter(|line| line.which.0 == me).count() as u32;
@@ -191,9 +183,9 @@ fn write(text: String, answers: Option<LineId>, ctx: &mut Ctx<'_, Chat>) {
 /// A desirable property that this protocol does not guarantee: a node that reads an answer has read its question.
 #[derive(Clone, Debug, Default)]
 struct QuestionFirst {
-    /// Where each line was written.
+    /// The event that wrote each line.
     written: Map<LineId, EventId>,
-    /// How many lines each friend had on the screen.
+    /// The number of lines already checked at each node.
     shown: Map<NodeId, usize>,
 }
 

@@ -1,11 +1,11 @@
-//! Probabilistic clock synchronization (Cristian, *Probabilistic clock synchronization*, Distributed Computing 3, 1989).
+//! Cristian's algorithm (Cristian, *Probabilistic clock synchronization*, Distributed Computing 3, 1989).
 //!
-//! A node asks the time server for its time, and gets T after a round trip of 2D on its own clock. The answer took
-//! between `min` and 2D − `min`, so that the server's clock now shows between T + min(1 − ρ) and
-//! T + 2D(1 + ρ)/(1 − ρ) − min(1 + ρ), if no clock drifts by more than ρ. The node sets its clock to the middle: nobody
-//! can know better, and the error is at most half of what lies between, D − `min` if ρ is none. How much the two ways
-//! differ decides how much of that it is. A round trip that is too long says too little: the node tries again. (The
-//! paper drops the terms in ρ².)
+//! A node asks the time server for the time, and receives T after a round trip of 2D on its own clock. The reply took
+//! between `min` and 2D − `min`. If no clock drifts by more than ρ, the server's clock therefore shows between T +
+//! min(1 − ρ) and T + 2D(1 + ρ)/(1 − ρ) − min(1 + ρ). (The paper drops the terms in ρ².)
+//!
+//! The node sets its clock to the midpoint, so the error is at most half the interval: D − `min` without drift. The
+//! actual error depends on how asymmetric the delays are. After a round trip that is too long, the node retries.
 
 use lightcone_kit::params;
 use lightcone_kit::readings::{ms, signed};
@@ -18,14 +18,12 @@ use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
 
-/// The time server: what its wall clock shows is the time.
+/// The node whose wall clock is the reference.
 pub const TIME_SERVER: NodeId = NodeId::server(0);
-/// After how long an answer is given up.
+/// The request timeout.
 const PATIENCE: Ns = Ns::s(1);
-/// Parts in a million.
 const MILLION: i128 = 1_000_000;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Cristian {
     params: Params,
@@ -43,13 +41,13 @@ params! {
 }
 
 impl Params {
-    /// By how much two clocks part at most while one of them shows that so much time passes.
+    /// Returns how far two clocks can drift apart while `since` elapses on one of them.
     pub fn drifted(&self, since: Ns) -> Ns {
         let rho = i128::from(self.rho_ppm);
         Ns((i128::from(since.0) * 2 * rho + MILLION - rho - 1).div_euclid(MILLION - rho) as u64)
     }
 
-    /// What is added to T, and how wrong that is at most, after a round trip that took so long.
+    /// Returns the offset to add to the server's reading, in ns, and the error bound.
     pub fn estimate(&self, round_trip: Ns) -> (i64, Ns) {
         let rho = i128::from(self.rho_ppm);
         let (min, round_trip) = (i128::from(self.min.0), i128::from(round_trip.0));
@@ -61,50 +59,45 @@ impl Params {
     }
 }
 
-/// What nodes say. Each question has a number, so that a late answer is told from the one that is waited for.
+/// Requests are numbered, so that stale replies can be ignored.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// What time is it?
     Ask(u32),
-    /// It was so late when the question came.
+    /// The request's number, and the server's clock when the request arrived.
     Time(u32, LocalNs),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// It is time to ask.
     Period,
-    /// No answer came.
+    /// The request has timed out.
     Patience,
 }
 
-/// A node's memory. (Of the time server nothing but the default is used.)
+/// A node's volatile state. The time server keeps the default.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct State {
-    /// What its clock shows beyond the wall clock of its machine.
+    /// The offset added to the machine's wall clock, in ns.
     correction: i64,
-    /// How often it was set.
     pub syncs: u32,
-    /// What it showed when it was last set, and how wrong that was at most.
+    /// The clock reading and error bound at the last synchronisation.
     pub set: Option<(LocalNs, Ns)>,
-    /// The number of its last question.
+    /// The number of the latest request.
     question: u32,
-    /// When that went out, by the monotonic clock; `None`: it waits for no answer.
+    /// The send time of the request in flight, on the monotonic clock.
     asked: Option<Ns>,
-    /// How often it has tried in vain this time.
+    /// The number of retries in the current synchronisation.
     tried: u32,
-    /// The best answer so far this time.
+    /// The reply with the shortest round trip in the current synchronisation.
     best: Option<Answer>,
 }
 
-/// The content of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Answer {
     round_trip: Ns,
-    /// When it came, by the monotonic clock.
+    /// The arrival time, on the monotonic clock.
     came: Ns,
-    /// What the time server's clock then showed, and how wrong that is at most.
+    /// The estimated server time on arrival, accurate to within `error`.
     time: LocalNs,
     error: Ns,
 }
@@ -112,7 +105,7 @@ struct Answer {
 impl Protocol for Cristian {
     type Params = Params;
     type State = State;
-    /// The number of its last question, so that an answer from before a restart fits no later one.
+    /// The latest request number. Persisted so that a reply from before a restart matches no later request.
     type Stable = u32;
     type Msg = Msg;
     type Timer = Timer;
@@ -149,7 +142,7 @@ impl Protocol for Cristian {
             let (offset, drift_ppm) =
                 if node.number() % 2 == 1 { (150_000_000, 0) } else { (-100_000_000, 100) };
             scenario.clocks.insert(node, ClockSpec { offset, drift_ppm, ..ClockSpec::default() });
-            // To every other node the way back is longer than the way there.
+            // Give every second node a return path that is slower than its outbound path.
             if node.number() % 2 == 0 {
                 let latency = Some(Latency::Constant(Ns::ms(80)));
                 let back = LinkSpec::usual(TIME_SERVER, node);
@@ -292,11 +285,11 @@ impl Cristian {
         }
     }
 
-    /// Sets the clock by the best answer, if there was one, and rests.
+    /// Sets the clock from the best reply, if any, and schedules the next synchronisation.
     fn set(&self, state: &mut State, ctx: &mut Ctx<'_, Cristian>) {
         let me = ctx.me();
         if let Some(best) = state.best.take() {
-            // It may have come some tries ago.
+            // The best reply may be from an earlier attempt, so add the time elapsed since.
             let since = ctx.monotonic().since(best.came);
             let clock = best.time.saturating_add_unsigned(since.0);
             let error = best.error + self.params.drifted(since);
@@ -316,8 +309,8 @@ impl Cristian {
     }
 }
 
-/// What must hold (§4, where true time is what the time server should show): a clock that is set is wrong by no more than
-/// the node believes. It fails where the time server is wrong, or where a clock drifts by more than ρ.
+/// Checks that a freshly set clock is within its claimed error bound of true time (§4). Fails if the time server is
+/// wrong or a clock drifts by more than ρ.
 #[derive(Clone, Debug, Default)]
 struct Accuracy(Map<NodeId, u32>);
 

@@ -1,9 +1,9 @@
-//! Last write wins: registers on several replicas, of which each stamps a write with its own wall clock, acknowledges it at
-//! once, and keeps of two writes the one with the later stamp (Thomas, *A Majority Consensus Approach to Concurrency Control
-//! for Multiple Copy Databases*, 1979; what it loses: Kingsbury, *The trouble with timestamps*, 2013).
+//! Last-write-wins registers. A replica timestamps each write with its own wall clock and acknowledges it at once. The
+//! later timestamp wins (Thomas, *A Majority Consensus Approach to Concurrency Control for Multiple Copy Databases*,
+//! 1979).
 //!
-//! Replicas tell the others of each write, and now and then of all that they have, so that they come to agree. But what
-//! they agree on is the write of the fastest clock, and that need not be the last one.
+//! Replicas broadcast each write and periodically gossip all their data, so they converge. But a fast clock can make an
+//! earlier write win over a later one (Kingsbury, *The trouble with timestamps*, 2013).
 
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
@@ -18,10 +18,9 @@ use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
 
-/// After how long a client asks the next replica.
+/// The timeout after which a client tries the next replica.
 const PATIENCE: Ns = Ns::s(1);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct LastWriteWins {
     params: Params,
@@ -36,12 +35,9 @@ params! {
     }
 }
 
-/// What a client wants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// To write a value.
     Put(String, String),
-    /// To read it.
     Get(String),
 }
 
@@ -54,46 +50,38 @@ operations! {
     max_bytes: 80 => "it must be shorter than that",
 }
 
-/// When a write was made, by the clock of the replica that took it; and which one that was, for two at one instant.
+/// The wall-clock time of the replica that accepted a write, with the replica as tie-breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Stamp(LocalNs, NodeId);
 
-/// A value with its stamp.
 type Stamped = (Stamp, String);
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks.
     Ask(OpId, Op),
-    /// A write is taken, with this stamp.
+    /// Acknowledges a write, with its timestamp.
     Ok(OpId, Stamp),
-    /// A key's value, if it has one.
     Value(OpId, Option<String>),
-    /// Replicas: this was written.
+    /// Replicates one write.
     Write(String, Stamped),
-    /// Replicas: this is all that I have.
+    /// Gossips all of the sender's registers.
     All(Map<String, Stamped>),
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a replica: how many writes it has dropped because what it had was later.
+    /// Holds the number of writes that the replica dropped because it had a later timestamp.
     Replica(u32),
-    /// Of a client.
     Client(Client),
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
-    /// How many of its writes of each key were acknowledged, and the last one: stamp and value.
+    /// For each key: the number of acknowledged writes, and the last one's timestamp and value.
     written: Map<String, (u32, Stamp, String)>,
 }
 
-/// What is on a replica's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     registers: Map<String, Stamped>,
@@ -238,7 +226,7 @@ impl LastWriteWins {
                 }
                 let stamp = Stamp(now, ctx.me());
                 keep(key, &(stamp, value.clone()), dropped, ctx);
-                // It is taken, and later than it, or dropped: to the client that is the same.
+                // Acknowledge the write even if it was dropped.
                 ctx.send(from, Msg::Ok(*op, stamp));
                 for peer in ctx.peers() {
                     ctx.send(peer, Msg::Write(key.clone(), (stamp, value.clone())));
@@ -265,7 +253,7 @@ impl LastWriteWins {
     }
 }
 
-/// Of two writes the one with the later stamp stays.
+/// Stores the write if its timestamp is later than the current value's.
 fn keep(key: &str, stamped: &Stamped, dropped: &mut u32, ctx: &mut Ctx<'_, LastWriteWins>) {
     let me = ctx.me();
     let (stamp, value) = stamped;
@@ -331,7 +319,7 @@ impl Caller<LastWriteWins> for Client {
     }
 }
 
-/// What a client hopes for: a write that it asked for after another was acknowledged is not lost to that.
+/// Checks that a write never loses to one that was acknowledged before it began.
 #[derive(Clone, Debug, Default)]
 struct LaterWriteKept(Map<String, RealTime<(Stamp, String)>>);
 

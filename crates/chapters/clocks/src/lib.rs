@@ -1,4 +1,5 @@
-//! Chapter 1: physical and logical clocks, and what is built on them.
+//! Chapter 1: physical and logical clocks, and protocols built on them, such as snapshots, leases and mutual exclusion.
+//! Each protocol has its own module. Read `chat` first: it shows why the order of events matters.
 
 pub mod bank;
 pub mod berkeley;

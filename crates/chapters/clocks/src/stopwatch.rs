@@ -1,9 +1,11 @@
-//! A stopwatch: a node measures how long others take to answer, as a resolver of names does to ask the quickest.
+//! A DNS resolver that measures how long name servers take to answer.
 //!
-//! On 1 January 2017 Cloudflare's did that with the wall clock. When a leap second was inserted, a name server had
-//! answered before it was asked, and a random number below a negative one was wanted, which there is not (Graham-Cumming,
-//! *How and why the leap second affected Cloudflare DNS*, 2017). The monotonic clock is never set. But it
-//! stands still while its machine is suspended, and `core_lag` makes it step back, as faulty hardware can.
+//! Cloudflare's resolver did this with the wall clock. The leap second of 1 January 2017 produced a negative duration,
+//! which was then passed as the upper bound of a random number and caused a panic (Graham-Cumming, *How and why the
+//! leap second affected Cloudflare DNS*, 2017).
+//!
+//! The monotonic clock is never set. However, it stops while its machine is suspended, and `core_lag` makes it step
+//! back, as faulty hardware can.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::params;
@@ -20,10 +22,9 @@ use serde::{Deserialize, Serialize};
 
 /// The node that measures.
 const RESOLVER: NodeId = NodeId::server(0);
-/// After how long a client gives up.
+/// The client's request timeout.
 const PATIENCE: Ns = Ns::s(1);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Stopwatch {
     params: Params,
@@ -37,19 +38,17 @@ params! {
     }
 }
 
-/// A clock to measure a duration by.
+/// The clock used to measure a duration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Measure {
-    /// The clock on the wall, which people and NTP set.
+    /// Can jump when an operator or NTP sets it.
     #[default]
     Wall,
-    /// The clock that only ever goes on.
     Monotonic,
 }
 
 impl Measure {
-    /// What it shows.
     pub fn read<P: Protocol>(self, ctx: &Ctx<'_, P>) -> LocalNs {
         match self {
             Measure::Wall => ctx.now(),
@@ -58,27 +57,21 @@ impl Measure {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks the resolver.
     Resolve(OpId),
-    /// The resolver asks a name server.
     Query(OpId),
-    /// The name server answers.
     Answer(OpId),
-    /// The resolver answers.
     Resolved(OpId, Ret),
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// The name server took so long.
+    /// The name server's measured response time.
     Took(LocalNs),
-    /// The resolver failed, because it took less than nothing.
+    /// The measured duration was negative.
     Failed,
-    /// No answer came.
+    /// The request timed out.
     Silence,
 }
 
@@ -92,14 +85,12 @@ impl std::fmt::Display for Ret {
     }
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// What a client wants to know.
     calls: Calls<String>,
-    /// What the resolver waits for, and what its clock showed when it asked.
+    /// The resolver's queries in flight, with their start times.
     asked: Vec<(OpId, LocalNs)>,
-    /// How many answers the resolver has had, and how long the last one took.
+    /// The number of measurements so far. `last` is the latest measured duration.
     measured: u32,
     last: LocalNs,
 }
@@ -254,7 +245,7 @@ impl Stopwatch {
     }
 }
 
-/// Invariants: nothing takes less than no time.
+/// Checks that no measured duration is negative.
 #[derive(Clone, Debug, Default)]
 struct NoNegativeDuration(Map<NodeId, u32>);
 

@@ -1,10 +1,14 @@
-//! TrueTime and commit wait (Corbett et al., *Spanner: Google's Globally-Distributed Database*, OSDI 2012, §3, §4.1.2 and
-//! §4.2.1), without what else a database needs: servers give transactions timestamps, each by its own clock alone.
+//! TrueTime and commit wait (Corbett et al., *Spanner: Google's Globally-Distributed Database*, OSDI 2012, §3, §4.1.2
+//! and §4.2.1), without the rest of the database. Each server assigns transaction timestamps from its own clock.
 //!
-//! A clock shows an interval, `TT.now()`, in which true time lies if its bound is honest. *Start*: a transaction's
-//! timestamp s is no less than `TT.now().latest` when its commit request arrives. *Commit wait*: nobody is told before
-//! `TT.after(s)`, when s has certainly passed. Then a transaction that begins after another was acknowledged has the
-//! greater timestamp, whichever servers they ran at and though these never spoke: external consistency.
+//! `TT.now()` is an interval that contains the true time, provided that the clock's error bound holds. There are two
+//! rules:
+//!
+//! - *Start*: a transaction's timestamp s is at least `TT.now().latest` when its commit request arrives.
+//! - *Commit wait*: the server replies only once `TT.after(s)` holds, so s has certainly passed.
+//!
+//! They give external consistency without any messages between servers: a transaction that begins after another was
+//! acknowledged has the greater timestamp.
 
 use std::fmt;
 use std::str::FromStr;
@@ -23,12 +27,11 @@ use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::{LocalNs, Ns};
 
-/// After how long a client asks again.
+/// The client's retry timeout.
 const PATIENCE: Ns = Ns::s(1);
-/// A server whose clock has not come as far as it should have looks again after this, at the soonest.
+/// The minimum delay before rechecking a commit wait whose timer fired too early.
 const LOOK_AGAIN: Ns = Ns::ms(1);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct TrueTime {
     params: Params,
@@ -40,7 +43,7 @@ params! {
     }
 }
 
-/// A transaction, by its name.
+/// A request to commit the named transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Commit(pub String);
 
@@ -62,7 +65,6 @@ impl fmt::Display for Commit {
     }
 }
 
-/// The response to a client: its transaction's timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Timestamp(pub LocalNs);
 
@@ -72,57 +74,46 @@ impl fmt::Display for Timestamp {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client wants a transaction to be committed.
     Commit(OpId, Commit),
-    /// It is, with this timestamp.
     Committed(OpId, Commit, Timestamp),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A timestamp will have passed.
     CommitWait,
-    /// No answer came.
+    /// The client's request has timed out.
     Patience,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a server.
     Server(Server),
-    /// Of a client.
     Client(Client),
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// `TT.now()` when it last did something: earliest and latest.
+    /// `TT.now()` at the server's last event, as `(earliest, latest)`.
     now: (LocalNs, LocalNs),
-    /// The greatest timestamp that it has given: its timestamps only grow.
+    /// The greatest timestamp assigned, kept so that timestamps only grow.
     last: LocalNs,
-    /// Transactions with timestamps that may not have passed.
+    /// The transactions in commit wait.
     waiting: Vec<(Timestamp, OpId, Commit)>,
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Commit>,
-    /// How many of its transactions it knows to be committed, and the last one of them.
+    /// The number of acknowledged transactions. `last` is the most recent.
     acknowledged: u32,
     last: Option<(Timestamp, Commit)>,
 }
 
-/// What is on a server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Every timestamp that it has given.
+    /// All assigned timestamps, so that a retry gets the same one.
     committed: TreeMap<OpId, Timestamp>,
 }
 
@@ -151,7 +142,7 @@ impl Protocol for TrueTime {
         scenario.workload.every = Ns::ms(100);
         scenario.workload.ops = vec![WeightedOp { op: "commit T{c}.{n}".to_owned(), weight: 1 }];
         for node in (0..scenario.nodes).map(NodeId::server) {
-            // One is fast, one is slow, one is right; all know that they may be wrong by so much.
+            // One clock is fast, one slow and one exact. All are within their uncertainty.
             let offset = [30_000_000, -30_000_000, 0][usize::from(node.number() % 3)];
             scenario
                 .clocks
@@ -283,7 +274,8 @@ impl TrueTime {
         }
         if let Some(s) = server.waiting.iter().map(|(s, ..)| s.0).min() {
             let left = Ns(s.saturating_sub(earliest) as u64) + Ns(1);
-            // Where the bound grows or the clock is set back, the wait is longer than was thought.
+            // The timer can fire too early if the uncertainty grew or the clock was set back. Avoid polling in tiny
+            // steps.
             let left = if matches!(event, Event::Timer(_)) { left.max(LOOK_AGAIN) } else { left };
             ctx.set_timer_after(Timer::CommitWait, left);
         }
@@ -313,7 +305,7 @@ impl Client {
     fn on(&mut self, event: Event<'_, TrueTime>, ctx: &mut Ctx<'_, TrueTime>) {
         match event {
             Event::Op { id, op, at } => {
-                // A call goes to any server: nothing but time has to order them.
+                // Any server will do, since clocks alone order the transactions.
                 let any = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
                 self.submit_call(&(), Call { id, op, at: Some(at.unwrap_or(any)) }, ctx);
             }
@@ -346,7 +338,8 @@ impl Caller<TrueTime> for Client {
     }
 }
 
-/// What must hold (§4.1.2): if a transaction begins after another was acknowledged, its timestamp is greater.
+/// Checks external consistency (§4.1.2): if a transaction begins after another was acknowledged, its timestamp is
+/// greater.
 #[derive(Clone, Debug, Default)]
 struct ExternalConsistency(RealTime<(LocalNs, String)>);
 
@@ -378,7 +371,7 @@ impl Monitor<TrueTime> for ExternalConsistency {
     }
 }
 
-/// What all else rests on (§3): true time lies in `TT.now()`. Told once of each server.
+/// Checks TrueTime's assumption that `TT.now()` contains the true time (§3). Reports each server at most once.
 #[derive(Clone, Debug, Default)]
 struct HonestBound {
     seen: Map<NodeId, (LocalNs, LocalNs)>,
@@ -392,7 +385,7 @@ impl Monitor<TrueTime> for HonestBound {
 
     fn observe(&mut self, seen: Seen<'_, TrueTime>, report: &mut Report<'_>) {
         let (node, Some(State::Server(server))) = (seen.event.node, seen.state) else { return };
-        // What is only done to a server is no reading of its clock.
+        // Skip events in which the server did not read its clock.
         if self.seen.insert(node, server.now) == Some(server.now) {
             return;
         }

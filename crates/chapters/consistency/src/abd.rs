@@ -1,15 +1,16 @@
-//! Quorum registers (Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems*, 1995), in the form for
-//! many writers (Lynch and Shvartsman, *Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts*, 1997).
+//! Quorum registers (Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems*, 1995), in the
+//! multi-writer form (Lynch and Shvartsman, *Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged
+//! Broadcasts*, 1997).
 //!
-//! Every server has a copy of each register, with a *tag* that says which write it comes from. Whichever server a client asks
-//! does the operation in two phases, and needs a majority in each:
+//! Every server has a copy of each register, with a *tag* that identifies the write. The server that receives a request
+//! runs two phases, each of which needs a majority:
 //!
-//! - *query*: ask all for what they have, and take the greatest tag;
-//! - *propagation*: a write sends its value with a greater tag; a read sends what it has found, unchanged, before it tells it.
+//! - *query*: collect the servers' values, and take the one with the greatest tag;
+//! - *propagation*: a write sends its value with a greater tag, and a read writes back the value that it found.
 //!
-//! Two majorities have a server in common, so that a later operation finds what an earlier one has left. A read that does not
-//! write back (`write_back`) may tell a value that is at a minority still, and the next read may then miss it: *new/old
-//! inversion*. That is a regular register (Lamport, *On Interprocess Communication*, 1986), not an atomic one.
+//! Any two majorities intersect, so an operation sees every operation that completed before it. Without `write_back`, a
+//! read can return a value that only a minority has, and the next read can miss it: a *new/old inversion*. The register
+//! is then regular, but not atomic (Lamport, *On Interprocess Communication*, 1986).
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
@@ -25,12 +26,11 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
-/// After how long a server asks those again that have not answered: the paper's links lose nothing, these do.
+/// The retransmission interval. The paper assumes reliable links, but ours can lose messages.
 const AGAIN: Ns = Ns::ms(100);
-/// How often it does so, before it takes the client to have given up.
+/// The maximum number of retransmissions in a phase. By then the client has timed out.
 const TRIES: u32 = (register::PATIENCE.0 / AGAIN.0) as u32;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Abd {
     params: Params,
@@ -43,72 +43,63 @@ params! {
     }
 }
 
-/// Which write a value comes from: greater than all that its writer had found, and no other write's.
+/// Orders writes: a counter above any that the query phase found, with the operation's ID as tie-breaker.
 pub type Tag = (u64, OpId);
 
-/// A value with its tag.
 pub type Tagged = (Tag, EcoString);
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks.
     Ask(OpId, Op),
-    /// It has its answer.
     Answer(Answer<Tag>),
-    /// For this operation: what do you have of that key?
+    /// Requests the receiver's value and tag for a key.
     Query(OpId, EcoString),
-    /// This.
+    /// The reply to `Query`.
     Found(OpId, Option<Tagged>),
-    /// For this operation: keep that, unless you have something newer.
+    /// Stores a key's value, unless the receiver has a newer one.
     Propagate(OpId, EcoString, Tagged),
-    /// I have that, or something newer.
+    /// Acknowledges `Propagate`.
     Kept(OpId, Tag),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client's patience.
+    /// The client's request timeout.
     Patience,
-    /// Some have not answered for this operation.
+    /// Retransmits this operation's request to the servers that have not replied.
     Again(OpId),
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a server: what it is doing. Of one client that can be several, if the network brings an old question once more.
+    /// The operations in progress. One client can have several, if the network duplicates an old request.
     Server(Map<OpId, Running>),
-    /// Of a client.
     Client(Client<Tag>),
 }
 
-/// An operation that a server is doing.
+/// An operation that a server is coordinating.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Running {
     id: OpId,
     op: Op,
     phase: Phase,
-    /// Who has answered in this phase, the server itself included.
+    /// The servers that have replied in this phase, including the coordinator.
     answered: Set<NodeId>,
     tries: u32,
 }
 
-/// How far it is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// The greatest that was found so far.
+    /// Holds the value with the greatest tag so far.
     Query(Option<Tagged>),
-    /// What a majority is to have.
+    /// Holds the value to store on a majority.
     Propagation(Tagged),
 }
 
-/// What is on a server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     registers: Map<EcoString, Tagged>,
-    /// The writes that it has begun, so that a message that comes twice writes once.
+    /// The writes that this server has started, to detect duplicates.
     begun: TreeSet<OpId>,
 }
 
@@ -293,7 +284,7 @@ impl Registers for Abd {
     }
 }
 
-/// Of two values the one with the greater tag stays.
+/// Stores the value if its tag is greater than the current one.
 fn keep(key: &EcoString, tagged: &Tagged, ctx: &mut Ctx<'_, Abd>) {
     if ctx.stable().registers.get(key).is_none_or(|(tag, _)| *tag < tagged.0) {
         ctx.persist(|disk| {
@@ -318,7 +309,7 @@ impl Abd {
         self.proceed(running, id, ctx);
     }
 
-    /// When a majority has answered, the next phase begins, or the client is told.
+    /// Once a majority has replied, starts the next phase or answers the client.
     fn proceed(&self, running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
         let me = ctx.me();
         while let Some(one) = running.get(&id).filter(|one| one.answered.len() > ctx.server_count() / 2) {
@@ -359,14 +350,13 @@ impl Abd {
     }
 }
 
-/// The client is told, and the operation forgotten.
 fn finish(running: &mut Map<OpId, Running>, answer: Answer<Tag>, ctx: &mut Ctx<'_, Abd>) {
     running.remove(&answer.id);
     ctx.cancel(Timer::Again(answer.id));
     ctx.send(answer.id.client, Msg::Answer(answer));
 }
 
-/// Those that have not answered are asked again, until the client has given up.
+/// Retransmits to the servers that have not replied, up to `TRIES` times.
 fn again(running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
     let me = ctx.me();
     let Some(one) = running.get_mut(&id) else { return };
@@ -380,7 +370,7 @@ fn again(running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
 }
 
 impl Running {
-    /// A phase begins: the server itself has answered, all others are asked.
+    /// Starts a phase: counts this server's own reply and sends the request to all peers.
     fn begin(id: OpId, op: Op, phase: Phase, ctx: &mut Ctx<'_, Abd>) -> Running {
         let one = Running { id, op, phase, answered: Set::from_iter([ctx.me()]), tries: 0 };
         one.ask(ctx);
@@ -400,7 +390,7 @@ impl Running {
     }
 }
 
-/// A write is at its writer only when B finds it there; C, which cannot hear from A, asks B next.
+/// Sets up a new/old inversion. A read at B finds a write that only A has stored. A later read at C reaches only B.
 fn inversion(write_back: bool) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(1_500), ..Abd::scenario(None) };
     scenario.params.insert("write_back".to_owned(), write_back.into());

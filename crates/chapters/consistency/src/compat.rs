@@ -1,4 +1,4 @@
-//! Released paths and names. Our own code does not use them.
+//! Aliases that keep the paths of earlier releases working. Our own code does not use them.
 
 pub mod isolation {
     pub use lightcone_kit::txn::{items, language, progress};

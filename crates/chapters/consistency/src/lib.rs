@@ -1,4 +1,5 @@
-//! Chapter 2: replicated data, and what its clients may rely on.
+//! Chapter 2: replicated stores and their consistency and isolation guarantees. Each protocol has its own module. Read
+//! `single` first, the unreplicated baseline, and then `backup` and `abd`.
 
 pub mod abd;
 pub mod backup;

@@ -1,12 +1,12 @@
-//! A search over shards with a deadline (Fox and Brewer, *Harvest, Yield, and Scalable Tolerant Systems*, HotOS 1999).
+//! A sharded search with a deadline (Fox and Brewer, *Harvest, Yield, and Scalable Tolerant Systems*, HotOS 1999).
 //!
-//! The documents are dealt out over the shards B, C, D, …, each of which searches its own. A asks all of them, and puts
-//! together what they found. When the deadline comes and a shard has not answered, there are two ways out, and no third:
+//! The documents are spread over the shards B, C, D and so on. A queries all shards and combines their results. If a
+//! shard misses the deadline, A must sacrifice one of two things:
 //!
-//! - **harvest** is the share of all documents that an answer reflects. Answering with partial results gives that up;
-//! - **yield** is the share of requests that are answered. Refusing to answer without complete results gives that up.
+//! - **harvest**, the fraction of all documents that an answer reflects, by returning partial results;
+//! - **yield**, the fraction of requests that are answered, by refusing to answer.
 //!
-//! A deadline that is later is better for both, and is paid for in time. A partition that outlasts it is not to be bought off.
+//! A later deadline improves both at the cost of latency, but does not help against a partition that outlasts it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -27,12 +27,11 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use crate::compat::search::*;
 
-/// Who asks the shards.
 pub const AGGREGATOR: NodeId = NodeId::server(0);
-/// How much longer than the deadline a client waits before it gives up.
+/// The extra time, beyond the deadline, that a client waits for a reply.
 const PATIENCE: Ns = Ns::s(1);
 
-/// What there is to be found: the n-th document lies on the n-th shard, and so on round all shards.
+/// The document titles, assigned to shards round-robin.
 const DOCUMENTS: [&str; 24] = [
     "time, clocks, and the ordering of events",
     "the byzantine generals problem",
@@ -60,20 +59,19 @@ const DOCUMENTS: [&str; 24] = [
     "consensus on transaction commit",
 ];
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Search {
     params: Params,
 }
 
-/// What is given up when a shard is late.
+/// The policy when a shard misses the deadline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Harvest {
-    /// Harvest: the answer is what has come.
+    /// Return partial results, sacrificing harvest.
     #[default]
     Partial,
-    /// Yield: without the whole there is no answer.
+    /// Refuse to answer, sacrificing yield.
     Full,
 }
 
@@ -85,7 +83,7 @@ params! {
     }
 }
 
-/// What a client asks for: documents with this in their titles.
+/// A lowercase substring to search for in titles.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Query(String);
 
@@ -107,14 +105,12 @@ impl fmt::Display for Query {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// So many shards of so many have answered, and found so many documents: `3/4: 5 found`.
+    /// The numbers of shards that replied, of all shards, and of matching documents. Shown as `3/4: 5 found`.
     Found(u16, u16, u32),
-    /// So many shards of so many have answered, and that is not enough.
+    /// Too few shards replied. Holds the number that did, and the total.
     Refused(u16, u16),
-    /// Nobody has said anything.
     NoAnswer,
 }
 
@@ -128,40 +124,31 @@ impl fmt::Display for Ret {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks the aggregator.
     Ask(OpId, Query),
     /// The aggregator asks a shard.
     Look(OpId, Query),
-    /// A shard has found so many documents.
+    /// A shard's number of matching documents.
     Hits(OpId, u32),
-    /// The aggregator answers.
     Answer(OpId, Ret),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The aggregator: this search must be answered now.
     Deadline(OpId),
-    /// A client: no answer yet.
+    /// The client's request timeout.
     Patience,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of the aggregator: the searches under way.
+    /// Holds the searches in progress.
     Aggregator(Map<OpId, PartialResult>),
-    /// A shard has only its documents.
     Shard,
-    /// Of a client.
     Client(Client),
 }
 
-/// What has come of one search so far.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PartialResult {
     client: NodeId,
@@ -169,15 +156,13 @@ pub struct PartialResult {
     found: u32,
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Query>,
-    /// The last response.
     last: Option<Ret>,
-    /// How many searches are over, and how many of them were answered.
+    /// The search counts `(finished, answered)`, for the yield.
     requests: (u32, u32),
-    /// How many shards there were for those that were answered, and how many of them are in the answers.
+    /// The shard counts `(queried, replied)`, summed over the answered searches.
     harvest: (u32, u32),
 }
 
@@ -206,8 +191,8 @@ impl Protocol for Search {
         Ok(Search { params })
     }
 
-    /// Half of all messages are quick, and a few take very long: so it is where many machines answer one request (Dean and
-    /// Barroso, *The Tail at Scale*, 2013).
+    /// Uses long-tailed latency, which matters when one request fans out to many machines (Dean and Barroso, *The Tail
+    /// at Scale*, 2013).
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
         scenario.network.latency = Latency::LogNormal { median: Ns::ms(20), p99: Ns::ms(120) };
@@ -345,7 +330,7 @@ impl Protocol for Search {
     }
 }
 
-/// How many documents of a shard have this in their titles.
+/// Counts the shard's titles that match the query.
 fn hits(shard: NodeId, shards: usize, query: &Query) -> u32 {
     let mine = DOCUMENTS.iter().skip(usize::from(shard.number()) - 1).step_by(shards);
     mine.filter(|title| title.contains(&query.0)).count() as u32
@@ -430,13 +415,13 @@ impl Client {
     }
 }
 
-/// What every client would have, of every search. When a shard is late, one of the two wishes is not granted.
+/// Checks every search for full harvest, or for full yield. A late shard violates one of the two.
 #[derive(Clone, Debug)]
 struct SearchGuarantee {
     name: &'static str,
-    /// Why this answer does not grant it.
+    /// Returns the reason if a result violates the guarantee.
     denied: fn(Ret) -> Option<String>,
-    /// How many searches of each client are over.
+    /// The number of each client's searches already checked.
     over: Map<NodeId, u32>,
 }
 

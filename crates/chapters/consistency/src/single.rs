@@ -1,10 +1,10 @@
-//! One copy: server A keeps the registers, and nobody else does.
+//! A single copy: only server A stores the registers.
 //!
-//! All that is asked passes one place and one moment there, so that what clients see is linearizable with nothing more done
-//! (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). The price is availability: who
-//! cannot reach A can neither read nor write, and when A is down nobody can.
+//! A executes all operations one at a time, so they are trivially linearizable (Herlihy and Wing, *Linearizability: A
+//! Correctness Condition for Concurrent Objects*, 1990). The price is availability: a client that cannot reach A can
+//! neither read nor write.
 //!
-//! The other servers only pass on what they are asked, or say where to ask.
+//! The other servers forward requests to A, or tell the client to ask A.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -21,10 +21,9 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// Who has the copy.
+/// The server that stores the registers.
 const COPY: NodeId = NodeId::server(0);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Single {
     params: Params,
@@ -36,32 +35,27 @@ params! {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks; or a server passes on what it was asked.
+    /// A client's request, sent directly or forwarded by a server.
     Ask(OpId, Op),
-    /// The answer, which goes to the client, whichever way the question came.
+    /// Sent directly to the client, even if the request was forwarded.
     Answer(Answer<u64>),
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The server with the copy remembers nothing that is not on its disk.
+    /// The server with the registers. All its state is on disk.
     Copy,
-    /// Any other server.
     Other,
-    /// Of a client.
     Client(Client<u64>),
 }
 
-/// What is on the disk of the server with the copy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Each key's value, and the number of the write that it comes from.
+    /// For each key: the sequence number and value of its last write.
     registers: Map<EcoString, (u64, EcoString)>,
-    /// Every write that was made, so that a message that comes twice writes once.
+    /// All executed writes, to detect duplicates.
     made: TreeSet<OpId>,
 }
 
@@ -202,7 +196,6 @@ impl Registers for Single {
     }
 }
 
-/// The server with the copy does what it is asked: one operation after another.
 fn serve(id: OpId, op: &Op, ctx: &mut Ctx<'_, Single>) {
     let had = ctx.stable().registers.get(op.key()).cloned();
     let (ret, version) = match op {

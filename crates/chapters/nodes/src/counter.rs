@@ -1,13 +1,13 @@
-//! A counter: the smallest server that has a state, to show what a node is.
+//! A counter: the smallest stateful server, as an introduction to nodes.
 //!
-//! A node is a state machine that does one thing at a time. Something comes in (a message, a timer), a handler looks at
-//! the state and at what came, changes the state, and says what is to go out; then comes the next (Schneider, *Implementing
-//! Fault-Tolerant Services Using the State Machine Approach*, 1990, §2; Cachin, Guerraoui and Rodrigues, *Introduction to
-//! Reliable and Secure Distributed Programming*, §1.4, where the modules of a process are such machines).
+//! A node is a state machine that handles one event at a time. For each message or timer, a handler updates the state
+//! and sends messages (Schneider, *Implementing Fault-Tolerant Services Using the State Machine Approach*, 1990, §2;
+//! Cachin, Guerraoui and Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, §1.4, where the
+//! modules of a process are such machines).
 //!
-//! A counts. Other servers are sent every new value, and answer reads by what they have; they pass on what is to be
-//! added. Nothing is on a disk: a server that crashes begins at 0. A client asks once, and if that message or its answer
-//! is lost, it never hears.
+//! A owns the counter and sends every new value to the other servers. They answer reads from their copies and forward
+//! additions to A. Nothing is persisted, so a server restarts at 0. Clients do not retry: a call whose request or reply
+//! is lost never completes.
 
 use std::fmt;
 use std::str::FromStr;
@@ -23,12 +23,10 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-/// The server that counts.
+/// The server that owns the counter.
 const COUNTS: NodeId = NodeId::server(0);
-/// The most that is added at once.
 const ADDED_MAX: u32 = 1_000_000;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Counter {
     params: Params,
@@ -41,45 +39,34 @@ params! {
     }
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Server(Server),
-    /// A client: nothing but what the engine knows of its calls.
     Client,
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Whether it is A, which counts.
+    /// Whether this server owns the counter.
     pub counts: bool,
-    /// The count.
     pub value: u64,
-    /// How many additions made it.
     pub additions: u32,
-    /// The calls that it has handled.
+    /// The additions handled so far, for detecting duplicates.
     pub handled: TreeSet<OpId>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to server, and server to A.
     Ask(OpId, Op),
-    /// Server to client: the value after the call.
     Answer(OpId, u64),
-    /// A to the other servers: the value after so many additions.
+    /// A to the other servers: the number of additions so far, and the resulting value.
     Value(u32, u64),
 }
 
-/// What clients call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Add to the count.
     Add(u32),
-    /// Read it.
     Get,
 }
 
@@ -180,7 +167,7 @@ impl Protocol for Counter {
         let me = ctx.me();
         match (state, event) {
             (State::Client, Event::Op { id, op, at }) => {
-                // Unless it is told otherwise, a client reads where it is near: c1 at A, c2 at B, and so on.
+                // By default, c1 reads from A, c2 from B, and so on.
                 let near = NodeId::server(me.number() % ctx.server_count() as u16);
                 let to = at.unwrap_or(if op == Op::Get { near } else { COUNTS });
                 ctx.send(to, Msg::Ask(id, op));
@@ -207,7 +194,7 @@ impl Protocol for Counter {
 
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
-            // A colour for each value, so that the lane changes where the state does.
+            // Use the value as the epoch, so that the lane changes colour with the value.
             State::Server(Server { value, counts: true, .. }) => {
                 Status { role: "counts", weight: Weight::Thick, epoch: Some(*value) }
             }
@@ -249,13 +236,12 @@ impl Protocol for Counter {
     }
 
     fn promises(&self) -> Promises {
-        // Nothing is on a disk.
+        // Nothing is persisted.
         Promises::invariants(hunted::NO_RESTART)
     }
 }
 
-/// An invariant: A has added once for each call that has come to it, and not again for a copy. It holds whatever becomes of
-/// messages and servers, as long as A looks whether it has handled a call.
+/// Invariant: A applies each addition at most once. Holds under all faults if `remembers` is set.
 #[derive(Clone, Debug, Default)]
 struct CountedOnce {
     broken: bool,

@@ -1,10 +1,9 @@
-//! FloodMin: agreement among processes that may crash, in rounds (Lynch, *Distributed Algorithms*, 1996, §7.1.2 with
-//! k = 1; the argument is that of FloodSet, §6.2.1).
+//! FloodMin: agreement in synchronous rounds despite crashes (Lynch, *Distributed Algorithms*, 1996, §7.1.2 with k = 1;
+//! the proof is that of FloodSet, §6.2.1).
 //!
-//! In every round each process sends the least value that it knows to all others. After f + 1 rounds it decides on the
-//! least that it knows. If at most f crash, there was a round in which nobody did; after that round all know the same.
-//! All of this rests on rounds: on what is sent in one arriving before it ends. The processes take that for granted, and end
-//! each round by their own clocks.
+//! In every round, each process broadcasts the smallest value it knows. After f + 1 rounds it decides on that value.
+//! With at most f crashes, some round has no crash, and after that round all processes have the same minimum. This
+//! assumes that every message arrives within its round. Each process ends a round by its own clock.
 
 use lightcone_kit::params;
 use lightcone_kit::words::TextOr;
@@ -17,7 +16,6 @@ use lightcone_sim::scenario::{Action, Scenario, Timing};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct FloodMin {
     params: Params,
@@ -25,23 +23,19 @@ pub struct FloodMin {
 }
 
 params! {
-    /// What the processes have agreed on beforehand.
     pub struct Params {
         pub rounds: u32 = 2 => "after how many rounds they decide: f + 1 to withstand f crashes",
         pub round: Ns = Ns::ms(100) => "how long a round is, in ns of local time",
     }
 }
 
-/// What a process knows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// The round that it is in, from 1.
+    /// The current round, from 1.
     pub round: u32,
-    /// The least value that it knows of.
     pub min: u64,
-    /// What it has decided.
     pub decision: Option<u64>,
-    /// Whether it crashed and came back: then it takes no part.
+    /// Whether the process has restarted after a crash, and so takes no further part.
     pub is_out: bool,
 }
 
@@ -52,7 +46,6 @@ pub struct Least {
     value: u64,
 }
 
-/// What a process begins with: A with 0, B with 1, and so on.
 fn input(node: NodeId) -> u64 {
     u64::from(node.number())
 }
@@ -91,7 +84,7 @@ impl Protocol for FloodMin {
         }
     }
 
-    /// Four processes in lockstep. A, who alone knows the least value, crashes while it tells it in the first round.
+    /// Four processes in lockstep. Only A knows the smallest value, and it crashes partway through its first broadcast.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::ms(400), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.network.timing = Timing::Synchronous { round: Params::default().round };
@@ -203,7 +196,7 @@ impl Protocol for FloodMin {
     }
 }
 
-/// No two processes decide differently, those included that crash later.
+/// No two processes decide differently, including processes that crash later.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
     decided: Map<NodeId, (u64, EventId)>,
@@ -228,7 +221,7 @@ impl Monitor<FloodMin> for Agreement {
     }
 }
 
-/// Whatever is decided is what some process began with.
+/// Every decision is the input of some process.
 #[derive(Clone, Copy, Debug)]
 struct Validity;
 

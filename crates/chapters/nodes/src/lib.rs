@@ -1,4 +1,5 @@
-//! Chapter 1: what nodes and networks do, and what they do wrong.
+//! Chapter 1: nodes, networks and their faults. Each module is a small protocol that shows one idea, such as message
+//! loss, synchronous rounds or Byzantine nodes. Read `counter.rs` first: it is the simplest stateful server.
 
 mod compat;
 pub mod counter;

@@ -1,9 +1,9 @@
-//! A metric: clients count what they do, and tell a collector of each increment, by way of a switch with a bounded queue
-//! (as StatsD has it over UDP: fire and forget).
+//! Fire-and-forget metrics, as in StatsD over UDP: clients send each increment to a collector through a switch with a
+//! bounded queue.
 //!
-//! Over datagrams (RFC 768) the collector's count is wrong as soon as one is lost or comes twice, and a burst that comes
-//! faster than the switch forwards overflows its queue, without anybody slowing down. Over connections what is lost is sent
-//! again, and no more is under way than the collector has said it has room for: the sender waits instead.
+//! Over datagrams (RFC 768), any loss or duplicate makes the count wrong, and a burst overflows the switch's queue
+//! because there is no backpressure. Over connections, lost messages are retransmitted, and the sender waits when the
+//! collector's receive window is full.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,19 +21,15 @@ use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// A metric by way of a switch, over datagrams or connections.
 pub type Metrics = Switched<Connected<Counting, OrDatagrams>>;
 
-/// The collector.
 pub const COLLECTOR: NodeId = NodeId::server(1);
-/// At most so many increments in one operation.
 const MOST: u32 = 10_000;
 
-/// The application, whatever carries its messages.
 #[derive(Debug)]
 pub struct Counting;
 
-/// `count 20 in 400ms`: so many increments, evenly spread over so long.
+/// An operation such as `count 20 in 400ms`: `times` increments, spread evenly over `span`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Count {
     times: u32,
@@ -61,30 +57,25 @@ impl FromStr for Count {
     }
 }
 
-/// What a node holds in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A client: what it is about to count, by the number of the job.
+    /// A client.
     Source {
-        /// What is under way.
         jobs: Map<u32, Job>,
-        /// How many jobs there were.
+        /// The number of jobs started, which is also the latest job's key.
         begun: u32,
     },
-    /// The collector.
     Collector {
-        /// How many increments have come.
         count: u64,
-        /// How many of these came after a later one of the same client.
+        /// The number of increments that were overtaken by a later one from the same client.
         late: u64,
-        /// The highest number that has come from each client.
+        /// The highest increment number received from each client.
         highest: Map<NodeId, u32>,
     },
-    /// The switch has no part in it.
+    /// The switch, which has no application state.
     Idle,
 }
 
-/// What is left of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
     op: OpId,
@@ -94,14 +85,13 @@ pub struct Job {
 }
 
 impl Counting {
-    /// Counts once: first at home, where the count is right, then at the collector.
     fn count(ctx: &mut Ctx<'_, Counting>) {
         ctx.persist(|counted| *counted += 1);
         let number = *ctx.stable();
         ctx.send(COLLECTOR, number);
     }
 
-    /// Goes on with a job: one increment, or all if they are to come at once.
+    /// Sends the job's next increment, or all of them if the interval is zero.
     fn proceed(jobs: &mut Map<u32, Job>, number: u32, ctx: &mut Ctx<'_, Counting>) {
         let Some(job) = jobs.get_mut(&number) else { return };
         loop {
@@ -231,16 +221,16 @@ impl Protocol for Counting {
     }
 
     fn promises(&self) -> Promises {
-        // Each copy of an increment is counted.
+        // The collector counts duplicates too.
         Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
     }
 }
 
-/// What should hold: the collector counts nothing that did not happen. (That it misses something cannot be seen before
-/// all is over.)
+/// Invariant: the collector's count never exceeds the clients' total. (An undercount can only be detected at the end of
+/// a run.)
 #[derive(Clone, Default)]
 struct NotTooHigh {
-    /// What each client has on disk, and what it had on disks that it lost.
+    /// Per client: the count on its disk, and the total on disks that it has lost.
     counted: Map<NodeId, (u32, u64)>,
     broken: bool,
 }

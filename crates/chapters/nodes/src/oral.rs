@@ -1,14 +1,15 @@
-//! Generals who send oral messages: algorithm OM(m) of Lamport, Shostak and Pease, *The Byzantine Generals Problem* (ACM
-//! TOPLAS 4(3), 1982, §3).
+//! Byzantine generals with oral messages: algorithm OM(m) of Lamport, Shostak and Pease, *The Byzantine Generals
+//! Problem* (ACM TOPLAS 4(3), 1982, §3).
 //!
-//! A is the commander and gives an order; the others are lieutenants. Each tells all others what he was told, and, where m
-//! is more than 1, also what he was told that others were told, m times over. Then each takes the majority. With more than
-//! 3m generals, m of whom are traitors, all loyal lieutenants obey the same order (IC1), and the commander's if he is loyal
-//! (IC2). With 3m generals or fewer nothing can ensure that.
+//! A is the commander and gives an order; the others are lieutenants. They relay the orders they receive to each other,
+//! m levels deep, and then take the majority. With more than 3m generals and at most m traitors, all loyal lieutenants
+//! obey the same order (IC1), which is the commander's if he is loyal (IC2). No algorithm can ensure this with 3m
+//! generals or fewer.
 //!
-//! The paper assumes that every message arrives (A1), that a receiver knows who sent it (A2), and that the absence of one
-//! is noticed (A3). Here a step takes at most so long ([`Params::step`]); what has not come when all steps are over counts
-//! as an order to retreat. Traitors are those whom a script makes byzantine. (§3 of the paper; signed messages are its §4.)
+//! The paper assumes that every message arrives (A1), that a receiver knows the sender (A2), and that a missing message
+//! is detected (A3). Here a step takes at most [`Params::step`], and a message still missing after the last step counts
+//! as an order to retreat. Traitors are the nodes that the script makes Byzantine. Signed messages (§4) are not
+//! modelled.
 
 use std::fmt;
 
@@ -25,14 +26,12 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Oral {
     params: Params,
 }
 
 params! {
-    /// What the generals have agreed on beforehand.
     pub struct Params {
         pub m: u8 = 1 => "how many traitors to tolerate: 0, 1 or 2",
         pub order: Order = Order::Attack => "what the commander orders: attack or retreat",
@@ -40,13 +39,11 @@ params! {
     }
 }
 
-/// An order, or what somebody says that it was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Order {
     /// The default when a general receives no order, or a tie.
     Retreat,
-    /// The other.
     Attack,
 }
 
@@ -59,49 +56,42 @@ impl fmt::Display for Order {
     }
 }
 
-/// What one general tells another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Word {
-    /// Through whose mouths it came: the commander first, the sender last.
+    /// The relay path: the commander first, the sender last.
     pub path: Vec<NodeId>,
-    /// The order that he claims to have received.
+    /// The order, as claimed by the sender.
     pub value: Order,
 }
 
-/// What a general knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
-    /// What came, by the mouths through which it came.
+    /// The orders received, by relay path.
     heard: Map<Vec<NodeId>, Order>,
-    /// What he does, once all steps are over.
     pub decision: Option<Order>,
-    /// Whether the commander has spoken (the commander only).
+    /// Whether this general is the commander and has given the order.
     has_ordered: bool,
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The commander gives the order.
     Order,
-    /// All steps are over.
     Decide,
 }
 
 const COMMANDER: NodeId = NodeId::server(0);
 
-/// When the order is given.
 const BEGIN: Ns = Ns::ms(100);
 
-/// The order that more than half of these are; retreat, if neither is.
+/// Returns the majority order, or retreat on a tie.
 fn majority(values: impl Iterator<Item = Order>) -> Order {
     let balance: i32 = values.map(|value| if value == Order::Attack { 1 } else { -1 }).sum();
     if balance > 0 { Order::Attack } else { Order::Retreat }
 }
 
 impl Oral {
-    /// What this lieutenant takes for what the last of `path` was told: step 3 of OM(k), k being how often more it was
-    /// told on. What did not come counts as retreat.
+    /// Returns the order that this lieutenant attributes to the last general of `path`: step 3 of OM(k), where k is the
+    /// number of relay steps left. A missing message counts as retreat.
     fn taken(&self, general: &General, path: &[NodeId], ctx: &Ctx<'_, Oral>) -> Order {
         let heard = general.heard.get(&path.to_vec()).copied().unwrap_or(Order::Retreat);
         if path.len() > usize::from(self.params.m) {
@@ -153,7 +143,7 @@ impl Oral {
     }
 }
 
-/// How often a general was told to attack, and to retreat.
+/// Counts the received orders: (attack, retreat).
 fn orders(general: &General) -> (usize, usize) {
     let attack = general.heard.values().filter(|&&value| value == Order::Attack).count();
     (attack, general.heard.len() - attack)
@@ -298,13 +288,13 @@ impl Protocol for Oral {
     }
 }
 
-/// The last first, as one tells it: `C: B: A` is what C says that B says that A said.
+/// Formats a relay path from last to first: `C says B says A`.
 fn mouths(path: &[NodeId]) -> String {
     path.iter().rev().join(" says ")
 }
 
-/// What a loyal lieutenant has just decided, if he has. One who has ever been byzantine is a traitor, and one who has been
-/// down does not do as was agreed either.
+/// Returns a loyal lieutenant's decision the first time it is observed. A node that has ever been Byzantine or down
+/// does not count as loyal.
 fn decided(seen: &Seen<'_, Oral>, known: &mut Set<NodeId>) -> Option<Order> {
     let node = seen.event.node;
     let Some(general) = seen.state else {
@@ -319,7 +309,6 @@ fn decided(seen: &Seen<'_, Oral>, known: &mut Set<NodeId>) -> Option<Order> {
 #[derive(Clone, Debug, Default)]
 struct SameOrder {
     known: Set<NodeId>,
-    /// Each decision, and where it was taken.
     decisions: Vec<(Order, EventId)>,
 }
 
@@ -330,7 +319,7 @@ impl Monitor<Oral> for SameOrder {
 
     fn observe(&mut self, seen: Seen<'_, Oral>, report: &mut Report<'_>) {
         let Some(decision) = decided(&seen, &mut self.known) else { return };
-        // Every two who disagree are told of: what others do besides must not change what is said of these.
+        // Report every pair that disagrees, so that a pair's report does not depend on the other generals.
         for &(before, event) in self.decisions.iter().filter(|(before, _)| *before != decision) {
             let (one, other) = (event.node, seen.event.node);
             report.violated(
@@ -346,7 +335,7 @@ impl Monitor<Oral> for SameOrder {
 #[derive(Clone, Debug, Default)]
 struct Obedience {
     known: Set<NodeId>,
-    /// Where the order was given, by a commander who was loyal then.
+    /// The event that gave the order, if the commander was loyal at the time.
     order: Option<EventId>,
 }
 

@@ -1,5 +1,5 @@
-//! Ping: A asks all others again and again, each echoes, and A measures how long it takes, on its own clock (the echo of
-//! Postel, *Internet Control Message Protocol*, RFC 792, 1981).
+//! Ping: A periodically pings all other nodes and measures the round trips on its own clock (the echo of Postel,
+//! *Internet Control Message Protocol*, RFC 792, 1981).
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,9 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
 use lightcone_sim::time::{LocalNs, Ns};
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Ping {
     params: Params,
-    /// Whether A is the only node, and has nobody to ask.
     is_alone: bool,
 }
 
@@ -28,30 +26,27 @@ params! {
     }
 }
 
-/// What A has measured, by the node that it asked; the others keep nothing.
+/// A's measurements for each peer. Empty on all other nodes.
 pub type Measured = BTreeMap<NodeId, Probe>;
 
-/// What A has measured of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Probe {
-    /// How many pings it has sent.
     pub sent: u32,
-    /// How many echoes have come, each counted once.
+    /// The number of echoes received, without duplicates.
     pub came: u32,
-    /// How many echoes came again.
     pub again: u32,
-    /// How many echoes were overtaken by that of a later ping.
+    /// The number of echoes that arrived after the echo of a later ping.
     pub overtaken: u32,
-    /// The number of the last ping whose echo has come.
+    /// The highest ping number echoed so far.
     last: u32,
-    /// Pings whose echo has not come.
+    /// The unanswered pings.
     open: TreeSet<u32>,
-    /// Round trips by the local clock, and how many took so long.
+    /// A histogram of round-trip times.
     trips: TreeMap<LocalNs, u32>,
 }
 
 impl Probe {
-    /// The round trip that so many of a hundred do not exceed (nearest rank); `None` before the first.
+    /// Returns a percentile of the round-trip time (nearest rank), or `None` before the first echo.
     pub fn quantile(&self, percent: u32) -> Option<LocalNs> {
         let rank = (u64::from(self.came) * u64::from(percent)).div_ceil(100).max(1);
         let mut seen = 0;
@@ -74,28 +69,25 @@ impl Probe {
     }
 }
 
-/// A question or its echo.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Are you there?
     Ping(Stamp),
-    /// What you sent, back.
     Echo(Stamp),
 }
 
-/// Which ping of its link, and when A's clock says that it was sent.
+/// A ping's sequence number on its link, and its send time on A's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Stamp {
     number: u32,
     at: LocalNs,
 }
 
-/// A span of a local clock, which may have been set back meanwhile.
+/// Formats a local duration, which can be negative if the clock was set back.
 fn span(local: LocalNs) -> String {
     format!("{}{}", if local < 0 { "−" } else { "" }, Ns(local.unsigned_abs()))
 }
 
-/// A round trip of a millisecond or more, to the nearest millisecond.
+/// Rounds to the nearest millisecond. Times below 1 ms are left unchanged.
 fn rounded(trip: LocalNs) -> LocalNs {
     const MS: LocalNs = 1_000_000;
     if trip < MS { trip } else { trip.saturating_add(MS / 2) / MS * MS }
@@ -123,7 +115,7 @@ impl Protocol for Ping {
         }
     }
 
-    /// B is near, C is far with a long tail, and on the way to D a fifth is lost.
+    /// B is near, C is far with a long latency tail, and the link to D loses 20 % of messages.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.workload.clients = 0;
@@ -213,7 +205,7 @@ impl Protocol for Ping {
         let Some(measured) = measured.filter(|measured| !measured.is_empty()) else { return Vec::new() };
         let (mut echoes, mut p50, mut p99) = (Vec::new(), Vec::new(), Vec::new());
         for (node, probe) in measured {
-            // A node is named only where there are several.
+            // Show node names only if there are several peers.
             let node = &if measured.len() > 1 { node.to_string() } else { String::new() };
             echoes.push(Item::new(format!("{} of {}", probe.came, probe.sent)).version(node));
             for (count, what) in [(probe.again, "twice"), (probe.overtaken, "overtaken")] {

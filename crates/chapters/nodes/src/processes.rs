@@ -1,14 +1,15 @@
 //! Three formal models of processes, as one small language of `send`, `receive` and `work`.
 //!
-//! - **Actors** (Agha, *Actors*, 1985): a sender never waits. Its message lies in the receiver's mailbox until the receiver takes it.
-//! - **Rendezvous** (Hoare, *Communicating Sequential Processes*, 1978): a sender waits until the receiver takes the message. On a
-//!   network that needs two messages. Processes that send to one another in a circle wait for ever.
-//! - **Channels as values** (Milner, Parrow and Walker, *A Calculus of Mobile Processes*, 1992): `send B C` gives B the channel that
-//!   C reads. After `receive x`, B can `send x hello`, though its program does not name C.
+//! - **Actors** (Agha, *Actors*, 1985): a sender never waits. Its message stays in the receiver's mailbox until the
+//!   receiver takes it.
+//! - **Rendezvous** (Hoare, *Communicating Sequential Processes*, 1978): a sender waits until the receiver takes the
+//!   message. On a network that needs two messages. Processes that send to one another in a circle wait for ever.
+//! - **Channels as values** (Milner, Parrow and Walker, *A Calculus of Mobile Processes*, 1992): `send B C` gives B the
+//!   channel that C reads. After `receive x`, B can `send x hello`, though its program does not name C.
 //!
-//! Each process reads one channel, which has the process's name. There are no loops, no choice between channels, and no process makes
-//! another. A lost message is not sent again, and a process that restarts begins its program again. A receiver takes each
-//! `send` of a program once, so it ignores those that a restarted sender repeats.
+//! Each process reads one channel, which has the process's name. There are no loops, no choice between channels, and no
+//! process makes another. A lost message is not sent again, and a process that restarts begins its program again. A
+//! receiver takes each `send` of a program once, so it ignores those that a restarted sender repeats.
 
 use std::fmt;
 use std::str::FromStr;
@@ -27,12 +28,9 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// How many bytes all programs together may have.
 const PROGRAMS_LENGTH_MAX: usize = 2_000;
-/// The longest `work`.
 const WORK_MAX: Ns = Ns::s(3_600);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Processes {
     send: Sending,
@@ -49,17 +47,16 @@ params! {
     }
 }
 
-/// Whether a sender waits for its receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Sending {
-    /// It continues at once, as an actor does.
+    /// The sender continues at once, like an actor.
     Mailbox,
-    /// It waits until the receiver takes the message, as in CSP.
+    /// The sender blocks until the receiver takes the message, as in CSP.
     Rendezvous,
 }
 
-/// One step of a program. A word is a variable once the process has received into it, and stands for itself otherwise.
+/// One step of a program. A word is a variable once the process has received into it, and a literal otherwise.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Instruction {
     Send { channel: String, value: String },
@@ -97,31 +94,28 @@ impl fmt::Display for Instruction {
     }
 }
 
-/// Protocol messages. The number is the place of the `send` in its program.
+/// Each message carries the index of its `send` instruction in the sender's program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A value for the receiver.
     Value(usize, String),
     /// In a rendezvous: the receiver has taken the value.
     Taken(usize),
 }
 
-/// A `send`: its process, and its place in the program.
+/// Identifies a `send` by its process and instruction index.
 type SendId = (NodeId, usize);
 
-/// A process's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// The place of the current instruction in its program.
     place: usize,
-    /// That instruction; `None` at the end.
+    /// `None` once the program has ended.
     current: Option<Instruction>,
     variables: Map<String, String>,
-    /// Values that it has not taken yet, the oldest first.
+    /// Values waiting to be received, oldest first.
     mailbox: Vec<(SendId, String)>,
-    /// Every value that has arrived, so that a duplicate is ignored.
+    /// The sends that have arrived, for detecting duplicates.
     arrivals: Set<SendId>,
-    /// In a rendezvous: the receiver that it waits for.
+    /// In a rendezvous: the receiver that this process is blocked on.
     receiver: Option<NodeId>,
 }
 
@@ -295,7 +289,7 @@ impl Protocol for Processes {
     }
 }
 
-/// An invariant: no circle of senders, each of which waits for the next one to take its value.
+/// Invariant: there is no cycle of senders that each wait for the next to take their value.
 #[derive(Clone, Debug, Default)]
 struct NoDeadlock {
     processes: Map<NodeId, (Process, EventId)>,

@@ -1,19 +1,19 @@
-//! A bank transfer over a network that may rewrite what it carries, and two guards against that.
+//! A bank transfer over a network that may alter messages, and two guards against that.
 //!
 //! A client orders its bank, A, to pay an amount to an account. An order carries a token that the bank checks:
 //!
-//! - `none`: there is no token; the bank believes what it reads.
-//! - `checksum`: the sum of the numbers in the message, a hash that anybody can compute (the Internet checksum is such a sum
-//!   too: RFC 1071). It detects what chance alters. Who rewrites a message on purpose rewrites the sum as well.
-//! - `signature`: a number made of the content and a secret that only the client and the bank have (a message authentication
-//!   code, as HMAC is: RFC 2104). Who has no secret cannot make the number that fits another content.
+//! - `none`: there is no token, and the bank trusts every order.
+//! - `checksum`: the sum of the numbers in the message, like the Internet checksum (RFC 1071). It detects accidental
+//!   corruption, but an attacker can recompute it.
+//! - `signature`: a message authentication code, like HMAC (RFC 2104), computed from the content and a secret that only
+//!   the client and the bank have. It cannot be forged without the secret.
 //!
-//! **This is a model and no cryptography.** The secret stands below for everybody to read, and the mixing function is none
-//! that would withstand an attack. The model captures who can compute what: neither the network nor a script is offered the
-//! number that fits a forged order.
+//! **This is a model, not cryptography.** The secret is in the source, and the mixing function would not withstand an
+//! attack. The model captures who can compute what: neither the network nor a script is given the valid token for a
+//! forged order.
 //!
-//! What the bank cannot believe it refuses, and the client sends it again; so it does when it hears nothing. Each order has
-//! a serial number that the guard covers, and the bank carries out none twice, so a copy of an old order does no harm.
+//! The bank refuses an order with an invalid token. The client retries after a refusal or a timeout. The token also
+//! covers the order's serial number, and the bank executes each serial number once, so replays are harmless.
 
 use std::fmt;
 use std::str::FromStr;
@@ -34,7 +34,6 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use crate::compat::transfer::*;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Transfer {
     params: Params,
@@ -48,56 +47,40 @@ params! {
     }
 }
 
-/// What guards a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Guard {
-    /// Nothing.
     None,
-    /// A sum that anybody can compute.
     Checksum,
-    /// A number that only who has the secret can compute.
+    /// A code that can only be computed with the secret.
     Signature,
 }
 
-/// An order to pay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Order {
-    /// Which of the client's orders it is, from 1.
+    /// The client's sequence number, from 1.
     pub serial: u32,
-    /// To which account.
     pub account: u32,
-    /// How much.
     pub amount: u32,
 }
 
-/// What is sent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to bank: pay.
     Order {
-        /// What.
         order: Order,
-        /// What guards it.
         token: i64,
     },
-    /// Bank to client: the order of this number is carried out.
     Paid {
-        /// Which.
         serial: u32,
-        /// What guards it.
         token: i64,
     },
-    /// Bank to client: I do not believe what I read.
+    /// Bank to client: the order's token is invalid.
     Refused,
 }
 
-/// What a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Pay {
-    /// To which account.
     pub account: u32,
-    /// How much.
     pub amount: u32,
 }
 
@@ -123,15 +106,14 @@ impl FromStr for Pay {
     }
 }
 
-/// No amount and no account is higher.
 const MOST: u32 = 1_000_000;
-/// A checksum has three digits.
+/// The checksum's modulus.
 const CHECKSUM: i64 = 1_000;
-/// What only clients and bank know. (So the model has it; it is no secret from who reads this.)
+/// The signing key. In the model, only the clients and the bank know it.
 const SECRET: u64 = 0x5851_f42d_4c95_7f2d;
 
 impl Guard {
-    /// The token that fits what `client` and the bank say to one another.
+    /// Computes the token for a message between `client` and the bank.
     fn token(self, client: NodeId, numbers: &[u32]) -> i64 {
         match self {
             Guard::None => 0,
@@ -147,7 +129,6 @@ impl Guard {
         }
     }
 
-    /// What it is called, where it is one.
     const fn fact(self) -> Option<&'static str> {
         match self {
             Guard::None => None,
@@ -163,22 +144,19 @@ impl Order {
     }
 }
 
-/// A node's memory: nothing that a bank or a client needs is lost with it, but who waits for an answer.
+/// A client's volatile state. A crash loses only the pending calls.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Pay>,
-    /// The order under way.
     order: Option<Order>,
 }
 
-/// What is on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ledger {
     /// A client's last serial number.
     serial: u32,
-    /// What the bank has carried out.
+    /// The orders that the bank has paid, by client and serial number.
     paid: Map<(NodeId, u32), Order>,
-    /// What it carried out last.
     last: Option<(NodeId, Order)>,
 }
 
@@ -417,12 +395,11 @@ impl Protocol for Transfer {
     }
 }
 
-/// Invariants: the bank carries out no order that its client did not give.
+/// Invariant: the bank pays only orders that the client really gave.
 #[derive(Clone, Debug, Default)]
 struct Integrity {
-    /// What each client was asked to pay, and where last.
+    /// Per client: the requested payments, and the event of the latest request.
     asked: Map<NodeId, (Set<Pay>, Option<EventId>)>,
-    /// What the bank had carried out last when it was last looked at.
     last: Option<(NodeId, Order)>,
 }
 

@@ -1,13 +1,13 @@
-//! The two generals: they must attack together, and can only send messengers who may be caught (Akkoyunlu, Ekanadham and
-//! Huber, *Some Constraints and Tradeoffs in the Design of Network Communications*, 1975; Gray, *Notes on Data Base
-//! Operating Systems*, 1978, §5.8.3.3.1).
+//! The two generals must attack together, but their messengers may be caught (Akkoyunlu, Ekanadham and Huber, *Some
+//! Constraints and Tradeoffs in the Design of Network Communications*, 1975; Gray, *Notes on Data Base Operating
+//! Systems*, 1978, §5.8.3.3.1).
 //!
-//! A sends the plan, B confirms, A confirms the confirmation, and so on, for as many messengers as were agreed beforehand.
-//! At dawn each general attacks if everything came that it was to receive. Whatever the number, the last messenger makes
-//! the difference: its sender cannot know whether it arrived, and attacks all the same.
+//! A sends the plan, B confirms, A confirms the confirmation, and so on, for an agreed number of messengers. At dawn a
+//! general attacks only if every expected messenger has arrived. Losing the last messenger always breaks agreement: its
+//! sender cannot know that it was lost, and attacks alone.
 //!
-//! Another rule does not help. All that a general knows at dawn is how many messengers have come, for each is sent only when
-//! the one before it has come; so [`Rule`] can say every rule that there is.
+//! No other rule helps. Each messenger is sent only after the previous one arrives, so at dawn a general knows only how
+//! many have arrived. [`Rule`] can therefore express every possible rule.
 
 use std::fmt;
 
@@ -26,14 +26,12 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// The protocol.
 #[derive(Debug)]
 pub struct TwoGenerals {
     params: Params,
 }
 
 params! {
-    /// What the generals have agreed on beforehand.
     pub struct Params {
         pub messengers: u32 = 3 => "total number of messengers, in both directions",
         pub dawn: Ns = Ns::s(1) => "when each general decides, in ns of local time",
@@ -45,14 +43,15 @@ params! {
     }
 }
 
-/// When a general attacks, by how many messengers have come to it at dawn. Written `all`, `never`, or as numbers: `1, 2`.
+/// Decides whether a general attacks, from the number of messengers received by dawn. Written `all`, `never`, or as a
+/// list: `1, 2`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Rule {
-    /// If all came that it was to receive.
+    /// Attack if every expected messenger arrived.
     #[default]
     All,
-    /// If so many came, or so many; none: never.
+    /// Attack if the number of messengers received is in this list. An empty list means never.
     After(Vec<u32>),
 }
 
@@ -89,23 +88,18 @@ impl TryFrom<String> for Rule {
     }
 }
 
-/// What a general knows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct General {
-    /// How many messengers it still waits for.
+    /// The number of messengers still expected.
     missing: u32,
-    /// The number of the last messenger that came; 0: none.
+    /// The number of the last messenger received, or 0.
     heard: u32,
-    /// What it does, once it is dawn.
     pub decision: Option<Decision>,
 }
 
-/// What a general does at dawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Decision {
-    /// It attacks.
     Attack,
-    /// It stays where it is.
     Stay,
 }
 
@@ -119,12 +113,11 @@ impl Decision {
 }
 
 impl TwoGenerals {
-    /// How many messengers a general waits for: A sends the odd ones and waits for the even ones; B the other way round.
+    /// Returns the number of messengers that a general expects. A receives the even-numbered ones, B the odd-numbered.
     fn expected(&self, general: NodeId) -> u32 {
         (self.params.messengers + u32::from(general.number())) / 2
     }
 
-    /// What a general does to whom so many messengers have not come.
     fn decide(&self, general: NodeId, missing: u32) -> Decision {
         let is_first = general.number() == 0;
         let attacks = match if is_first { &self.params.rule_a } else { &self.params.rule_b } {
@@ -135,7 +128,8 @@ impl TwoGenerals {
         if attacks { Decision::Attack } else { Decision::Stay }
     }
 
-    /// What is wrong though they agree: they stay although there was a plan and all messengers came, or attack without one.
+    /// Describes a violation of nontriviality, if any: a general attacks without a plan, or stays although there is a
+    /// plan and all messengers arrived.
     fn trivial<'a>(&self, generals: impl Iterator<Item = (NodeId, &'a General)>) -> Option<String> {
         let (mut all_came, mut decided, mut wrong) = (true, 0, None);
         for (node, general) in generals {
@@ -296,7 +290,7 @@ impl Protocol for TwoGenerals {
 const AGREEMENT: &str = "agreement";
 const NONTRIVIALITY: &str = "nontriviality";
 
-/// Invariants: both attack, or neither.
+/// Invariant: both generals attack, or neither does.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
     first: Option<(Decision, EventId)>,
@@ -321,7 +315,7 @@ impl Monitor<TwoGenerals> for Agreement {
     }
 }
 
-/// And what they do has something to do with the plan.
+/// Invariant: no general attacks without a plan, and both attack if there is a plan and all messengers arrive.
 #[derive(Clone, Debug, Default)]
 struct Validity {
     generals: Map<NodeId, General>,
@@ -387,7 +381,6 @@ impl Searched for TwoGenerals {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let rule = |name: &str| {
         let number: u64 = context.number(name)?;

@@ -1,6 +1,6 @@
-//! What this chapter's clients share: operations that are read by a table of forms, and calls that time out.
+//! Client code shared by this chapter: table-driven parsing of operations, and calls with timeouts.
 //!
-//! A client sends each request once. So a server that gets a request twice drops the duplicate: see `Handled`.
+//! Clients never retry, so a server can simply drop a duplicate request: see `Handled`.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
@@ -17,7 +17,7 @@ use crate::parts::A;
 
 /// The first word of a protocol's operations.
 pub trait Verb: Copy + Eq + Hash + Debug + Send + Sync + 'static {
-    /// How each operation is written. `N` stands for a number, and any other word in capitals for a name.
+    /// The syntax of each operation. `N` stands for a number, and any other word in capitals for a name.
     const FORMS: &'static [(Self, &'static str)];
 }
 
@@ -70,12 +70,10 @@ impl<V: Verb> fmt::Display for Op<V> {
     }
 }
 
-/// What a timer is for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
     /// A client stops waiting for this call.
     GiveUp(OpId),
-    /// One of the protocol's own timers.
     Own(T),
 }
 
@@ -89,18 +87,17 @@ impl<T> Timer<T> {
     }
 }
 
-/// Sets one of the protocol's own timers.
 pub(crate) fn after<T, P: Protocol<Timer = Timer<T>>>(wait: Ns, timer: T, ctx: &mut Ctx<'_, P>) {
     ctx.set_timer_after(Timer::Own(timer), wait);
 }
 
-/// The answer to a call that has timed out. It may still take effect.
+/// The result of a call that has timed out. The call may still take effect.
 pub(crate) const NO_ANSWER: &str = "no answer";
 
-/// The calls whose requests a server has handled. It keeps them on its disk.
+/// The calls that a server has handled, persisted for detecting duplicates.
 pub(crate) type Handled = TreeSet<OpId>;
 
-/// Records a call's request on disk, and tells whether it was there already.
+/// Records the call on disk, and returns whether it was already recorded.
 pub(crate) fn is_duplicate<P: Protocol>(
     id: OpId,
     handled: fn(&mut P::Stable) -> &mut Handled,
@@ -111,7 +108,7 @@ pub(crate) fn is_duplicate<P: Protocol>(
     !is_first
 }
 
-/// A client's calls that are under way, each with what the client remembers about it.
+/// A client's calls in flight, each with its own state `C`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Calls<C = ()>(pub BTreeMap<OpId, C>);
 
@@ -133,7 +130,7 @@ impl<C> Calls<C> {
         }
     }
 
-    /// Answers a call, unless it has its answer already.
+    /// Completes a call, unless it is already complete.
     pub fn end<T, P>(&mut self, id: OpId, answer: &str, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Timer = Timer<T>, Ret = String>,

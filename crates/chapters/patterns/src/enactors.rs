@@ -1,8 +1,9 @@
 //! Independent enactors apply plans to one DNS record, after AWS's summary of the DynamoDB outage of October 2025.
 //!
-//! Server A stands for the DNS service and holds the plans. A client makes a plan with `plan`. Each other server is an enactor:
-//! it looks for a plan that is newer than the active one, applies it, and deletes plans that are much older. The rule is that A
-//! rejects an older plan at the moment of the write. In the variant, only the enactor checks, and only when it looks.
+//! Server A stands for the DNS service and holds the plans. A client makes a plan with `plan`. Each other server is an
+//! enactor: it looks for a plan that is newer than the active one, applies it, and deletes plans that are much older. A
+//! must reject an older plan at the moment of the write. In the broken variant, only the enactor checks, and only when
+//! it polls.
 
 use lightcone_kit::waits;
 use lightcone_kit::{params, variants};
@@ -18,7 +19,6 @@ use lightcone_sim::time::Ns;
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, State, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, disk_of, message, role, within};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Enactors {
     params: Params,
@@ -40,12 +40,9 @@ variants! {
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Makes the next plan.
     Plan,
-    /// Looks the name up.
     Resolve,
 }
 
@@ -60,7 +57,7 @@ pub struct Disk {
     handled: Handled,
 }
 
-/// The record with its plans. They are numbered from 0, and those from `oldest` to `newest` exist.
+/// The DNS record. Plans are numbered from 0, and those from `oldest` to `newest` exist.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Record {
     oldest: u32,
@@ -74,22 +71,15 @@ impl Record {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call.
     Request(OpId, Op<Action>),
-    /// Its answer.
     Answer(OpId, String),
-    /// Asks for the plans.
     Look,
-    /// The plans.
     Plans(Record),
     /// Makes this plan the active one.
     Apply(u32),
-    /// The plan is active.
     Applied(u32),
-    /// The plan was not applied.
     Rejected(u32),
     /// Deletes the plans before this one.
     Clean(u32),
@@ -109,7 +99,7 @@ impl Enactors {
             Msg::Request(id, _) if record.is_empty() => Msg::Answer(id, "refused: no address".to_owned()),
             Msg::Request(id, _) => Msg::Answer(id, format!("plan {}", record.active)),
             Msg::Look => Msg::Plans(record),
-            // An enactor replaces the active plan, so that plan must exist, and so must its own.
+            // Both the active plan and its replacement must still exist.
             Msg::Apply(plan) if record.is_empty() || plan < record.oldest => Msg::Rejected(plan),
             Msg::Apply(plan) if plan <= record.active && self.params.variant == Variant::Correct => {
                 Msg::Rejected(plan)
@@ -156,7 +146,7 @@ impl Protocol for Enactors {
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> State {
         let me = ctx.me();
         if me != A && !me.is_client() {
-            // Enactors begin at different moments of a round.
+            // Stagger the enactors across the polling interval.
             after(
                 Ns(self.params.every.0 / (ctx.server_count() as u64 - 1) * u64::from(me.number())),
                 (),
@@ -266,7 +256,6 @@ impl Explored for Enactors {
     }
 }
 
-/// Two plans and two enactors.
 impl Modelled for Enactors {
     const SETTINGS: &'static [Setting] = &[
         ("variant", "the rule that is left out: 0 none, 1 check-once", 0),

@@ -1,4 +1,6 @@
-//! Chapter 7: patterns.
+//! Chapter 7: design patterns, such as recovery, reconciliation, sharding, unique ids and migration. Each pattern is a
+//! protocol in its own module. Read `calls.rs` first, for the client code that they share, and then `enactors.rs`, a
+//! short example.
 
 pub mod calls;
 pub mod enactors;
@@ -22,5 +24,4 @@ lightcone_kit::chapter! {
     run_migration: migration::Migration => explored,
 }
 
-/// The chapter under which its protocols are offered.
 pub const CHAPTER: &str = "Patterns";

@@ -12,10 +12,10 @@ pub const A: NodeId = NodeId::server(0);
 pub const B: NodeId = NodeId::server(1);
 pub const C: NodeId = NodeId::server(2);
 
-/// How long a node waits for an answer before it sends a message again.
+/// The retransmission timeout.
 pub const RESEND: Ns = Ns::ms(200);
 
-/// A scenario of three seconds in which two clients call these operations, so many times a second at random moments.
+/// A three-second scenario in which two clients call `ops`, with Poisson arrivals at `rate` per second.
 pub fn scenario(protocol: &str, servers: u16, rate: u32, ops: &[&str]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(protocol, servers) };
     scenario.workload.clients = 2;
@@ -25,7 +25,6 @@ pub fn scenario(protocol: &str, servers: u16, rate: u32, ops: &[&str]) -> Scenar
     scenario
 }
 
-/// Checks that a parameter lies within its limits.
 pub fn within(name: &str, value: u32, limits: RangeInclusive<u32>) -> Result<(), String> {
     if limits.contains(&value) {
         return Ok(());
@@ -33,25 +32,23 @@ pub fn within(name: &str, value: u32, limits: RangeInclusive<u32>) -> Result<(),
     Err(format!("{name} is {value}; it must be from {} to {}", limits.start(), limits.end()))
 }
 
-/// Checks the number of servers. `roles` says what they are for.
+/// Checks the number of servers. `roles` is appended to the error message.
 pub fn servers(nodes: Nodes, limits: RangeInclusive<u32>, roles: &str) -> Result<(), String> {
     let checked = within("the number of servers", nodes.servers.into(), limits);
     checked.map_err(|why| format!("{why}: {roles}"))
 }
 
-/// Checks waits that 0 switches off.
+/// Validates durations for which 0 means disabled.
 pub fn optional_waits(waits: &[(&str, Ns)]) -> Result<(), String> {
     let mut set = waits.iter().filter(|(_, wait)| *wait > Ns::ZERO);
     set.try_for_each(|wait| lightcone_kit::waits::check(&[*wait]))
 }
 
-/// The choice that a setting of the explorer names by its number.
 pub fn choice<T: Copy>(set: &dyn Fn(&str) -> u64, name: &str, choices: &[T]) -> Result<T, String> {
     let chosen = usize::try_from(set(name)).ok().and_then(|number| choices.get(number));
     chosen.copied().ok_or_else(|| format!("`{name}` must be from 0 to {}", choices.len() - 1))
 }
 
-/// The calls of a small system's clients.
 pub fn calls(clients: &[&[&str]]) -> Vec<Vec<String>> {
     clients.iter().map(|calls| calls.iter().map(|&call| call.to_owned()).collect()).collect()
 }
@@ -61,28 +58,23 @@ pub fn disk_of<'a, P: Protocol>(world: &World<'a, P>, node: NodeId) -> Option<&'
     world.nodes.iter().find(|(other, _)| *other == node).map(|(_, local)| &local.stable)
 }
 
-/// A message's description.
 pub fn message(kind: &'static str, label: impl ToString, sentence: impl ToString) -> MsgView {
     MsgView { kind, label: label.to_string(), sentence: sentence.to_string(), epoch: None, routine: false }
 }
 
-/// The description of a client's request.
 pub fn request(op: impl ToString) -> MsgView {
     let op = op.to_string();
     message("Request", &op, format!("The client asks: {op}."))
 }
 
-/// The description of the answer to a client.
 pub fn answer(text: &str) -> MsgView {
     message("Answer", text.split(':').next().unwrap_or(text), format!("The answer is “{text}”."))
 }
 
-/// A role without an epoch.
 pub fn role(role: &'static str, weight: Weight) -> Status {
     Status { role, weight, epoch: None }
 }
 
-/// A count with its noun: `1 key`, `2 keys`.
 pub fn counted(count: impl ToString, noun: &str) -> String {
     let count = count.to_string();
     format!("{count} {noun}{}", if count == "1" { "" } else { "s" })

@@ -1,13 +1,13 @@
-//! A plan against a control loop (Burns et al., *Borg, Omega, and Kubernetes*, 2016).
+//! A fixed plan versus a control loop (Burns et al., *Borg, Omega, and Kubernetes*, 2016).
 //!
-//! Server A is the cluster: it stores how many workers are wanted, and how many run. The other servers are controllers.
+//! Server A is the cluster: it stores the desired and the actual number of workers. The other servers are controllers.
 //!
 //! - With a **plan**, A tells B once that the target has changed, and B starts or stops one worker after another.
-//! - In a **loop**, each controller looks at A again and again, and closes a part of the gap that it sees. With `compare`, A
-//!   takes a change only if nothing has changed since that look.
+//! - In a **loop**, each controller polls A and closes part of the gap that it sees. With `compare`, A accepts a change
+//!   only if the cluster has not changed since that poll.
 //!
-//! Without `compare`, a loop that closes the part g of a gap which is d rounds old converges if g < 2 sin(π / (4d + 2))
-//! (Levin and May, 1976).
+//! Without `compare`, a loop with gain g that acts on a state d rounds old converges if g < 2 sin(π / (4d + 2)) (Levin
+//! and May, 1976).
 
 use std::collections::VecDeque;
 
@@ -29,7 +29,6 @@ use crate::parts::{self, A, B, counted, disk_of, message, role, within};
 
 const WORKERS_MAX: i64 = 1_000_000;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Reconcile {
     params: Params,
@@ -54,14 +53,10 @@ enum Control {
     Loop,
 }
 
-/// What a person does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Sets the target.
     Want,
-    /// Starts workers by hand.
     Start,
-    /// Stops workers by hand.
     Stop,
 }
 
@@ -70,12 +65,11 @@ impl Verb for Action {
         &[(Action::Want, "want N"), (Action::Start, "start N"), (Action::Stop, "stop N")];
 }
 
-/// The cluster at one moment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Cluster {
     wanted: i64,
     running: i64,
-    /// Every change increases it.
+    /// Incremented on every change.
     version: u64,
 }
 
@@ -85,40 +79,32 @@ impl Cluster {
     }
 }
 
-/// A's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     cluster: Cluster,
-    /// For the invariant: the cluster after the first change by a controller that passed the target.
+    /// For the invariant: the cluster just after a controller first overshot the target.
     overshoot: Option<Cluster>,
     handled: Handled,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
     calls: Calls,
-    /// A controller's last looks, oldest first. It acts on the oldest, as if it read from a cache.
+    /// A controller's recent observations, oldest first. Acting on the oldest models a stale cache.
     looks: VecDeque<Cluster>,
     /// The workers that the plan has yet to start, or to stop if it is negative.
     plan: i64,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call.
     Request(OpId, Op<Action>),
-    /// It is done.
     Done(OpId),
-    /// Asks for the cluster's state.
     Look,
-    /// The cluster's state.
     Observed(Cluster),
-    /// Starts or stops workers, if the cluster has this version.
+    /// Starts this many workers, or stops them if negative. If a version is given, the cluster's must match.
     Change(i64, Option<u64>),
-    /// The cluster has changed since that look.
     Conflict,
 }
 
@@ -263,7 +249,6 @@ impl Protocol for Reconcile {
         }
     }
 
-    /// The cluster as it is, and as each controller believes it to be.
     fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
         let (cluster, standing) = match state {
             Some(State { me: A, .. }) => (&disk.cluster, Standing::Firm),
@@ -337,7 +322,6 @@ impl Explored for Reconcile {
     }
 }
 
-/// A person raises the target, and two controllers watch.
 impl Modelled for Reconcile {
     const SETTINGS: &'static [Setting] = &[
         ("compare", "1: the cluster rejects a change that rests on an old state", 1),

@@ -29,7 +29,6 @@ use crate::parts::{self, A, B, RESEND, counted, disk_of, message, role};
 const STEPS: [&str; 3] = ["reserve", "charge", "ship"];
 const ORDERS_MAX: usize = 64;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Recovery {
     params: Params,
@@ -48,12 +47,10 @@ variants! {
     enum Variant {
         Correct,
         SeparateRecovery,
-        /// The service does a step as often as it is asked.
         NotIdempotent,
     }
 }
 
-/// The one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Order;
 
@@ -61,42 +58,36 @@ impl Verb for Order {
     const FORMS: &'static [(Order, &'static str)] = &[(Order, "order")];
 }
 
-/// The worker's journal, or the service's books.
+/// The worker's journal, or the service's record of effects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// The orders that are not finished. The first is under way.
+    /// The unfinished orders. The first is in progress.
     open: VecDeque<OpId>,
-    /// How many of its steps are recorded.
+    /// The number of recorded steps of the current order.
     recorded: usize,
-    /// Whether the separate recovery is cancelling it.
+    /// Whether the separate recovery path is cancelling the current order.
     is_undoing: bool,
     /// The finished or refused orders, and whether each was completed.
     closed: TreeMap<OpId, bool>,
-    /// At the service: how often each step of each order is in effect.
+    /// At the service: how many times each step of each order has been applied and not undone.
     effects: TreeMap<OpId, [u8; 3]>,
     /// The order that this server last finished or changed.
     last: Option<OpId>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// An order.
     Order(OpId),
-    /// Its answer.
     Answer(OpId, &'static str),
-    /// Asks for a step of an order.
     Step(OpId, usize),
-    /// The step is done.
     Done(OpId, usize),
-    /// Undoes the first so many steps.
+    /// Undoes the order's first n steps.
     Undo(OpId, usize),
-    /// They are undone.
     Undone(OpId),
 }
 
 impl Recovery {
-    /// Goes on from wherever the journal says that the worker is.
+    /// Continues the current order from the position in the journal.
     pub fn resume(ctx: &mut Ctx<'_, Self>) {
         let journal = ctx.stable();
         let Some(&id) = journal.open.front() else { return ctx.cancel(Timer::Own(())) };
@@ -129,7 +120,7 @@ impl Recovery {
         match msg {
             Msg::Order(id) if journal.open.contains(&id) || journal.closed.contains_key(&id) => {}
             Msg::Order(id) if journal.open.len() == ORDERS_MAX => {
-                // On disk, or a duplicate could be carried out after the client has heard the refusal.
+                // Persist the refusal, or a duplicate could be executed after the client was refused.
                 ctx.persist(|journal| _ = journal.closed.insert(id, false));
                 ctx.send(id.client, Msg::Answer(id, "refused: too many orders wait"));
             }
@@ -172,13 +163,12 @@ impl Recovery {
 }
 
 impl Disk {
-    /// At the service: the steps of an order that are in effect, each as often as it is.
+    /// At the service: lists an order's applied steps, with repeats.
     fn effects_of(&self, order: Option<OpId>) -> Vec<&'static str> {
         let counts = order.and_then(|order| self.effects.get(&order)).copied().unwrap_or_default();
         STEPS.into_iter().zip(counts).flat_map(|(step, count)| vec![step; count.into()]).collect()
     }
 
-    /// At the worker: the recorded steps of the order under way, or else of the last one.
     fn journal(&self) -> Vec<Item> {
         match self.last.and_then(|last| self.closed.get(&last)) {
             _ if !self.open.is_empty() => {
@@ -309,7 +299,8 @@ impl Explored for Recovery {
     const PROPERTIES: &'static [&'static str] = &[ALL_OR_NOTHING];
     const LOOKS_AT_ALL: bool = true;
 
-    /// A complete order has each step once, and a cancelled one has none. Only the orders that last changed need a look.
+    /// A complete order has each step once, and a cancelled one has none. Only the most recently changed orders need
+    /// checking.
     fn always(&self, world: &World<'_, Self>) -> Result<(), Broken> {
         let (Some(journal), Some(books)) = (disk_of(world, A), disk_of(world, B)) else { return Ok(()) };
         for order in journal.last.into_iter().chain(books.last) {
@@ -329,7 +320,6 @@ impl Explored for Recovery {
     }
 }
 
-/// One order, and a crash at any moment.
 impl Modelled for Recovery {
     const SETTINGS: &'static [Setting] = &[
         ("variant", "the rule that is left out: 0 none, 1 separate-recovery, 2 not-idempotent", 0),

@@ -1,14 +1,15 @@
-//! Backups and restores of a small bank, beside a replica.
+//! Backup and restore of a small bank that also has a replica.
 //!
-//! The primary A has accounts whose sum never changes. It sends each state to the replica B, without waiting. C copies the
-//! accounts now and then, one at a time, from a snapshot that A takes when the copy begins. `restore 1` replaces A's data with
-//! the newest backup, and `restore 2` with the one before. A restore begins a timeline, which the replica follows too.
+//! The primary A has accounts whose sum never changes, and replicates them asynchronously to B. The archive C
+//! periodically copies the accounts, one at a time, from a snapshot that A takes when the copy begins. `restore 1`
+//! replaces A's data with the newest backup, and `restore 2` with the one before. A restore begins a new timeline,
+//! which the replica follows too.
 //!
-//! C gives up a copy that is not finished when the next one begins. So `period` must be longer than three round trips.
+//! C abandons an unfinished copy when the next one begins, so `period` must be longer than three round trips.
 //!
-//! The replica never takes over. A primary that loses its disk starts with the opening balances, and only a restore is sure to bring
-//! the replica in line. An archive that loses its disk numbers its copies and restores from 1 again, and A ignores the numbers that
-//! it has passed.
+//! The replica never takes over. A primary that loses its disk starts with the opening balances, and only a restore is
+//! sure to resynchronize the replica. An archive that loses its disk numbers its copies and restores from 1 again, and
+//! A ignores them until the numbers catch up.
 
 use std::collections::VecDeque;
 
@@ -32,7 +33,6 @@ const ACCOUNTS: usize = 3;
 const OPENING_BALANCE: i64 = 100;
 const PAYMENT: i64 = 10;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Restore {
     params: Params,
@@ -56,14 +56,11 @@ variants! {
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// Moves 10 from one account to another.
     Pay,
-    /// Deletes all accounts.
     Delete,
-    /// Begins a backup by hand.
     Backup,
     /// Restores a backup, counted from the newest.
     Restore,
@@ -78,17 +75,15 @@ impl Verb for Action {
     ];
 }
 
-/// The bank's data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Data {
     balances: Vec<i64>,
     payments: u64,
 }
 
-/// A restore's number, and the number of a write since then.
+/// The timeline (the number of the last restore), and the number of writes in it.
 type Position = (u64, u64);
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     data: Data,
@@ -100,33 +95,27 @@ pub struct Disk {
     handled: Handled,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
     calls: Calls<Action>,
-    /// At a client: its payments that were acknowledged.
+    /// At a client: the number of acknowledged payments.
     acknowledged: u64,
-    /// A copy's number with the snapshot at A, or with the accounts so far at C.
+    /// The current copy's number and data: the snapshot at A, or the accounts received so far at C.
     copy: Option<(u64, Data)>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call.
     Request(OpId, Op<Action>),
-    /// Its answer.
     Answer(OpId, &'static str),
-    /// The primary's data.
     Replicate(Position, Data),
-    /// The replica has it.
     Replicated(Position),
-    /// For the copy of this number, asks for the account at this place.
+    /// Requests one account for a backup: the copy's number and the account's index.
     Read(u64, usize),
-    /// That account if it exists, and the count of payments.
+    /// Answers `Read`, adding the balance (if the account exists) and the payment count.
     Row(u64, usize, Option<i64>, u64),
-    /// Replaces the data, and begins the timeline of this number.
+    /// Replaces the data with a backup, and begins the given timeline.
     Load(OpId, u64, Data),
 }
 
@@ -152,12 +141,12 @@ impl Restore {
             }
             Msg::Replicated(position) if position >= (timeline, serial) => ctx.cancel(Timer::Own(())),
             Msg::Read(copy, place) => {
-                // On disk, or a late copy of this message would take a second snapshot after a restart.
+                // Persist the number, or a late duplicate would take a second snapshot after a restart.
                 if place == 0 && copy > ctx.stable().begun {
                     ctx.persist(|disk| disk.begun = copy);
                     state.copy = Some((copy, data.clone()));
                 }
-                // The rule: all accounts of one copy come from one snapshot. Without the snapshot, the copy is given up.
+                // All accounts of a copy must come from one snapshot. If that is gone, abandon the copy.
                 let Some((_, snapshot)) = state.copy.as_ref().filter(|(last, _)| *last == copy) else {
                     return;
                 };
@@ -326,7 +315,6 @@ impl Protocol for Restore {
         }
     }
 
-    /// A server's accounts. The archive shows the copy under way, or else its newest backup.
     fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
         let (data, standing) = match state {
             Some(State { me: C, copy: Some((_, data)), .. }) => (data, Standing::Tentative),
@@ -407,7 +395,6 @@ impl Explored for Restore {
     }
 }
 
-/// A payment beside a backup.
 impl Modelled for Restore {
     const SETTINGS: &'static [Setting] = &[
         ("variant", "the rule that is left out: 0 none, 1 no-snapshot", 0),

@@ -1,4 +1,5 @@
-//! Chapter 8: services under load.
+//! Chapter 8: services under load. One configurable protocol simulates tiers of servers with queues, timeouts, retries,
+//! load balancing and rollouts. Read `services/mod.rs` first, and `services/description.rs` for the settings.
 
 pub mod services;
 
@@ -6,5 +7,4 @@ lightcone_kit::chapter! {
     run_services: services::Services,
 }
 
-/// The chapter under which its protocols are offered.
 pub const CHAPTER: &str = "Production";

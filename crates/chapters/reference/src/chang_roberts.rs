@@ -1,5 +1,6 @@
-//! Election of a leader on a ring (Chang and Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in Circular
-//! Configurations of Processes*, 1979; Merz's specification `ChangRoberts`): the smallest identity of those that begin wins.
+//! Election of a leader on a ring (Chang and Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in
+//! Circular Configurations of Processes*, 1979; Merz's specification `ChangRoberts`): the initiator with the smallest
+//! identity wins.
 //!
 //! The initiators are random, and the explorer tries every choice.
 
@@ -20,33 +21,26 @@ use crate::{NoParams, SOON, quiet};
 #[derive(Debug)]
 pub struct ChangRoberts;
 
-/// What a node has come to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Standing {
-    /// It may still win.
     Cand,
-    /// It cannot.
     Lost,
-    /// It has won.
     Won,
-    /// A client has nothing to do.
+    /// A client, which takes no part.
     Idle,
 }
 
-/// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// Whether it begins by itself.
     pub initiator: bool,
-    /// What it has come to.
     pub state: Standing,
-    /// Whether it has taken its first step (`pc` is no longer `n0`).
+    /// Whether the node has taken its first step (`pc` is past `n0`).
     pub has_begun: bool,
-    /// What came before it had, to be handled then.
+    /// Messages buffered until the first step.
     waiting: Vec<u16>,
 }
 
-/// The one who wins began, has the least identity of those who did, and all others have lost.
+/// The winner is the initiator with the smallest identity, and all other nodes have lost.
 const CORRECTNESS: &str = "correctness";
 
 impl ChangRoberts {
@@ -181,7 +175,7 @@ impl Protocol for ChangRoberts {
     }
 }
 
-/// What is wrong with a leader.
+/// Describes a violation of `CORRECTNESS`, if any.
 fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option<String> {
     let (leader, state) = nodes.clone().find(|(_, state)| state.state == Standing::Won)?;
     if !state.initiator {
@@ -226,7 +220,6 @@ impl Searched for ChangRoberts {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     context.search::<ChangRoberts>(NoParams {}, context.number("nodes")?)
 }

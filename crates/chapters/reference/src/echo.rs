@@ -23,37 +23,32 @@ pub use crate::compat::echo::*;
 #[derive(Debug)]
 pub struct Echo;
 
-/// Where a process stands in its program (`pc`).
+/// The specification's `pc`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProgramCounter {
-    /// Before its first step.
     N0,
-    /// It receives.
     N1,
-    /// It has heard from all neighbours.
+    /// All neighbours have been heard from.
     N2,
-    /// It has answered its parent.
+    /// Finished, after notifying the parent, if any.
     Done,
-    /// A client has nothing to do.
+    /// A client, which takes no part.
     Idle,
 }
 
 /// A process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// Where it stands.
     pub at: ProgramCounter,
-    /// From whom the wave came.
+    /// The sender of the first message received. The initiator has none.
     pub parent: Option<NodeId>,
-    /// Whose parent it is, one bit each.
+    /// A bitmask of server numbers.
     pub children: u32,
-    /// How many messages it has received.
     pub rcvd: u16,
-    /// What came before its first step.
+    /// Messages buffered until the first step.
     waiting: Vec<(NodeId, Kind)>,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
     /// The wave.
@@ -62,10 +57,9 @@ pub enum Kind {
     C,
 }
 
-/// A node is another's child only if that one is its parent.
+/// If X lists Y as a child, then Y's parent is X.
 const PARENT_CHILD: &str = "parent and child";
 
-/// The initiator.
 const ROOT: NodeId = NodeId::server(0);
 
 impl Echo {
@@ -87,7 +81,6 @@ impl Echo {
     }
 }
 
-/// What a process does next by itself, if anything.
 fn enabled(state: &State, servers: usize) -> Rules<Echo> {
     match state.at {
         ProgramCounter::N0 => vec![((), SOON)],
@@ -206,7 +199,7 @@ impl Protocol for Echo {
     }
 }
 
-/// Who is whose child without having it for a parent.
+/// Describes a violation of `PARENT_CHILD`, if any.
 fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option<String> {
     nodes.clone().find_map(|(parent, state)| {
         let children = nodes.clone().filter(|(node, _)| state.children >> node.number() & 1 == 1);
@@ -258,7 +251,6 @@ impl Searched for Echo {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     context.search::<Echo>(NoParams {}, context.number("nodes")?)
 }

@@ -1,5 +1,6 @@
-//! Mutual exclusion with logical clocks as a specification (Lamport, *Time, Clocks, and the Ordering of Events in a Distributed
-//! System*, 1978; Merz's specification `LamportMutex`). The course's own is [`lightcone_clocks::mutex`].
+//! Mutual exclusion with logical clocks as a specification (Lamport, *Time, Clocks, and the Ordering of Events in a
+//! Distributed System*, 1978; Merz's specification `LamportMutex`). The course's implementation is
+//! `lightcone_clocks::mutex`.
 //!
 //! It needs links that keep the order of messages.
 
@@ -20,7 +21,6 @@ use lightcone_sim::time::Ns;
 
 use crate::{AT_ONCE, Rules, SOON, bits, enable, names, quiet, set};
 
-/// The specification.
 #[derive(Debug)]
 pub struct LamportMutex {
     params: Params,
@@ -32,53 +32,44 @@ params! {
     }
 }
 
-/// A process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// Its logical clock.
     pub clock: u64,
-    /// The time of each process's request, as far as it knows; 0: it has none.
+    /// The known request timestamp of each process; 0 means no request.
     pub req: Vec<u64>,
-    /// Who has acknowledged its own request, one bit each.
+    /// A bitmask of the processes that have acknowledged this process's request.
     pub ack: u32,
-    /// Whether it is in the critical section.
     pub crit: bool,
-    /// Which it is; a client's number is nobody's.
+    /// This server's number, or `u16::MAX` on a client.
     me: u16,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A request of this time.
+    /// A request, with its timestamp.
     Req(u64),
-    /// It has been received.
     Ack,
-    /// The critical section is free.
+    /// Releases the critical section.
     Rel,
 }
 
-/// A rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
-    /// It asks to enter.
     Request,
-    /// It enters.
     Enter,
-    /// It leaves.
     Exit,
 }
 
-/// At most one is in the critical section.
 const MUTUAL_EXCLUSION: &str = "mutual exclusion";
 
 impl Process {
-    /// Whether its request comes before another's: by time, and of one time by name.
+    /// Whether this process's request precedes `other`, given as (process, timestamp). Ties go to the lower process
+    /// number.
     fn beats(&self, mine: u64, other: (u16, u64)) -> bool {
         other.1 == 0 || (mine, self.me) < (other.1, other.0)
     }
 
-    /// The time of its own request, 0: it has none; `None`: it is a client.
+    /// Returns the timestamp of this process's request (0 if it has none), or `None` on a client.
     fn mine(&self) -> Option<u64> {
         self.req.get(usize::from(self.me)).copied()
     }
@@ -89,7 +80,6 @@ impl Process {
         }
     }
 
-    /// Each process's request, by number.
     fn requests(&self) -> impl Iterator<Item = (u16, u64)> {
         (0..).zip(self.req.iter().copied())
     }
@@ -162,7 +152,7 @@ impl Protocol for LamportMutex {
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = quiet::<LamportMutex>(nodes.unwrap_or(3));
-        // One latency for all keeps the order of messages.
+        // A constant latency keeps messages in order.
         scenario.network.latency = Latency::Constant(Ns::ms(20));
         scenario
     }
@@ -261,7 +251,6 @@ impl Protocol for LamportMutex {
     }
 }
 
-/// Watches that no two are in the critical section.
 #[derive(Clone, Debug, Default)]
 struct Exclusion {
     inside: Vec<(NodeId, EventId)>,
@@ -326,7 +315,6 @@ impl Searched for LamportMutex {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let params = Params { max_clock: context.number("max_clock")? };
     context.search::<LamportMutex>(params, context.number("nodes")?)

@@ -1,8 +1,9 @@
-//! Small published specifications with known state counts, used to validate the explorer and as examples.
+//! Small published specifications with known state counts, used to validate the explorer and as examples. Read
+//! `two_phase.rs` first.
 //!
-//! In such a specification a rule may be followed whenever it is enabled. Here each rule that no message sets going is a
-//! timer, set exactly while the rule is enabled ([`enable`]), so that in a run it is followed after a while, and in an
-//! exploration at any moment. How long that while is, no specification says: see [`Pace`].
+//! A specification's rule may fire whenever it is enabled. Each rule that no message triggers is modelled as a timer
+//! that is set exactly while the rule is enabled (see `enable`). The explorer may fire it at any moment. A run fires it
+//! after a delay (see `Pace`), which is not part of the specification.
 
 pub mod chang_roberts;
 mod compat;
@@ -34,29 +35,23 @@ lightcone_kit::chapter! {
     run_echo: echo::Echo => explored,
 }
 
-/// Nothing can be set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NoParams {}
 
-/// The chapter under which they are all offered.
 pub const CHAPTER: &str = "Specifications";
 
-/// Between how long and how long a run waits before it follows a rule that is enabled. It decides nothing but what is
-/// seen most often.
+/// The minimum and maximum delay before a run fires an enabled rule. Only affects which behaviours are likely.
 type Pace = (Ns, Ns);
 
-/// What nobody would wait with.
 const AT_ONCE: Pace = (Ns::ms(1), Ns::ms(20));
-/// What is done in its own time.
 const SOON: Pace = (Ns::ms(20), Ns::ms(200));
 /// The pace of actions taken on a timeout.
 const LATER: Pace = (Ns::ms(100), Ns::s(1));
 
-/// The rules that a node may follow, and how soon a run does.
 type Rules<P> = Vec<(<P as Protocol>::Timer, Pace)>;
 
-/// The rules whose timers are still set when something happens: one that has just been followed has to be set anew.
+/// Returns the rules whose timers are still set: all enabled ones except the one that just fired.
 fn set<P: Protocol>(mut enabled: Rules<P>, event: &Event<'_, P>) -> Rules<P> {
     if let Event::Timer(followed) = event {
         enabled.retain(|(rule, _)| rule != followed);
@@ -64,7 +59,7 @@ fn set<P: Protocol>(mut enabled: Rules<P>, event: &Event<'_, P>) -> Rules<P> {
     enabled
 }
 
-/// Sets a timer for each rule that has become enabled, and cancels those of rules that no longer are.
+/// Sets a timer for each newly enabled rule, and cancels the timers of disabled rules.
 fn enable<P: Protocol>(ctx: &mut Ctx<'_, P>, was: &Rules<P>, is: Rules<P>) {
     let has = |rules: &Rules<P>, rule: &P::Timer| rules.iter().any(|(other, _)| other == rule);
     for (rule, _) in was {
@@ -79,46 +74,38 @@ fn enable<P: Protocol>(ctx: &mut Ctx<'_, P>, was: &Rules<P>, is: Rules<P>) {
     }
 }
 
-/// A scenario of so many servers, in which nobody calls anything and that soon ends.
 fn quiet<P: Protocol>(servers: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(P::NAME, servers) };
     scenario.workload.clients = 0;
     scenario
 }
 
-/// Nodes by number, in words.
 fn names(nodes: impl Iterator<Item = u16>) -> String {
     nodes.map(NodeId::server).join_or(", ", "nobody")
 }
 
-/// The numbers of the bits that are set.
 fn bits(set: u32) -> impl Iterator<Item = u16> {
     (0..32).filter(move |place| set >> place & 1 == 1)
 }
 
-/// Puts something into a sorted list, once.
+/// Inserts `item` into a sorted list, unless it is already present.
 fn insert<T: Ord>(list: &mut Vec<T>, item: T) {
     if let Err(place) = list.binary_search(&item) {
         list.insert(place, item);
     }
 }
 
-/// What a resource manager of a transaction has come to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum RmState {
-    /// It works on the transaction.
     #[default]
     Working,
-    /// It can commit, and can no longer abort by itself.
+    /// Ready to commit, and not allowed to abort unilaterally.
     Prepared,
-    /// The transaction is committed here.
     Committed,
-    /// It is aborted here.
     Aborted,
 }
 
 impl RmState {
-    /// In a word.
     pub const fn word(self) -> &'static str {
         match self {
             RmState::Working => "working",
@@ -128,7 +115,6 @@ impl RmState {
         }
     }
 
-    /// How its lane is drawn: heavier where it has decided.
     fn status(self) -> Status {
         let weight = match self {
             RmState::Working => Weight::Thin,
@@ -138,7 +124,7 @@ impl RmState {
         Status { role: self.word(), weight, epoch: None }
     }
 
-    /// Records that it has decided, so that no other may decide otherwise: consistency of [`tcommit`].
+    /// Returns the decision, if any, as a milestone that no other resource manager may contradict.
     fn milestone(self, me: NodeId) -> Option<Milestone> {
         let is = match self {
             RmState::Committed => 1,
@@ -150,12 +136,11 @@ impl RmState {
     }
 }
 
-/// No resource manager commits where another aborts (`TCConsistent`).
+/// The property that no two resource managers decide differently (`TCConsistent`).
 pub const CONSISTENCY: &str = "consistency";
 
-/// A specification with resource managers, which must be consistent.
 trait HasManagers: Protocol {
-    /// What a node has come to, if it is a resource manager.
+    /// Returns `None` if the node is not a resource manager.
     fn manager(state: &Self::State) -> Option<RmState>;
 }
 
@@ -165,7 +150,6 @@ fn decided<P: HasManagers>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     manager.and_then(|state| state.milestone(me)).into_iter().collect_vec()
 }
 
-/// Watches that no resource manager commits where another aborts.
 #[derive(Clone, Debug, Default)]
 struct Consistent {
     decided: Vec<(NodeId, RmState, EventId)>,

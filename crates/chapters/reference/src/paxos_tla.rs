@@ -1,8 +1,8 @@
-//! Paxos as a specification (Lamport, *The Part-Time Parliament*, 1998; *Paxos Made Simple*, 2001; specification `Paxos`):
-//! every ballot may begin at any moment, and its leader sees at once what the acceptors say. The course's own is
-//! [`lightcone_consensus::paxos`].
+//! Paxos as a specification (Lamport, *The Part-Time Parliament*, 1998; *Paxos Made Simple*, 2001; specification
+//! `Paxos`). Any ballot may begin at any moment. In the explorer, its leader receives the acceptors' messages
+//! instantly. The course's implementation is `lightcone_consensus::paxos`.
 //!
-//! The first servers are the acceptors; behind them stands one proposer for each ballot, ballot 0 first.
+//! The first servers are the acceptors, followed by one proposer per ballot, ballot 0 first.
 
 use itertools::Itertools;
 use lightcone_explore::Network;
@@ -22,7 +22,6 @@ use lightcone_sim::sorted::sort;
 
 use crate::{Rules, SOON, enable, insert, quiet, set};
 
-/// The specification.
 #[derive(Debug)]
 pub struct PaxosTla {
     params: Params,
@@ -37,35 +36,29 @@ params! {
     }
 }
 
-/// A vote: in which ballot, and for what.
+/// A ballot and the value voted for.
 pub type Vote = (u16, u8);
 
-/// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// An acceptor.
     Acceptor {
-        /// The highest ballot it has heard of (`maxBal`).
+        /// The highest ballot seen (`maxBal`).
         max_bal: Option<u16>,
-        /// Its last vote (`maxVBal`, `maxVal`).
+        /// The last vote (`maxVBal`, `maxVal`).
         vote: Option<Vote>,
     },
     /// The proposer of one ballot.
     Proposer {
-        /// Whether the ballot has begun.
         has_begun: bool,
-        /// What acceptors have promised, and their last votes then.
+        /// The acceptors that have promised, with their last votes.
         promises: Vec<(NodeId, Option<Vote>)>,
-        /// What it has proposed.
         proposed: Option<u8>,
-        /// Who has accepted that.
         accepted: Vec<NodeId>,
     },
-    /// A client has nothing to do.
+    /// A client, which takes no part.
     Idle,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// `1a`.
@@ -78,7 +71,6 @@ pub enum Msg {
     Accepted(Vote),
 }
 
-/// A rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
     /// `Phase1a`.
@@ -87,7 +79,6 @@ pub enum Rule {
     Propose(u8),
 }
 
-/// No two values are chosen.
 const AGREEMENT: &str = "agreement";
 
 impl PaxosTla {
@@ -102,14 +93,14 @@ impl PaxosTla {
         node.number() - self.acceptors
     }
 
-    /// Whether some quorum of those who have promised leaves the value free to be proposed: none of it has voted, or the
-    /// latest vote in it was for that value.
+    /// Whether `value` is safe to propose: in some quorum of promises, either no acceptor has voted or the latest vote
+    /// is for `value`.
     fn may_propose(&self, value: u8, promises: &[(NodeId, Option<Vote>)]) -> bool {
         let free = promises.iter().filter(|(_, vote)| vote.is_none()).count();
         if free >= self.quorum() {
             return true;
         }
-        // The latest vote of the quorum is one of them: all others in it have voted no later.
+        // Try each vote as a quorum's latest: enough acceptors must have no later vote.
         promises.iter().filter_map(|(_, vote)| *vote).any(|latest| {
             let others =
                 promises.iter().filter(|(_, vote)| vote.is_none_or(|(ballot, _)| ballot <= latest.0));
@@ -329,12 +320,11 @@ impl Protocol for PaxosTla {
     }
 
     fn promises(&self) -> Promises {
-        // The specification has no disks, and no node that starts again.
+        // The specification has no disks and no restarts.
         Promises::invariants(hunted::NO_RESTART)
     }
 }
 
-/// What an acceptor says that promises to vote in no lower ballot.
 fn promised(vote: Option<Vote>) -> MsgView {
     let (label, sentence) = match vote {
         None => {
@@ -348,7 +338,6 @@ fn promised(vote: Option<Vote>) -> MsgView {
     MsgView { kind: "1b", label, sentence, epoch: None, routine: false }
 }
 
-/// Watches that no two values are chosen.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
     chosen: Vec<(u16, u8, EventId)>,
@@ -372,7 +361,7 @@ impl Monitor<PaxosTla> for Agreement {
     }
 }
 
-/// What a quorum has accepted in a proposer's ballot.
+/// Returns a proposer's value if a quorum has accepted it.
 fn chosen(protocol: &PaxosTla, state: &State) -> Option<u8> {
     match state {
         State::Proposer { proposed, accepted, .. } if accepted.len() >= protocol.quorum() => *proposed,
@@ -387,7 +376,7 @@ fn two_chosen(one: Vote, two: Vote) -> String {
 impl Explored for PaxosTla {
     const PROPERTIES: &'static [&'static str] = &[AGREEMENT];
     const LOOKS_AT_ALL: bool = true;
-    // What a quorum has accepted stays so.
+    // A chosen value stays chosen.
     const STAYS_BROKEN: bool = true;
 
     fn always(&self, world: &World<'_, PaxosTla>) -> Result<(), Broken> {
@@ -442,7 +431,6 @@ impl Searched for PaxosTla {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let (acceptors, ballots): (u16, u16) = (context.number("acceptors")?, context.number("ballots")?);
     let params = Params { ballots, values: context.number("values")?, quorum: context.number("quorum")? };

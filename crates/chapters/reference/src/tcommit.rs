@@ -1,9 +1,9 @@
-//! The abstract specification that every transaction commit protocol must meet (Gray and Lamport, *Consensus on Transaction
-//! Commit*, 2006, §2; specification `TCommit`).
+//! The abstract specification that every transaction commit protocol must meet (Gray and Lamport, *Consensus on
+//! Transaction Commit*, 2006, §2; specification `TCommit`).
 //!
-//! Resource managers see each other's states and decide by them. Where they see them at once, as the specification has it,
-//! no two decide differently. Here each tells the others by messages: so in a run, where these take time, the rules are too
-//! weak, and that is what protocols for commitment are for.
+//! In the specification, resource managers read each other's states instantly, so no two decide differently. In a run
+//! they exchange states by messages, which take time, so the same rules can break consistency. Commit protocols exist
+//! to close this gap.
 
 use itertools::Itertools;
 use lightcone_explore::Network;
@@ -22,25 +22,21 @@ use crate::{
     CONSISTENCY, Consistent, HasManagers, LATER, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,
 };
 
-/// The specification.
 #[derive(Debug)]
 pub struct TCommit;
 
-/// What a resource manager is and knows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Manager {
-    /// Which it is; a client's number is nobody's.
+    /// This server's number, or `u16::MAX` on a client.
     me: u16,
-    /// What every resource manager has come to, as far as this one knows; its own is up to date.
+    /// The last known state of each resource manager. This manager's own entry is always current.
     pub rm_state: Vec<RmState>,
 }
 
-/// A rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
-    /// `Prepare`.
     Prepare,
-    /// `Decide`, to commit: all that are not prepared have committed.
+    /// `Decide`, to commit: every resource manager is prepared or committed.
     Commit,
     /// `Decide`, to abort: none has committed.
     Abort,
@@ -51,12 +47,10 @@ impl Manager {
         self.rm_state.get(usize::from(self.me)).copied()
     }
 
-    /// Whether all are prepared or have committed, as far as this one knows.
     fn can_commit(&self) -> bool {
         self.rm_state.iter().all(|other| matches!(other, RmState::Prepared | RmState::Committed))
     }
 
-    /// Whether none has committed, as far as this one knows.
     fn not_committed(&self) -> bool {
         self.rm_state.iter().all(|&other| other != RmState::Committed)
     }
@@ -94,11 +88,11 @@ impl TCommit {
     }
 }
 
-/// All are prepared, A commits, and C aborts before it can have heard of that.
+/// All are prepared and A commits, but C aborts before A's message arrives.
 fn too_late() -> Scenario {
     let mut scenario = quiet::<TCommit>(3);
     scenario.network.latency = Latency::Constant(Ns::ms(20));
-    // A commits at 128 ms. C's second timer is the one with which it loses patience.
+    // A commits at 128 ms. Fire C's second timer, its abort timeout, just after that.
     let timer = TimerId { node: NodeId::server(2), seq: 2 };
     scenario.push(Ns::ms(130), Action::Fire { timer });
     scenario
@@ -194,7 +188,7 @@ impl Protocol for TCommit {
     }
 
     fn promises(&self) -> Promises {
-        // Its rules see all states at once, which no run can offer.
+        // The rules assume an instant view of all states, which no run can provide.
         Promises::invariants(None)
     }
 }
@@ -234,7 +228,6 @@ impl Searched for TCommit {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     context.search::<TCommit>(NoParams {}, context.number("rms")?)
 }

@@ -21,51 +21,40 @@ use crate::{
     names, quiet, set,
 };
 
-/// The specification.
 #[derive(Debug)]
 pub struct TwoPhase;
 
-/// What a node is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// The transaction manager.
     Tm {
-        /// What it has decided (`tmState`): working until then.
+        /// The decision (`tmState`), or `Working` while undecided.
         state: RmState,
-        /// Who has told it that it is prepared (`tmPrepared`), one bit each, B the lowest.
+        /// A bitmask of the prepared resource managers (`tmPrepared`). Bit 0 is B.
         prepared: u32,
     },
     /// A resource manager (`rmState`).
     Rm(RmState),
-    /// A client has nothing to do.
+    /// A client, which takes no part.
     Idle,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// From a resource manager.
     Prepared,
-    /// From the transaction manager.
     Commit,
-    /// From the transaction manager.
     Abort,
 }
 
-/// A rule.
+/// The specification's actions of the same names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
-    /// `TMCommit`.
     TmCommit,
-    /// `TMAbort`.
     TmAbort,
-    /// `RMPrepare`.
     RmPrepare,
-    /// `RMChooseToAbort`.
     RmChooseToAbort,
 }
 
-/// The transaction manager.
 const TM: NodeId = NodeId::server(0);
 
 impl TwoPhase {
@@ -229,7 +218,7 @@ impl Protocol for TwoPhase {
     }
 
     fn promises(&self) -> Promises {
-        // The specification has no disks, and no node that starts again.
+        // The specification has no disks and no restarts.
         Promises::invariants(hunted::NO_RESTART)
     }
 }
@@ -268,7 +257,6 @@ impl Searched for TwoPhase {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let rms: u16 = context.number("rms")?;
     context.search::<TwoPhase>(NoParams {}, rms.saturating_add(1))

@@ -2,12 +2,10 @@
 
 use lightcone_sim::protocol::{MsgView, Status, Weight};
 
-/// A message that belongs to no epoch and is not routine.
 pub(crate) fn caption(kind: &'static str, label: impl ToString, sentence: impl ToString) -> MsgView {
     MsgView { kind, label: label.to_string(), sentence: sentence.to_string(), epoch: None, routine: false }
 }
 
-/// A role that belongs to no epoch.
 pub(crate) fn role(role: &'static str, weight: Weight) -> Status {
     Status { role, weight, epoch: None }
 }

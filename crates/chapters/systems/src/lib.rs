@@ -1,4 +1,6 @@
-//! Chapter 6: scale and common systems.
+//! Chapter 6: scale and common systems. Small models of systems that engineers run every day: a look-aside cache, a
+//! message queue, Kafka, a lock service, failover, a search index, stream windows, and a processor's caches and store
+//! buffers. Each protocol has its own module. Start with `cache/mod.rs`.
 
 pub mod cache;
 mod captions;
@@ -25,5 +27,4 @@ lightcone_kit::chapter! {
     run_kafka: kafka::Kafka => explored,
 }
 
-/// The chapter under which its protocols are offered.
 pub const CHAPTER: &str = "Scale and common systems";

@@ -9,12 +9,10 @@ use ecow::EcoString;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::pictures::{Form, Picture};
 
-/// What became of a client's writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tally {
     /// All writes that the client tried.
     pub total: u32,
-    /// Writes that the system acknowledged.
     pub acknowledged: u32,
     /// Writes that the final read found, acknowledged or not.
     pub survivors: u32,
@@ -38,7 +36,6 @@ impl Tally {
         self.survivors + self.lost - self.acknowledged
     }
 
-    /// The picture `tally`.
     pub fn picture(self) -> Picture {
         let row = [self.acknowledged, self.survivors, self.lost].map(|count| count.to_string());
         Picture::new(
@@ -59,14 +56,12 @@ impl fmt::Display for Tally {
 pub struct Ledger(TreeMap<EcoString, bool>);
 
 impl Ledger {
-    /// The client tries to write a value.
     pub fn attempt(&mut self, value: &EcoString) {
         if !self.0.contains_key(value) {
             self.0.insert(value.clone(), false);
         }
     }
 
-    /// The system has acknowledged a value.
     pub fn acknowledge(&mut self, value: &EcoString) {
         self.0.insert(value.clone(), true);
     }

@@ -1,4 +1,4 @@
-//! Released paths and names. Our own code does not use them.
+//! Re-exports that keep released paths working for items in `lightcone_kit`. Our own code does not use them.
 
 pub mod two_phase_commit_messages {
     pub use lightcone_kit::commit::{Decision, Op, Vote};

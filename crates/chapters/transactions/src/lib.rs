@@ -1,4 +1,6 @@
-//! Chapter 5: transactions over several nodes.
+//! Chapter 5: distributed transactions. This crate has the commit protocols (2PC, 3PC), sagas, and models of databases
+//! such as Percolator, Spanner, CockroachDB and Calvin. `groups`, `program`, `runner` and `versions` hold code that the
+//! databases share. Start with `two_phase_commit/mod.rs`.
 
 pub mod calvin;
 pub mod cerberus;

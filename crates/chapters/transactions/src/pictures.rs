@@ -17,12 +17,11 @@ pub(crate) fn pending(key: &Key, value: Option<&Value>) -> Item {
     committed(key, shown(value)).standing(Standing::Tentative)
 }
 
-/// Items that have one version each.
 pub(crate) fn items(items: &TreeMap<Key, Value>) -> Picture {
     Picture::set("items", items.iter().map(|(key, value)| committed(key, value)))
 }
 
-/// A set that is not worth drawing while it is empty, such as locks.
+/// Returns a picture of the set, or `None` if it is empty.
 pub(crate) fn if_any(name: &'static str, items: impl Iterator<Item = Item>) -> Option<Picture> {
     let mut items = items.peekable();
     items.peek().is_some().then(|| Picture::set(name, items))

@@ -1,6 +1,6 @@
-//! Runs the steps of a transaction that keeps its writes back until it commits.
+//! Runs the steps of a transaction, buffering its writes until commit.
 //!
-//! The program says what it needs next, and the protocol around it gets that. So this part knows no messages.
+//! This module sends no messages. `Program::next` returns the next action, and the calling protocol performs it.
 
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
 use lightcone_kit::txn::language::{Op, ReadMode};
@@ -10,48 +10,44 @@ use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// A transaction that runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Program {
     progress: Progress,
-    /// A step that waits for what it must read.
+    /// The step that is waiting for the result of a read.
     open: Option<Request>,
-    /// What it writes when it commits. `None`: the item stays absent, and only counts as written.
+    /// The buffered writes. With `None`, the item stays absent but counts as written.
     pub writes: Map<Key, Option<Value>>,
 }
 
-/// What a transaction needs next.
+/// The next action that the protocol must perform for a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// To read this. The answer goes to [`Program::answer`].
+    /// Read these items, and pass the values to [`Program::answer`].
     Read(Items),
-    /// To wait for so long.
     Wait(Ns),
-    /// To commit.
     Commit,
-    /// To end without any effect. Its client is told why, whatever reason [`Program::end`] gets.
+    /// Abort. The result carries the program's own reason, regardless of the one passed to [`Program::end`].
     GiveUp,
 }
 
 impl Program {
-    /// Whether all steps are done. After a `commit` in the middle there are more.
+    /// Whether all steps are done. More steps can follow an explicit `commit`.
     pub fn is_over(&self, op: &Op) -> bool {
         self.progress.is_over(op)
     }
 
-    /// The result for its client when it ends.
     pub fn end(self, outcome: &TxnOutcome) -> Ret {
         self.progress.end(outcome)
     }
 
-    /// What was read: the committed values, without this transaction's own writes.
+    /// Completes the pending read. `seen` holds the committed values, without this transaction's own writes.
     pub fn answer(&mut self, seen: Seen) {
         if let Some(request) = self.open.take() {
             self.take(request, seen);
         }
     }
 
-    /// Runs until it needs something.
+    /// Runs steps until one needs an action from the protocol.
     pub fn next<P: Protocol>(&mut self, op: &Op, ctx: &mut Ctx<'_, P>) -> Next {
         loop {
             let request = match self.progress.next(op, ctx) {
@@ -65,7 +61,7 @@ impl Program {
                 Request::Append(key, _) => Some(Items::One(key.clone())),
                 _ => None,
             };
-            // Nobody else can change what it has written itself.
+            // A key that this transaction has written is read from the write buffer.
             let is_own = |items: &Items| matches!(items, Items::One(key) if self.writes.contains_key(key));
             if let Some(items) = needs.filter(|items| !is_own(items)) {
                 self.open = Some(request);
@@ -75,7 +71,7 @@ impl Program {
         }
     }
 
-    /// Does a step, given what is committed of the items that it reads.
+    /// Executes a step, given the committed values of the items that it reads.
     fn take(&mut self, request: Request, committed: Seen) {
         let mut seen = committed;
         match &request {

@@ -1,7 +1,7 @@
 //! Shared client logic: runs a transaction step by step against groups of servers.
 //!
-//! A protocol says how to read, how to commit, and how to give up ([`Runs`]). The rest is here: one transaction after another, its
-//! steps, and its answer.
+//! A protocol implements [`Runs`] to define how to read, commit and abort. This module queues transactions, runs their
+//! steps, retries requests and replies to the caller.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::items::{Items, Seen};
@@ -16,38 +16,30 @@ use crate::groups::Grouped;
 use crate::groups::asking::{self, GroupMsg, PendingRequests};
 use crate::program::{Next, Program};
 
-/// A client's memory, but for what its protocol adds.
+/// The protocol-independent part of a client's state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Runner<Q> {
-    /// Who it is.
     pub me: NodeId,
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    /// The steps of the one under way.
+    /// The running transaction, if any.
     pub program: Option<Program>,
-    /// What it is doing.
     pub phase: Phase,
-    /// Which of its transactions it is, from 1.
+    /// The current transaction's number, from 1.
     pub txn: u32,
-    /// What it has asked, and whom.
     pub asking: PendingRequests<Q>,
-    /// What this round has read so far.
+    /// The values received so far for the current read.
     pub seen: Seen,
 }
 
-/// What a transaction is doing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// It waits, as its text says.
+    /// Pausing for a `wait` step.
     Think,
-    /// It reads.
     Read(Items),
-    /// It commits.
     Commit,
 }
 
 impl<Q> Runner<Q> {
-    /// A client that has done nothing.
     pub fn new(me: NodeId) -> Runner<Q> {
         Runner {
             me,
@@ -62,7 +54,6 @@ impl<Q> Runner<Q> {
 }
 
 impl<Q> Runner<Q> {
-    /// Its lane: thick, and in its own colour, while a transaction is under way.
     pub fn status(&self) -> Status {
         match &self.program {
             Some(_) => Status { role: "active", weight: Weight::Thick, epoch: Some(asking::colour(self.me)) },
@@ -70,7 +61,6 @@ impl<Q> Runner<Q> {
         }
     }
 
-    /// Its state for the inspector.
     pub fn view(&self) -> View {
         let view = View::default().field("waiting", self.calls.waiting());
         let Some(program) = &self.program else { return view };
@@ -85,17 +75,15 @@ impl<Q> Runner<Q> {
     }
 }
 
-/// What a client's timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// No answer came.
+    /// The retry timeout.
     Patience,
-    /// A transaction waits, as its text says.
+    /// Ends a `wait` step.
     Think,
 }
 
 impl Timer {
-    /// In a few words.
     pub fn name(self) -> &'static str {
         match self {
             Timer::Patience => "no answer",
@@ -104,37 +92,31 @@ impl Timer {
     }
 }
 
-/// Everything that one activation of a client works on.
 pub struct Parts<'a, 'c, P: Protocol, Q> {
-    /// The protocol.
     pub protocol: &'a P,
-    /// The client.
     pub runner: &'a mut Runner<Q>,
-    /// What it may do.
     pub ctx: &'a mut Ctx<'c, P>,
 }
 
-/// One activation of a client.
+/// A client's transaction driver. A protocol implements the hooks, and the provided methods call them.
 pub trait Runs<'c, P, Q: Clone + 'static, A: 'static>
 where
     P: Grouped<Op = Op, Ret = Ret, Msg = GroupMsg<Q, A>>,
 {
-    /// What it works on.
     fn parts(&mut self) -> Parts<'_, 'c, P, Q>;
-    /// Sets or cancels a timer.
+    /// Sets a timer, or cancels it if `span` is `None`.
     fn time(&mut self, timer: Timer, span: Option<Ns>);
-    /// A transaction begins, and gets a number that is on disk before it is used.
+    /// Called when a transaction begins. Must persist a new transaction number and return it.
     fn begins(&mut self) -> u32;
-    /// It reads.
+    /// Called to start a read.
     fn reads(&mut self, items: Items);
-    /// All its steps are done.
+    /// Called to start the commit.
     fn commits(&mut self);
-    /// It ends without any effect.
+    /// Called when the transaction aborts, to release anything that it holds.
     fn gives_up(&mut self);
-    /// It has ended.
+    /// Called just before the reply to the caller.
     fn ended(&mut self, outcome: &TxnOutcome);
 
-    /// Somebody wants a transaction.
     fn submit(&mut self, id: OpId, op: Op, at: Option<NodeId>) {
         self.parts().runner.calls.submit(Call { id, op, at });
         self.start_next();
@@ -147,7 +129,7 @@ where
         }
     }
 
-    /// Begins a transaction, or what is left of one after a `commit` in the middle.
+    /// Begins a transaction. After an explicit `commit`, `program` continues with the remaining steps.
     fn begin(&mut self, program: Program) {
         self.parts().runner.program = Some(program);
         let txn = self.begins();
@@ -155,7 +137,7 @@ where
         self.run();
     }
 
-    /// Takes the next steps.
+    /// Runs the program up to its next read, wait, commit or abort, and starts that action.
     fn run(&mut self) {
         let Parts { runner, ctx, .. } = self.parts();
         let (Some(call), Some(program)) = (runner.calls.current(), &mut runner.program) else { return };
@@ -177,19 +159,19 @@ where
         }
     }
 
-    /// Asks all these, each the leader of a group.
+    /// Starts a round of (group, request) pairs, sending each request to its group's leader.
     fn ask(&mut self, questions: Vec<(u16, Q)>) {
         self.parts().runner.asking.round.begin(questions);
         self.ask_again();
     }
 
-    /// Answers to what is still open come too late.
+    /// Abandons the pending requests, so that late answers are ignored.
     fn forget(&mut self) {
         self.time(Timer::Patience, None);
         self.parts().runner.asking.round.begin([]);
     }
 
-    /// Sends what has no answer.
+    /// Sends the unanswered requests and starts the retry timer.
     fn ask_again(&mut self) {
         let Parts { protocol, runner, ctx } = self.parts();
         if !runner.asking.round.is_over() {
@@ -199,14 +181,13 @@ where
         }
     }
 
-    /// No answer came for long.
+    /// Handles a timeout by retrying at other servers.
     fn doubt(&mut self) {
         let Parts { protocol, runner, .. } = self.parts();
         runner.asking.doubt(protocol.groups());
         self.ask_again();
     }
 
-    /// A server does not lead.
     fn redirect(&mut self, call: &asking::Call, leader: Option<NodeId>) {
         let Parts { protocol, runner, ctx } = self.parts();
         if call.txn == runner.txn {
@@ -214,7 +195,8 @@ where
         }
     }
 
-    /// An answer has come. Tells what was asked, and which group, if the question is still open.
+    /// Marks a request as answered, and returns its group and the request. Returns `None` for a stale or duplicate
+    /// answer.
     fn close(&mut self, from: NodeId, call: &asking::Call) -> Option<(u16, Q)> {
         let Parts { protocol, runner, .. } = self.parts();
         let group = runner.asking.round.group(call).filter(|_| call.txn == runner.txn)?;
@@ -227,7 +209,7 @@ where
         Some((group, question))
     }
 
-    /// Something was read. Once all is, the transaction goes on, and this is what it has read.
+    /// Adds one group's values to the current read. Returns the full result once all groups have answered.
     fn add_values(&mut self, seen: &Seen) -> Option<(Items, Seen)> {
         let runner = self.parts().runner;
         runner.seen.extend(seen.iter().map(|(key, value)| (key.clone(), value.clone())));
@@ -235,7 +217,7 @@ where
         runner.asking.round.is_over().then(|| (items, std::mem::take(&mut runner.seen)))
     }
 
-    /// Goes on with what was read.
+    /// Resumes the program with the result of a read.
     fn proceed(&mut self, seen: Seen) {
         if let Some(program) = &mut self.parts().runner.program {
             program.answer(seen);
@@ -243,7 +225,7 @@ where
         }
     }
 
-    /// It is committed. After a `commit` in the middle, the rest is another transaction.
+    /// Finishes a committed transaction. Any steps after an explicit `commit` run as a new transaction.
     fn committed(&mut self) {
         let runner = self.parts().runner;
         let (Some(call), Some(program)) = (runner.calls.current(), &mut runner.program) else { return };
@@ -256,13 +238,13 @@ where
         self.begin(program);
     }
 
-    /// It has no effect.
+    /// Aborts the transaction and replies to the caller.
     fn give_up(&mut self, why: AbortReason) {
         self.gives_up();
         self.end(&TxnOutcome::Aborted(why));
     }
 
-    /// Replies to the caller.
+    /// Replies to the caller and starts the next queued transaction.
     fn end(&mut self, outcome: &TxnOutcome) {
         self.forget();
         self.ended(outcome);

@@ -1,4 +1,4 @@
-//! Items with all their versions, each with the timestamp of its commit.
+//! Multi-version storage, keyed by item and commit timestamp.
 
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
@@ -19,19 +19,16 @@ impl<T> Default for Versions<T> {
 }
 
 impl<T: Copy + Ord> Versions<T> {
-    /// A transaction has written an item.
     pub fn insert(&mut self, key: Key, at: T, value: Value) {
         let mut versions = self.0.get(&key).cloned().unwrap_or_default();
         versions.insert(at, value);
         self.0.insert(key, versions);
     }
 
-    /// All of them: the item, the timestamp, the value.
     pub fn iter(&self) -> impl Iterator<Item = (&Key, T, &Value)> {
         self.0.iter().flat_map(|(key, versions)| versions.iter().map(move |(at, value)| (key, *at, value)))
     }
 
-    /// The newest version of each item.
     pub(crate) fn newest(&self) -> impl Iterator<Item = (&Key, T, &Value)> {
         self.0.iter().filter_map(|(key, versions)| versions.get_max().map(|(at, value)| (key, *at, value)))
     }
@@ -43,7 +40,7 @@ impl<T: Copy + Ord> Versions<T> {
         }
     }
 
-    /// What some items were at a timestamp.
+    /// Returns each item's latest value at or before `at`.
     pub fn as_of(&self, items: &Items, at: T) -> Seen {
         let found = self.of(items).filter_map(|(key, versions)| {
             let (_, value) = last_until(versions, at)?;
@@ -52,14 +49,13 @@ impl<T: Copy + Ord> Versions<T> {
         found.collect()
     }
 
-    /// The newest version of some items that is later than one timestamp and no later than another.
+    /// Returns the timestamp of the newest version of `items` with `after < timestamp <= until`.
     pub fn newest_between(&self, items: &Items, after: T, until: T) -> Option<T> {
         let newest = self.of(items).filter_map(|(_, versions)| Some(*last_until(versions, until)?.0));
         newest.filter(|at| *at > after).max()
     }
 }
 
-/// The last version up to a timestamp.
 fn last_until<T: Copy + Ord>(versions: &TreeMap<T, Value>, at: T) -> Option<(&T, &Value)> {
     let (newest, value) = versions.get_max()?;
     if *newest <= at {
@@ -69,14 +65,15 @@ fn last_until<T: Copy + Ord>(versions: &TreeMap<T, Value>, at: T) -> Option<(&T,
     }
 }
 
-/// Whether a server has learned every log entry that its group has. An invariant may take only such a server's versions for complete.
+/// Whether no server of its group has learned more log entries than `me`. Invariants may treat only such a server's
+/// versions as complete.
 pub(super) fn has_whole_log<P: Protocol<Stable = Disk>>(
     world: &World<'_, P>,
     groups: &Groups,
     me: NodeId,
 ) -> bool {
     let group = world.nodes.iter().filter(|(node, _)| !node.is_client() && groups.of(*node) == groups.of(me));
-    // Of equally long logs, this server's counts as the longest.
+    // Break ties in favour of `me`.
     let longest = group.max_by_key(|(node, local)| (local.stable.log.chosen.last_index(), *node == me));
     longest.is_some_and(|(node, _)| *node == me)
 }

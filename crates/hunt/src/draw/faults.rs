@@ -19,7 +19,6 @@ use crate::dice::Dice;
 use crate::script::{self, Writer};
 use crate::trial::Trial;
 
-/// Something that the hunter can do at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Partition,
@@ -38,7 +37,7 @@ pub(crate) enum Kind {
     Jump,
     Drift,
     Lie,
-    /// Faults that are under way end.
+    /// Ends active faults.
     End,
     Call,
     RareCall,
@@ -51,7 +50,6 @@ impl Kind {
         Kind::Fire, Kind::Lose, Kind::Delay, Kind::Repeat, Kind::Jump, Kind::Drift, Kind::Lie, Kind::End, Kind::Call, Kind::RareCall,
     ];
 
-    /// The faults that must be allowed for it.
     pub fn needs(self) -> Hazards {
         Hazards::of(match self {
             Kind::Partition | Kind::Cut => &[Hazard::Partition],
@@ -71,12 +69,12 @@ impl Kind {
         })
     }
 
-    /// How much likelier than others it is in a mix.
+    /// The relative frequency of this kind within a mix.
     pub fn weight(self) -> usize {
         if matches!(self, Kind::Partition | Kind::RareCall) { 2 } else { 1 }
     }
 
-    /// In how many of a hundred mixes it stands.
+    /// The percentage of mixes that include this kind.
     pub fn share(self) -> u64 {
         match self {
             Kind::Partition | Kind::Lie | Kind::RareCall => 75,
@@ -146,7 +144,8 @@ impl<'a> Aim<'a> {
                 (Action::clock(node, None, Some(drift)), Some(Action::clock(node, None, Some(0))))
             }
             Kind::Lie => {
-                // The step of the moment lies already. A lie about one number seldom does harm by itself.
+                // Start just before the target event, so that its messages are affected. Add up to three lies, because
+                // one alone seldom does harm.
                 for _ in 0..self.dice.between(1, 3) {
                     writer.push(self.moment.0.since(Ns::ms(1)), self.lie(node, until)?);
                 }
@@ -161,7 +160,7 @@ impl<'a> Aim<'a> {
         Some(())
     }
 
-    /// Adds calls after the moment: at the servers that lead then, and at any others.
+    /// Adds client calls after the moment, directed at a victim or at a random server.
     pub fn add_calls(&mut self, scenario: &mut Scenario) {
         let mut writer = Writer::new(scenario);
         for _ in 0..self.dice.between(0, self.mix.calls) {
@@ -179,7 +178,7 @@ impl<'a> Aim<'a> {
         Ns::ms(self.moment.0.0 / Ns::ms(1).0 + 1)
     }
 
-    /// Right after the moment, or when the messages that it sent have had time to arrive.
+    /// Picks a start time: right after the moment, or up to 60 ms later, so that its messages can arrive first.
     fn start(&mut self) -> Ns {
         let next = self.next_millisecond();
         if self.dice.percent(65) { next } else { next + self.dice.ms(1, 60) }
@@ -194,7 +193,7 @@ impl<'a> Aim<'a> {
         NodeId::server(self.dice.place(self.trace().nodes().servers.into()) as u16)
     }
 
-    /// The client of the moment, or one that waits for no answer then, or any.
+    /// Picks the target event's node if it is a client, else an idle client, else any client.
     fn client(&mut self) -> Option<NodeId> {
         let (trace, (at, event)) = (self.trace(), self.moment);
         let all: Vec<NodeId> = (0..trace.nodes().clients).map(NodeId::client).collect();
@@ -203,7 +202,7 @@ impl<'a> Aim<'a> {
         own.or_else(|| self.dice.pick(if idle.is_empty() { &all } else { &idle }).copied())
     }
 
-    /// The server of the moment, one that leads then, or any.
+    /// Picks a server to attack: the target event's node, a current leader, or a random one.
     fn victim(&mut self) -> NodeId {
         let (trace, now) = (self.trace(), Key::end_of(self.moment.0));
         let leaders: Vec<NodeId> =
@@ -221,7 +220,8 @@ impl<'a> Aim<'a> {
         self.mix.hazards.has(hazard).then_some(Action::Recover { node })
     }
 
-    /// Parts the victim and perhaps some others from the rest. Clients reach all servers, or stand on one side.
+    /// Partitions the victim, and perhaps other servers, from the rest. Clients either reach all servers or are each
+    /// put on one side.
     pub fn partition(&mut self, victim: NodeId, until: Ns) -> Option<Action> {
         let nodes = self.trace().nodes();
         let mut sides =
@@ -256,7 +256,7 @@ impl<'a> Aim<'a> {
         (from != to).then(|| writer.push(at, action)).map(|_| ())
     }
 
-    /// The node of the moment crashes inside that very step.
+    /// Crashes the target event's node partway through that event.
     fn crash_inside(&mut self, writer: &mut Writer<'_>, until: Ns) -> Option<()> {
         let (at, event) = self.moment;
         let effects = self.parent.session.explain(event)?.effects.len();
@@ -266,7 +266,6 @@ impl<'a> Aim<'a> {
         Some(())
     }
 
-    /// A timer that is set fires early.
     fn fire(&mut self, at: Ns) -> Option<Action> {
         let timers = self.parent.session.pending(Key::end_of(at)).into_iter().filter_map(|pending| {
             match pending.what {
@@ -277,7 +276,7 @@ impl<'a> Aim<'a> {
         self.dice.pick(&timers.collect::<Vec<_>>()).map(|&timer| Action::Fire { timer })
     }
 
-    /// A server turns byzantine. It lies about a number of some kind of message that the run has.
+    /// Makes a server Byzantine. A lie alters a numeric field of some message kind seen in the run.
     fn lie(&mut self, victim: NodeId, until: Ns) -> Option<Action> {
         let mut liars = self.parent.scenario.script.iter().filter_map(|entry| match entry.action {
             Action::Byzantine { node, .. } => Some(node),
@@ -288,7 +287,7 @@ impl<'a> Aim<'a> {
         let to = Some(self.server()).filter(|&to| to != node && self.dice.percent(35));
         let (mut field, mut value) = (None, None);
         if how == How::Lie {
-            // Each name of a number is as likely as any other.
+            // Pick uniformly among the field names.
             let mut facts = BTreeMap::new();
             for receipts in self.moments.receipts.values().cycle().take(3 * self.moments.receipts.len()) {
                 facts.extend(self.parent.session.facts(received(self.trace(), self.dice.pick(receipts)?.1)?));
@@ -300,7 +299,7 @@ impl<'a> Aim<'a> {
         Some(Action::Byzantine { node, how, to, field, value, until: Some(until) })
     }
 
-    /// A client calls at this server first.
+    /// Builds a client call that contacts `node` first.
     fn call(&mut self, writer: &Writer<'_>, node: NodeId, is_rare: bool) -> Option<Action> {
         let template = self.dice.pick(&self.mix.ops[usize::from(is_rare)])?;
         self.call_of(template, writer, node)
@@ -312,7 +311,7 @@ impl<'a> Aim<'a> {
     }
 
     fn call_by(&mut self, client: NodeId, template: &str, writer: &Writer<'_>, node: NodeId) -> Action {
-        // The workload counts from 1, so these values are still each written once.
+        // Number from 9,000, so that written values differ from the workload's, which count from 1.
         let mut op = fill_op(template, Chance::new(0), client, 9_000 + writer.next_id() as u32);
         while op.contains("{s}") {
             op = op.replacen("{s}", &self.server().to_string(), 1);
@@ -335,7 +334,7 @@ impl<'a> Aim<'a> {
         writer.push(at, Action::Partition { groups: sides.into(), until, one_way: false });
         let idle = coverage::idle_clients(trace, now);
         for (client, leader) in (0..trace.nodes().clients).map(NodeId::client).zip(leaders) {
-            // A call would wait behind the one under way, which a restart drops.
+            // Restart a busy client to drop its pending call, which would block the new one.
             if !idle.contains(&client) {
                 writer.push(at, Action::Crash { node: client });
                 writer.push(at + Ns::us(1), Action::Recover { node: client });

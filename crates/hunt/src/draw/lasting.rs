@@ -12,8 +12,8 @@ use crate::quorum;
 use crate::script::Writer;
 use crate::trial::Trial;
 
-/// The same run, but the servers that a quorum can spare crash or are cut off for good. Clients keep their links.
-/// `None`: the protocol promises no service then.
+/// Extends `parent` by permanently crashing or isolating servers that a quorum can spare. Clients keep their links.
+/// Returns `None` if no server can be spared, or if the protocol promises no service under this fault.
 pub(crate) fn lasting_fault(parent: &Trial, dice: &mut Dice) -> Option<Scenario> {
     let Trial { promises, session, .. } = parent;
     let under = promises.list.iter().find(|one| one.guarantee == Guarantee::ServiceDuringFaults)?.under?;

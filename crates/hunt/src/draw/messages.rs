@@ -12,14 +12,14 @@ use crate::coverage::{self, Moment};
 use crate::script::Writer;
 
 impl Aim<'_> {
-    /// The message that arrives at the moment is lost or late, or some of those that are sent then.
+    /// Drops or delays either the message that the target event receives, or some that it sends.
     pub fn touch_messages(&mut self, writer: &mut Writer<'_>, kind: Kind, until: Ns) -> Option<()> {
         let (trace, event) = (self.trace(), self.moment.1);
         let mut messages: Vec<MsgId> = trace.sends(event).map(|seq| MsgId::new(event.node, seq)).collect();
         if messages.is_empty() || self.dice.percent(30) {
             messages = vec![received(trace, event)?];
         }
-        // Of a broadcast, at least one message is touched.
+        // Spare a random subset, but never all messages.
         let spared = self.dice.place(messages.len());
         for _ in 0..spared {
             messages.swap_remove(self.dice.place(messages.len()));
@@ -31,13 +31,13 @@ impl Aim<'_> {
         Some(())
     }
 
-    /// Old messages of one kind arrive again: those to a node, those from it, or any. A copy changes nothing before it arrives,
-    /// so the moment stays what it was.
+    /// Replays old messages of one kind: those to `node`, those from it, or any. A duplicate has no effect before it
+    /// arrives, so the run up to the target moment is unchanged.
     pub fn repeat(&mut self, writer: &mut Writer<'_>, node: NodeId, at: Ns) -> Option<()> {
         let trace = self.trace();
         let last = EventId { node, index: trace.node_count_until(node, Key::end_of(at)) };
         let changed = trace.event(EventId { node, index: coverage::last_change(trace, last)?.0 })?.at();
-        // Mostly from before the node had its present role.
+        // Prefer messages from before the node's last status change.
         let before = if self.dice.percent(75) && changed > Ns::ZERO { changed } else { at };
         let way = self.dice.between(0, 5);
         let fits = |event: EventId, message: MsgId| {
@@ -49,7 +49,7 @@ impl Aim<'_> {
         self.repeat_some(writer, old, at)
     }
 
-    /// The messages of those receipts before a time that fit.
+    /// Returns the messages received before `before` that match `fits`.
     fn old_messages(
         &self,
         receipts: &[Moment],
@@ -62,7 +62,7 @@ impl Aim<'_> {
             .collect()
     }
 
-    /// A few of these messages in a row, mostly the last ones, arrive again.
+    /// Replays a few consecutive messages of `old`, usually the last ones.
     fn repeat_some(&mut self, writer: &mut Writer<'_>, old: &[MsgId], at: Ns) -> Option<()> {
         let end = if self.dice.percent(60) { old.len() } else { 1 + self.dice.place(old.len()) };
         let some = old
@@ -74,8 +74,11 @@ impl Aim<'_> {
         Some(())
     }
 
-    /// A deposed leader does not know of its successor. Its own old messages of one kind get through, and so do the answers. Or
-    /// a client writes at the successor, or the client that has just been answered reads at the deposed leader.
+    /// Attacks a deposed leader that does not know of its successor, in one of three ways:
+    ///
+    /// - replays its old messages of one kind, and lets the answers through;
+    /// - makes a client write at the successor;
+    /// - makes the client that was just answered read at the deposed leader.
     pub fn mislead_deposed_leader(
         &mut self,
         scenario: &mut Scenario,
@@ -91,7 +94,7 @@ impl Aim<'_> {
         }
         let answered = trace.lane(event.node)?.ops.iter().find(|op| op.returned == Some(event.index));
         let answered = answered.and_then(|op| self.parent.session.op(op.id)).map(|(op, _)| op);
-        // An operation without a fresh value is a read. It should name a key of the answered one.
+        // After an answered call, pick a read (no `{n}`) of the same key. Otherwise pick a write.
         let fits = |op: &&String| match &answered {
             Some(answered) => {
                 !op.contains("{n}")
@@ -114,7 +117,7 @@ impl Aim<'_> {
         Some(())
     }
 
-    /// A server leads again. Messages of one kind from its earlier time arrive, and perhaps it is cut off once they are answered.
+    /// Replays a re-elected leader's old messages of one kind, and may partition the leader once they are answered.
     pub fn mislead_reelected_leader(&mut self, scenario: &mut Scenario, kind: &'static str) -> Option<()> {
         let (now, leader) = (self.moment.0, self.moment.1.node);
         let latency = scenario.network.latency.usual();
@@ -132,8 +135,8 @@ impl Aim<'_> {
         Some(())
     }
 
-    /// A server restarts once more, and gets the messages that ended its last recovery. Perhaps another server has fallen behind
-    /// in between, and perhaps the leader is cut off afterwards.
+    /// Restarts a server again, and replays the messages that completed its previous recovery. May isolate another
+    /// server beforehand, so that it falls behind, and the leader afterwards.
     pub fn mislead_restarted_server(&mut self, scenario: &mut Scenario, kind: &'static str) -> Option<()> {
         let (now, node) = (self.next_millisecond(), self.moment.1.node);
         let old = self.old_messages(self.moments.receipts.get(kind)?, now, |event, _| event.node == node);
@@ -157,13 +160,12 @@ impl Aim<'_> {
     }
 }
 
-/// Cuts a server off from the other servers.
 fn isolate(trace: &Trace, server: NodeId, until: Ns) -> Action {
     let groups = vec![vec![server], coverage::servers(trace).filter(|&node| node != server).collect()];
     Action::Partition { groups, until: Some(until), one_way: false }
 }
 
-/// The message that an event handles, as its sender sent it.
+/// Returns the id of the original message that `event` handles, even if a copy arrived.
 pub(super) fn received(trace: &Trace, event: EventId) -> Option<MsgId> {
     match trace.event(event)?.cause {
         Cause::Message(message) => Some(message.original()),

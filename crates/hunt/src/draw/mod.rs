@@ -1,4 +1,4 @@
-//! Draws runs: a system to begin with, and faults to add to a run.
+//! Generates random runs: an initial system, and faults to add to an existing run.
 
 mod faults;
 mod lasting;
@@ -20,10 +20,10 @@ use crate::dice::Dice;
 use crate::script;
 use crate::trial::Trial;
 
-/// A run goes on for at least so long after the faults that were added, so that the next run has moments to choose from.
+/// The minimum time that a run continues after its last added fault, so that the next run has moments to choose from.
 const LOOK_AHEAD: Ns = Ns::ms(500);
 
-/// Why a moment matters.
+/// The kinds of moment at which a fault can be aimed.
 #[derive(Clone, Copy, Debug)]
 enum MomentKind {
     /// A server begins to lead.
@@ -38,7 +38,7 @@ enum MomentKind {
 }
 
 impl MomentKind {
-    /// The list to draw from. An occasion that is listed twice is twice as likely.
+    /// The list to draw from. An entry that is listed twice is twice as likely.
     const ALL: [MomentKind; 9] = {
         use MomentKind::{Any, Change, Lead, Receipt, Return};
         [Lead, Lead, Change, Change, Return, Receipt, Receipt, Receipt, Any]
@@ -48,26 +48,26 @@ impl MomentKind {
 /// The faults of one chain of runs.
 #[derive(Clone, Debug)]
 pub(crate) struct Mix {
-    /// No run may have others.
+    /// The hazards that the chain's runs must stay within.
     hazards: Hazards,
     /// The kinds to draw from. A kind that is listed twice is twice as likely.
     kinds: Vec<Kind>,
-    /// Half of the faults come on such an occasion.
+    /// Half of the draws use this kind of moment.
     favourite: MomentKind,
-    /// At most so many calls follow each fault, at servers on either side of it.
+    /// The maximum number of client calls added with each run's new faults.
     calls: u64,
-    /// About how long faults last.
+    /// The typical duration of a fault.
     span: Ns,
-    /// Operations that clients may be asked for, and rare ones.
+    /// Operation templates: the workload's, then the rare ones.
     ops: [Vec<String>; 2],
-    /// Entries with smaller ids belong to the hunted scenario, and stay.
+    /// Script entries with smaller ids belong to the original scenario, and are never removed.
     first_entry: u32,
-    /// Whether the clocks of clients jump too.
     sets_client_clocks: bool,
 }
 
 impl Mix {
-    /// Chooses some of the kinds of faults that are allowed, and an occasion. A kind that is left out cannot hide another's effect.
+    /// Picks a random subset of the allowed fault kinds, and a favourite kind of moment. Omitting kinds keeps one fault
+    /// from masking another.
     pub fn draw_kinds(&mut self, dice: &mut Dice) {
         let allowed = Kind::ALL.into_iter().filter(|kind| kind.needs().is_within(self.hazards));
         let allowed: Vec<Kind> =
@@ -102,8 +102,8 @@ impl Mix {
     }
 }
 
-/// The same run with an attempt to mislead a leader that is deposed or re-elected, or a server that has restarted, soon after `from`.
-/// `None`: there is none, or the dice say no.
+/// Extends `parent` with an attack on a deposed or re-elected leader, or on a restarted server, soon after `from`.
+/// Returns `None` if no such attack is possible, and sometimes at random.
 pub(crate) fn mislead(
     parent: &Trial,
     moments: &Moments,
@@ -139,7 +139,7 @@ pub(crate) fn mislead(
     parent.promises.hazards(&scenario).is_within(mix.hazards).then_some((scenario, [moment.0 + Ns(1); 2]))
 }
 
-/// The same run with more faults, from a moment after `from` on. Also returns the times of the first and the last of them.
+/// Extends `parent` with more faults after `from`. Also returns the times of the first and the last of them.
 pub(crate) fn more_faults(
     parent: &Trial,
     moments: &Moments,
@@ -165,7 +165,7 @@ pub(crate) fn more_faults(
     (scenario, [first, last])
 }
 
-/// The same run with one more fault, at any moment. Later faults stay.
+/// Adds one fault at a random moment, and keeps later faults.
 pub(crate) fn one_more_fault(
     scenario: &mut Scenario,
     parent: &Trial,
@@ -192,14 +192,14 @@ fn add_fault(scenario: &mut Scenario, mut aim: Aim<'_>) {
     }
 }
 
-/// Removes the drawn faults that begin after a time: they were aimed at a future that will be another.
+/// Removes generated faults that begin after `at`: the events that they target may not happen again.
 pub(crate) fn forget_after(scenario: &mut Scenario, at: Ns, first_entry: u32) {
     let later = script::faults(scenario).into_iter().filter(|fault| fault[0].at > at).flatten();
     let later: Vec<_> = later.map(|entry| entry.id).collect();
     scenario.script.retain(|entry| entry.id.0 < first_entry || !later.contains(&entry.id));
 }
 
-/// A moment that matters, soon after `from`.
+/// Picks an interesting moment, preferably soon after `from`.
 fn moment(moments: &Moments, from: Ns, span: Ns, favourite: MomentKind, dice: &mut Dice) -> Option<Moment> {
     let reach = dice.one_of([Ns::ms(60), Ns(span.0 / 2), span, span + span]);
     for _ in 0..6 {

@@ -1,4 +1,4 @@
-//! Draws a storm: seconds of faults back to back, aimed at nothing. It finds what no aim would think of.
+//! Generates a storm: several seconds of untargeted faults, back to back. Storms find bugs that targeted faults miss.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::Hazard;

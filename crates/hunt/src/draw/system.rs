@@ -1,4 +1,4 @@
-//! Draws a system: its size, options, clients, network and clocks, and the mix of faults that will befall it.
+//! Generates a random system: its size, options, clients, network, clocks and mix of faults.
 
 use lightcone_sim::promise::{Guarantee, Hazard, Hazards, Promises};
 use lightcone_sim::scenario::{
@@ -12,11 +12,12 @@ use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::script;
 
-/// Most systems first run for at most so long, and all for at most [`LONG_RUN`].
+/// The usual limit on the length of a system's first run. Some may last up to `LONG_RUN`.
 const SHORT_RUN: Ns = Ns::s(5);
 const LONG_RUN: Ns = Ns::s(20);
 
-/// A variation of the hunted scenario, and its mix. The first one of a block is a person's own scenario as it is.
+/// Returns a variation of the hunted scenario, and its fault mix. A block's first run does not vary a user's own
+/// scenario, apart from the seed.
 pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) -> (Scenario, Mix) {
     let is_first = is_first && hunt.is_own;
     let drawn = (0..20).filter(|_| !is_first).find_map(|_| configured(hunt, dice));
@@ -73,7 +74,7 @@ fn configured(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
     if let Some(&nodes) =
         dice.pick(hunt.promises.sizes).filter(|&&nodes| !hunt.fixed.nodes && nodes != scenario.nodes)
     {
-        // The usual scenario of a size names the right nodes in its script, clocks and links.
+        // Start from the default scenario for this size, so that script, clocks and links name valid nodes.
         let usual = (hunt.entry.scenario)(Some(nodes));
         let workload = if hunt.fixed.workload { scenario.workload } else { usual.workload.clone() };
         scenario = Scenario { params: scenario.params, workload, ..usual };
@@ -100,7 +101,7 @@ pub fn setting_value(text: &str) -> Value {
     serde_json::from_str(text).ok().or_else(time).unwrap_or_else(|| text.into())
 }
 
-/// The faults that one of the promises tolerates. Beyond the promises, one or two other kinds are added.
+/// Returns the hazards that a random promise tolerates. A hunt beyond the promises adds some others.
 fn hazards(hunt: &Hunt, promises: &Promises, dice: &mut Dice) -> Hazards {
     // Service during faults has faults of its own: see `lasting_fault`.
     let drawn = promises.list.iter().filter(|promise| promise.guarantee != Guarantee::ServiceDuringFaults);
@@ -113,7 +114,7 @@ fn hazards(hunt: &Hunt, promises: &Promises, dice: &mut Dice) -> Hazards {
     hazards
 }
 
-/// Clients call without end only where service is judged: elsewhere, more calls only make a run slow.
+/// Draws a workload. Clients call indefinitely only if service is judged; otherwise more calls just slow the run.
 fn clients(scenario: &mut Scenario, promises: &Promises, serves: bool, dice: &mut Dice) {
     let ops: Vec<WeightedOp> = match dice.pick(&promises.workloads) {
         Some(ops) => {
@@ -141,7 +142,7 @@ fn network(network: &mut Network, promises: &Promises, hazards: Hazards, dice: &
     let min =
         if promises.is_in_order && !hazards.has(Hazard::Delay) { most } else { Ns::ms(least).min(most) };
     let latency = if min == most { Latency::Constant(min) } else { Latency::Uniform { min, max: most } };
-    // Only with this rule does a late message outlast a partition.
+    // `AtArrival` lets a delayed message survive a partition.
     *network = Network { latency, cut_rule: CutRule::AtArrival, ..Network::default() };
     let mut rate = |hazard, share, most: u64| {
         if hazards.has(hazard) && dice.percent(share) { dice.between(2, most) as u32 * 10_000 } else { 0 }
@@ -153,7 +154,7 @@ fn network(network: &mut Network, promises: &Promises, hazards: Hazards, dice: &
     network.reorder = (ppm > 0).then(|| Reorder { ppm, by: Ns::ms(dice.one_of([200, 700, 2_000])) });
 }
 
-/// Clocks that are wrong within what the protocol allows for, or further where it tolerates skew.
+/// Draws clock offsets within the protocol's assumed bounds, or beyond them if it tolerates skew.
 fn clocks(scenario: &mut Scenario, promises: &Promises, hazards: Hazards, dice: &mut Dice) {
     let has_bounds = scenario.clocks.values().any(|clock| clock.uncertainty > Ns::ZERO);
     let is_skewed = hazards.has(Hazard::Skew) && dice.percent(25);
@@ -171,7 +172,7 @@ fn clocks(scenario: &mut Scenario, promises: &Promises, hazards: Hazards, dice: 
     }
 }
 
-/// Takes out of a scenario the faults that are not among these.
+/// Removes the scenario's faults that are not within `hazards`.
 fn confine(scenario: &mut Scenario, promises: &Promises, hazards: Hazards) {
     if promises.hazards(scenario).is_within(hazards) {
         return;

@@ -1,7 +1,7 @@
-//! Aims entries at their targets again after an edit.
+//! Retargets script entries after an edit.
 //!
-//! Entries name messages, timers and events by number, and an edit renumbers all that come after it. So the shrinker notes what
-//! each target was, such as "a Prepare to B", and looks for the nearest one like it in the edited run.
+//! Entries name messages, timers and events by number, and an edit renumbers all later ones. So the shrinker describes
+//! each target, such as "a Prepare to B", and looks for the nearest match in the edited run.
 
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
@@ -13,10 +13,10 @@ use lightcone_sim::trace::{Cause, EventKind};
 use crate::script;
 use crate::trial::Trial;
 
-/// How many messages or events before and after the old time are looked at.
+/// The search radius around the old time, in messages or events.
 const NEAR: usize = 24;
 
-/// What a fault was aimed at.
+/// A fault's script entries, and a description of their original target.
 pub(super) struct Aim {
     entries: Vec<EntryId>,
     was: Description,
@@ -24,11 +24,11 @@ pub(super) struct Aim {
 
 #[derive(PartialEq)]
 enum Description {
-    /// Its receiver and kind.
+    /// The message's receiver and kind.
     Message(NodeId, &'static str),
-    /// Its purpose.
+    /// The timer's description.
     Timer(String),
-    /// Its kind, and that of its message.
+    /// The event's kind, and the kind of the message that it handles.
     Event(EventKind, Option<&'static str>),
 }
 
@@ -82,7 +82,7 @@ fn describe(session: &dyn Session, target: Target) -> Option<Description> {
     })
 }
 
-/// What the faults that are left in an edited scenario were aimed at in the run before the edit, in order of time.
+/// Describes the original targets of the faults that remain in `edited`, in time order.
 pub(super) fn aims(before: &Trial, edited: &Scenario) -> Vec<Aim> {
     let aim = |fault: script::Fault<'_>| {
         let old = before.scenario.script.iter().find(|entry| entry.id == fault[0].id)?;
@@ -92,7 +92,7 @@ pub(super) fn aims(before: &Trial, edited: &Scenario) -> Vec<Aim> {
     script::faults(edited).into_iter().filter_map(aim).collect()
 }
 
-/// Aims the first fault again that has missed its target in this run. Returns false if none has, or none can be helped.
+/// Retargets the first fault that missed its target in this run. Returns false if no entry changed.
 pub(super) fn aim_again(scenario: &mut Scenario, session: &dyn Session, aims: &mut Vec<Aim>) -> bool {
     while !aims.is_empty() {
         let Aim { entries, was } = aims.remove(0);
@@ -101,7 +101,7 @@ pub(super) fn aim_again(scenario: &mut Scenario, session: &dyn Session, aims: &m
         let Some((number, now)) = nearest(session, &target, at, &was) else { continue };
         let mut has_changed = false;
         for entry in scenario.script.iter_mut().filter(|entry| entries.contains(&entry.id)) {
-            // The beginning of a fault goes with its target. The end keeps its time, if it can.
+            // The fault's start moves with its target. Its end keeps its time if possible.
             let beginning = now + entry.at.since(at).min(Ns(2));
             let moved = if entry.at.since(at) < Ns(2) { beginning } else { entry.at.max(beginning) };
             has_changed |= std::mem::replace(&mut entry.at, moved) != moved;
@@ -116,7 +116,7 @@ pub(super) fn aim_again(scenario: &mut Scenario, session: &dyn Session, aims: &m
     false
 }
 
-/// The number of the target that is like the old one and nearest to a time, and the time for an entry that is aimed at it.
+/// Finds the target nearest to `at` that matches `was`. Returns its number, and the time for an entry aimed at it.
 fn nearest(session: &dyn Session, target: &Target, at: Ns, was: &Description) -> Option<(u32, Ns)> {
     let trace = session.trace();
     let around = |place: usize| (place.saturating_sub(NEAR) + 1..=place + NEAR).map(|number| number as u32);

@@ -12,22 +12,20 @@ use crate::hunt::Hunt;
 use crate::script::{self, Writer};
 use crate::trial::{Failure, Trial};
 
-/// One way to make a run smaller.
 pub(super) enum Edit {
     Remove(Vec<EntryId>),
     /// Removes the entries that begin after the failure.
     RemoveFuture,
     RemoveParam(String),
     RemoveNode(NodeId),
-    /// Makes network, clocks or workload simpler.
     Simplify(fn(&mut Scenario)),
-    /// All entries from a time on come so much earlier.
+    /// `Earlier(from, by)` moves all entries at or after `from` earlier by `by`.
     Earlier(Ns, Ns),
     /// A message is lost instead of late.
     Lose(EntryId),
-    /// The script loses, copies and delays the messages that chance did.
+    /// Replaces random network faults with script entries.
     PinChance,
-    /// The script makes the calls that the workload did.
+    /// Replaces the workload with scripted calls.
     PinCalls,
 }
 
@@ -43,7 +41,7 @@ const SIMPLER: [fn(&mut Scenario); 9] = [
     |scenario| scenario.network.latency = Latency::Constant(Ns::ms(10)),
 ];
 
-/// The edits to try on a scenario, those that promise most first.
+/// Returns the edits to try, the most promising first.
 pub(super) fn all(hunt: &Hunt, scenario: &Scenario, is_finishing: bool) -> Vec<Edit> {
     let mut edits = vec![Edit::RemoveFuture];
     edits.extend(SIMPLER.map(Edit::Simplify));
@@ -55,7 +53,7 @@ pub(super) fn all(hunt: &Hunt, scenario: &Scenario, is_finishing: bool) -> Vec<E
     let free = scenario.params.keys().filter(|key| !hunt.fixed.params.contains(key));
     edits.extend(free.cloned().map(Edit::RemoveParam));
     edits.extend((0..scenario.workload.clients).rev().map(NodeId::client).map(Edit::RemoveNode));
-    // Without a declaration, nothing says that the protocol is meant for fewer servers.
+    // Remove servers only if the protocol declares a smaller size.
     if !hunt.fixed.nodes && hunt.promises.sizes.iter().any(|&size| size < scenario.nodes) {
         edits.extend((0..scenario.nodes).rev().map(NodeId::server).map(Edit::RemoveNode));
     }
@@ -76,7 +74,8 @@ pub(super) fn all(hunt: &Hunt, scenario: &Scenario, is_finishing: bool) -> Vec<E
     edits
 }
 
-/// Removes all, then halves, then quarters, and so on. Later ones go first, because that leaves the earlier ones their effect.
+/// Returns edits that remove all items, then halves, then quarters, and so on. Later items go first, because removing
+/// them does not disturb earlier ones.
 fn removals(items: Vec<Vec<EntryId>>) -> Vec<Edit> {
     let lengths =
         std::iter::successors(Some(items.len().max(1)), |&length| (length > 1).then(|| length.div_ceil(2)));
@@ -84,7 +83,7 @@ fn removals(items: Vec<Vec<EntryId>>) -> Vec<Edit> {
 }
 
 impl Edit {
-    /// The edited scenario of a run that fails at a time. `None`: the edit changes nothing.
+    /// Applies the edit to a run that fails at time `fails`. Returns `None` if nothing changes.
     pub fn apply(self, trial: &Trial, fails: Ns) -> Option<Scenario> {
         let mut scenario = trial.scenario.clone();
         match self {
@@ -142,7 +141,6 @@ pub(super) fn random(trial: &Trial, moments: &Moments, mix: &Mix, dice: &mut Dic
     scenario
 }
 
-/// Makes some of the network's faults rarer.
 fn less_chance(network: &mut Network, dice: &mut Dice) {
     let late = network.reorder.as_mut().map(|reorder| &mut reorder.ppm);
     for ppm in [&mut network.loss_ppm, &mut network.duplicate_ppm].into_iter().chain(late) {
@@ -161,7 +159,6 @@ pub(super) fn fewer_calls(trial: &Trial, dice: &mut Dice) -> Scenario {
     scenario
 }
 
-/// Moves all times of the script that are not before `from`.
 fn shift(scenario: &mut Scenario, from: Ns, moved: impl Fn(Ns) -> Ns) {
     let moved = |at: Ns| if at >= from { moved(at) } else { at };
     for entry in &mut scenario.script {

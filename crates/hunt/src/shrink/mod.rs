@@ -1,8 +1,9 @@
 //! Shrinks a failing run.
 //!
-//! The shrinker tries edits, and keeps each one that makes the run smaller and still breaks the same guarantee. A run is
-//! chaotic: without one message, all later time-outs of its receiver are others. So a fault can seem needed although only its
-//! side effect is. When no plain edit helps, the shrinker therefore removes faults and makes a random change in their place.
+//! The shrinker tries edits, and keeps each one that makes the run smaller and still breaks the same guarantee. Runs
+//! are chaotic: removing one message changes all later timeouts of its receiver. So a fault can seem needed although
+//! only its side effect is. When no plain edit helps, the shrinker therefore removes faults and makes a random change
+//! in their place.
 
 mod aim;
 mod edit;
@@ -22,19 +23,18 @@ use crate::hunt::Hunt;
 use crate::trial::{Failure, Finding, Judgement, Scope, Trial};
 use crate::{convergence, script};
 
-/// The shrinker stops trying its luck after so many events, and stops altogether after three times as many.
+/// The event budget for random edits. The shrinker stops altogether at three times this number.
 const EVENTS: u64 = 2_000_000;
 
-/// How many random edits in a row may fail, for each fault beyond the second.
+/// The number of consecutive failed random edits allowed, per fault beyond the second.
 const PATIENCE: usize = 120;
 
-/// A run with more faults than this is a poor place to start from.
+/// Above this many faults, the shrinker first hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
 
-/// An edited run may fail so much later than the best one.
+/// Extra time that an edited run gets to fail, beyond the best run's failure.
 const SLACK: Ns = Ns::ms(400);
 
-/// The smallest failing run so far.
 struct SmallestFailure {
     trial: Trial,
     failure: Failure,
@@ -42,14 +42,14 @@ struct SmallestFailure {
     moments: Option<Moments>,
 }
 
-/// The size of a run. Earlier fields count more.
+/// The size of a run, compared field by field in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Size {
     /// Kinds of faults that the guarantee does not tolerate.
     broken_assumptions: usize,
-    /// Faults of the script, and messages that chance has touched.
+    /// Scripted faults, plus messages hit by random network faults.
     faults: usize,
-    /// Whether chance or a workload decides something that the script could say.
+    /// Whether the network has random faults that script entries could replace.
     has_chance: bool,
     has_workload: bool,
     nodes: usize,
@@ -70,9 +70,9 @@ pub struct Shrinker {
     has_shrunk: bool,
     /// Random edits that have failed in a row.
     misses: usize,
-    /// Whether random edits are over, so that the script can take over the workload's calls.
+    /// Whether the final phase has begun, which turns the workload into scripted calls and minimizes them.
     is_finishing: bool,
-    /// Whether the script has been offered what chance did to messages.
+    /// Whether `Edit::PinChance` has been tried.
     has_pinned: bool,
     /// A second hunt, for a failure with fewer faults than edits are likely to reach.
     block: Option<Block>,
@@ -103,12 +103,11 @@ impl Shrinker {
         shrinker
     }
 
-    /// The number of faults in the smallest failing run so far.
     pub fn faults(&self) -> usize {
         self.best.as_ref().map_or(0, |best| best.size.faults)
     }
 
-    /// Tries one edit. Returns false when nothing more can go.
+    /// Tries one edit. Returns false when shrinking is finished.
     pub fn step(&mut self) -> bool {
         if let Some(mut block) = self.block.take() {
             match block.step() {
@@ -138,7 +137,8 @@ impl Shrinker {
             let moments = best.moments.get_or_insert_with(|| Moments::of(&*best.trial.session, Ns::NEVER));
             (Some(edit::random(&best.trial, moments, &Mix::like(&best.trial), &mut self.dice)), true)
         } else if best.size.has_chance && !std::mem::replace(&mut self.has_pinned, true) {
-            // Entries for single messages do not survive another seed, so chance becomes script only now.
+            // Pin random faults only after the random edits: those change the seed, which invalidates per-message
+            // entries.
             self.events = self.events.min(EVENTS / 2);
             (Edit::PinChance.apply(&best.trial, best.failure.at), false)
         } else {

@@ -1,4 +1,4 @@
-//! Charts: their points come in slices, and each leads to its run.
+//! Tests that charts are computed incrementally, and that each point links to its run.
 
 use lightcone_measure::Chart;
 use serde_json::json;

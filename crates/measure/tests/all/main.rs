@@ -1,4 +1,4 @@
-//! All stories of this crate in one program: linking each by itself took longer than running them.
+//! All integration tests in one binary, because linking them separately takes longer than running them.
 
 #![allow(clippy::unwrap_used)]
 
@@ -14,7 +14,6 @@ use lightcone_sim::measured::Measured;
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
-/// A protocol's default scenario with changes.
 fn scenario(protocol: &str, changes: &Value) -> Scenario {
     changed(&(find(protocol).unwrap().scenario)(None), changes.as_object().unwrap(), all()).unwrap()
 }

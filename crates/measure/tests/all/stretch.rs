@@ -1,4 +1,4 @@
-//! From a point of a long run to the request behind it, without a trace.
+//! Tests recovering the request behind a chart point, without a trace.
 
 use lightcone_measure::{Cause, Stretch};
 use lightcone_protocols::find;

@@ -1,4 +1,4 @@
-//! Where two runs part: never outside the light cone of the edit that lies between them.
+//! Tests that an edited run differs from the original only within the edit's light cone.
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::compare::Divergence;

@@ -10,7 +10,6 @@ use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 
-/// When each operation was called, in order.
 fn calls(story: &Story) -> Vec<Ns> {
     let trace = story.session().trace();
     let called = |index| trace.event(EventId { node: C1, index }).map(|event| event.at());

@@ -1,4 +1,5 @@
-//! A seeded sample of `lightcone hunt`: each protocol keeps its promises, and each rule that a variant leaves out is missed.
+//! A seeded sample of `lightcone hunt`: each protocol keeps its promises, and the hunt finds the bugs of broken
+//! variants.
 
 use lightcone_hunt::Hunt;
 use lightcone_protocols::{all, find};
@@ -23,7 +24,7 @@ fn every_protocol_keeps_its_promises() {
     }
 }
 
-/// It has more options than any other.
+/// Raft gets more runs, because it has the most options.
 #[test]
 fn heavy_raft_keeps_its_promises() {
     keeps_its_promises(find("raft").unwrap(), hunt("raft", ""), 2_000);
@@ -41,7 +42,8 @@ fn heavy_beyond_its_promises_no_protocol_panics() {
     }
 }
 
-/// Variants, and what each breaks. Those that take a hunt thousands of runs have stories of their own instead.
+/// Broken variants, and the guarantee that each violates. Those that need thousands of runs have their own tests
+/// instead.
 const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
     ("paxos", "promise-not-persisted", Invariant("agreement")),
     ("paxos", "ignore-accepted", Invariant("agreement")),
@@ -123,7 +125,7 @@ fn the_clients_history_shows_a_broken_model_but_not_servers_that_differ() {
     assert!(!is_of_clients("plumtree", "no-announcements", Model("convergence of message")));
 }
 
-/// The table of promises in the docs is the declarations, in words. `RENEW_GOLDEN=1` writes it.
+/// The table of promises in the docs matches the declarations. `RENEW_GOLDEN=1` regenerates it.
 #[test]
 fn the_docs_list_what_each_protocol_promises() {
     const HEAD: &str = "| protocol | promises, with the usual parameters |\n|---|---|\n";

@@ -1,4 +1,4 @@
-//! Landmarks of a run: where one may want to go from a moment, and never back.
+//! Tests jumping forward to a run's next landmark, such as a new leader or a fault.
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::NodeId;
@@ -10,7 +10,6 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_story::*;
 
-/// Raft whose first leader crashes at 2 s.
 fn two_leaders() -> (Story, NodeId) {
     let calm = play::<Raft>(Raft::scenario(None));
     let (first, _) = calm.session().trace().next_landmark(Key::START, Landmark::Leader).expect("a leader");
@@ -19,7 +18,6 @@ fn two_leaders() -> (Story, NodeId) {
     (play::<Raft>(scenario), first.node)
 }
 
-/// All landmarks of a kind, one after another from the beginning.
 fn all(trace: &Trace, what: Landmark) -> Vec<Key> {
     let next = |now: &Key| trace.next_landmark(*now, what).map(|(_, key)| key);
     std::iter::successors(next(&Key::START), next).collect()

@@ -1,4 +1,4 @@
-//! What holds for the protocols of all chapters, in one program.
+//! Tests that span the protocols of all chapters, in one binary.
 
 #![allow(clippy::unwrap_used)]
 

@@ -11,7 +11,7 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// Nodes that do nothing but wake up, and a monitor that tells who can talk to whom.
+/// A protocol that only ticks a timer, as a host for the `Talks` monitor.
 #[derive(Debug)]
 struct Idle;
 
@@ -44,7 +44,7 @@ impl Protocol for Idle {
     }
 }
 
-/// Tells each time that the pairs change that can talk.
+/// Reports the pairs of nodes that can communicate, whenever they change.
 #[derive(Clone, Default)]
 struct Talks(String);
 
@@ -78,13 +78,13 @@ fn a_monitor_knows_who_can_talk_to_whom() {
     let mut run = Run::<Idle>::start(scenario).unwrap();
     run.run_until(Ns::ms(500), u64::MAX);
     let told: Vec<&str> = run.trace().violations().iter().map(|told| told.text.as_str()).collect();
-    // They start one after the other.
+    // Nodes boot one at a time, so at first only A and B can talk.
     assert_eq!(told, ["AB", "AB AC BC", "BC", "AB AC BC", "AC", "AB AC BC"]);
 }
 
 #[test]
 fn a_violation_that_lasts_is_reported_once() {
-    // Two coordinators go on side by side from the cut on, with their checks and answers.
+    // The partition leaves two coordinators, and the violation persists over many events.
     let mut scenario = Scenario { script: Vec::new(), until: Ns::s(6), ..Bully::scenario(None) };
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     let groups = vec![vec![A, B], vec![C, NodeId::server(3)]];

@@ -43,7 +43,7 @@ fn ids_and_whoever_speaks_keep_their_own() {
     assert_eq!(Scenario::new("gossip", 2).named("A".to_owned()), "A");
 }
 
-/// `A` is a node in every sentence of a protocol: none has the article at its beginning, where it would look the same.
+/// A protocol's sentences must not begin with the article "A", which would be taken for the node A.
 #[test]
 fn no_sentence_begins_with_the_article_a() {
     fn files(folder: &Path, found: &mut Vec<(String, String)>) {
@@ -67,7 +67,7 @@ fn no_sentence_begins_with_the_article_a() {
     for (file, source) in &sources {
         for (line, number) in source.lines().zip(1..) {
             let code = line.split("// ").next().unwrap_or_default().trim();
-            // What a protocol and its examples are called is told of no node.
+            // Titles of protocols and examples are exempt: node names are not substituted in them.
             let is_title = code.starts_with("(\"A ") || code.starts_with('"') && code.ends_with(';');
             if is_title
                 || code.starts_with("//")
@@ -104,7 +104,7 @@ fn a_layer_of_connections_has_no_parameter_that_the_protocol_has_too() {
     assert!(found >= 3);
 }
 
-/// A link loads the chunk of its protocol by that name, before the page has started. Raft needs none.
+/// The page derives the chunk's name from a link's protocol, to load it before starting. Raft needs no chunk.
 #[test]
 fn a_chunk_is_named_after_its_protocol() {
     for line in lightcone_protocols::listed().iter().filter(|line| line.entry.name != "raft") {

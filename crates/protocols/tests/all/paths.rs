@@ -1,4 +1,4 @@
-//! Released paths of what stands in another crate. Most of this test is that it compiles.
+//! Tests that released paths still name items that live in other crates. Most of the check happens at compile time.
 
 use lightcone_protocols as old;
 use lightcone_protocols::kit;

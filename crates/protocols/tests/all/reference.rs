@@ -1,4 +1,4 @@
-//! The reference models, run with no click: messages travel, something is decided, and then it is quiet.
+//! Tests that the reference models reach a decision without user input, and then fall quiet.
 
 use lightcone_protocols::find;
 use lightcone_protocols::reference::CHAPTER;
@@ -20,7 +20,6 @@ fn opened(name: &str) -> Box<dyn Session> {
     play((find(name).expect("it is registered").scenario)(None))
 }
 
-/// The roles of all servers at the end, in order.
 fn roles(run: &dyn Session) -> Vec<&'static str> {
     let end = Key::end_of(run.scenario().until);
     let servers = 0..run.scenario().nodes;
@@ -47,8 +46,8 @@ fn each_opens_on_a_run_in_which_something_is_decided() {
     }
 }
 
-/// A rule that is enabled for ever and changes nothing would fill a lane with steps. Those that want to enter again and again
-/// do so for as long as the run lasts, and change something each time.
+/// A rule that stays enabled without changing anything would fill a lane with steps. `lamport_mutex` is excluded,
+/// because its processes keep requesting the lock.
 #[test]
 fn when_all_is_decided_nothing_happens_any_more() {
     for name in ["tcommit", "two_phase", "paxos_commit", "paxos_tla", "chang_roberts", "echo"] {
@@ -117,7 +116,7 @@ fn they_are_offered_together_and_take_as_many_servers_as_they_can() {
         for nodes in 3..=9 {
             assert!((entry.start)((entry.scenario)(Some(nodes))).is_ok(), "{} with {nodes}", entry.name);
         }
-        // Clients have nothing to do in any of them, and do not disturb.
+        // Clients take no part in these protocols, and must not affect them.
         let mut scenario = (entry.scenario)(None);
         scenario.workload.clients = 2;
         let run = play(scenario);

@@ -28,7 +28,6 @@ fn ask(scenario: &mut Scenario, ms: u64, op: &str) {
     scenario.push(Ns::ms(ms), Action::Op { client: CLIENT, op: op.to_owned(), node: Some(A) });
 }
 
-/// What A did, when.
 fn steps(story: &Story) -> Vec<(EventKind, Ns)> {
     let events = &story.session().trace().lane(A).expect("it is there").events;
     events.iter().skip(2).map(|event| (event.kind, event.at())).collect()
@@ -47,7 +46,7 @@ fn the_answer_leaves_when_the_write_is_done_and_what_comes_meanwhile_waits() {
     let trace = story.session().trace();
     let lane = trace.lane(A).expect("it is there");
     assert_eq!(lane.messages[0].sent.0, Ns::ms(160));
-    // The end of the write follows from where it began, and the disk holds nothing before.
+    // The write's completion is caused by the event that began it, and the disk is unchanged until then.
     let written = EventId { node: A, index: 4 };
     assert_eq!(trace.event(written).expect("it is there").cause, Cause::Write(0));
     assert_eq!(trace.cause(written), Some(EventId { index: 3, ..written }));
@@ -62,7 +61,7 @@ fn a_crash_before_the_end_loses_the_write_and_the_answer() {
         let mut scenario = slow();
         scenario.push(Ns::ms(crash), Action::Crash { node: A });
         scenario.push(Ns::ms(200), Action::Recover { node: A });
-        // The client asks no more.
+        // Restart the client, so that it does not retry the write.
         scenario.push(Ns::ms(190), Action::Crash { node: CLIENT });
         scenario.push(Ns::ms(300), Action::Recover { node: CLIENT });
         ask(&mut scenario, 400, "get x");
@@ -108,7 +107,7 @@ fn a_crash_inside_the_step_falls_before_or_after_the_write() {
         let crash = lane.events.iter().find(|event| event.kind == EventKind::Crash).expect("it crashed").at();
         (crash, lane.messages.len())
     };
-    // Where the write begins nothing has happened yet. Where it ends, the answer is the second effect.
+    // Event 3 only begins the write. Event 4 completes it, and sends the answer as its second effect.
     assert_eq!(crashed(3, 5), (Ns::ms(110), 0));
     assert_eq!(crashed(4, 1), (Ns::ms(160), 0));
     assert_eq!(crashed(4, 2), (Ns::ms(160), 1));

@@ -1,5 +1,5 @@
-//! Protocols that a scenario carries over connections: what their papers promise still holds, what connections are can be
-//! seen, and nothing is known at one end before its own time-out.
+//! Tests protocols over connections: their guarantees still hold, connection state is visible, and each end learns of a
+//! cut only through its own timeout.
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::ids::{EventId, NodeId};
@@ -21,7 +21,6 @@ fn over_connections(name: &str) -> Scenario {
     with(usual(name), "transport", "connections")
 }
 
-/// A network that loses, doubles and holds back one in five.
 fn rough(mut scenario: Scenario) -> Scenario {
     scenario.network.loss_ppm = 200_000;
     scenario.network.duplicate_ppm = 200_000;
@@ -41,19 +40,18 @@ fn leader(story: &Story, at: Ns) -> NodeId {
     servers(story).find(|&node| story.role(node, at) == Some("leader")).expect("somebody leads")
 }
 
-/// What a node says of its end of the connection with another.
+/// Returns `node`'s description of its connection to `peer`.
 fn end(story: &Story, node: NodeId, peer: NodeId, at: Ns) -> Option<String> {
     let begin = format!("{peer}: ");
     let ends = story.field(node, at, "connection").into_iter();
     ends.filter_map(|end| end.strip_prefix(&begin).map(str::to_owned)).next()
 }
 
-/// The name of an open connection, as it stands in what a node says of its end.
 fn name(end: &str) -> Option<&str> {
     end.split_once(" ESTABLISHED").map(|(name, _)| name)
 }
 
-/// Where a node said these words, in order.
+/// Returns the time and kind of each event of `node` whose notes contain `words`.
 fn places(story: &Story, node: NodeId, words: &str) -> Vec<(Ns, EventKind)> {
     let trace = story.session().trace();
     let mine = trace.order().iter().filter(|event| event.node == node);
@@ -99,7 +97,7 @@ fn paxos_and_two_phase_commit_decide_over_connections_on_a_rough_network() {
     }
 }
 
-/// The leader with nobody, from 2 s to 6 s.
+/// Isolates the leader from 2 s to 6 s.
 fn cut_off() -> (Scenario, NodeId) {
     let scenario = over_connections("raft");
     let alone = leader(&run(scenario.clone()), Ns::s(2));
@@ -116,7 +114,7 @@ fn a_long_cut_breaks_connections_and_both_ends_learn_it_from_their_own_time_outs
     for &peer in &peers {
         for (one, other) in [(alone, peer), (peer, alone)] {
             let before = end(&story, one, other, Ns::s(2)).expect("they talk");
-            // Nobody knows anything before a time-out has passed, and then not that the link is cut.
+            // Shortly after the cut, the connection still looks open.
             let soon = end(&story, one, other, Ns::ms(2_150)).expect("nobody knows");
             assert_eq!(name(&before).expect("it is open"), name(&soon).expect("it is open"));
             let words = format!("with {other} has timed out");
@@ -127,7 +125,7 @@ fn a_long_cut_breaks_connections_and_both_ends_learn_it_from_their_own_time_outs
             assert!(broken.iter().all(|&(_, kind)| kind == EventKind::Timer), "{kind:?}");
             let during = places(&story, one, "has been reset").into_iter();
             assert_eq!(during.filter(|&(at, _)| Ns::s(2) < at && at < Ns::s(6)).count(), 0);
-            // Later there is another one.
+            // After the cut heals, a new connection is opened.
             let after = end(&story, one, other, Ns::s(10)).expect("they talk again");
             assert_ne!(name(&after).expect("it is open"), name(&before).expect("it was open"));
         }
@@ -192,7 +190,7 @@ fn the_inspector_shows_the_protocol_and_the_ends_of_its_connections() {
     };
     let (inner, _) = names(&plain, B);
     let (fields, log) = names(&story, B);
-    // What only a leader has, or only a follower, need not be there.
+    // B's role may differ between the runs, so role-specific fields may be missing.
     assert!(inner.iter().filter(|name| fields.contains(name)).count() >= 3, "{inner:?} {fields:?}");
     assert!(fields.iter().filter(|name| **name == "connection").count() >= 4 && log > 0, "{fields:?}");
     assert!(!story.field(alone, end, "broken").is_empty());
@@ -246,7 +244,7 @@ fn a_lie_about_what_a_segment_carries_is_believed() {
     let at = record.fate.at.0;
     let term = lied.field(record.to, at, "currentTerm");
     assert_eq!(term, ["7"], "the receiver believes it");
-    // A segment that carries nothing has nothing to lie about.
+    // A segment without a payload has no fields to forge.
     assert_eq!(session.facts(asks("SYN").expect("connections are opened").0), []);
 }
 

@@ -17,7 +17,6 @@ impl Explored for Broadcast {
         received::milestones(me, local)
     }
 
-    /// The work is done when all know the same.
     fn may_end(&self, world: &World<'_, Broadcast>) -> bool {
         all_agree(world)
     }

@@ -1,9 +1,9 @@
-//! Broadcast: one server tells all others, each by a message of its own (*best-effort broadcast*).
+//! Broadcast: one server sends a message to each of the others (*best-effort broadcast*).
 //!
-//! One lost message leaves one server without the news. A sender that crashes in the middle leaves all those without it
-//! that it has not come to. With `relay`, each server that hears something for the first time tells all others, too
-//! (*reliable broadcast*: Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*,
-//! 1994, §4.1). Then all know it or nobody does, whichever node crashes, and it takes n times as many messages.
+//! If a message is lost, or the sender crashes midway, some servers never receive the broadcast. With `relay`, each
+//! server forwards a message to all others on first receipt (*reliable broadcast*: Hadzilacos and Toueg, *A Modular
+//! Approach to Fault-Tolerant Broadcasts and Related Problems*, 1994, §4.1). Then either all surviving servers receive
+//! it or none does, at the cost of n times as many messages.
 
 mod explored;
 
@@ -20,7 +20,6 @@ use lightcone_sim::time::Ns;
 
 use crate::received::{self, Received};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Broadcast {
     params: Params,
@@ -32,12 +31,11 @@ params! {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client has news.
+    /// A client asks a server to broadcast this text.
     Begin(EcoString),
-    /// The news, and over how many links it has come.
+    /// The broadcast text and its hop count.
     Tell(EcoString, u32),
 }
 
@@ -47,7 +45,7 @@ impl Protocol for Broadcast {
     type Stable = Received;
     type Msg = Msg;
     type Timer = (); // There is none.
-    /// The news. Each must be different.
+    /// The text to broadcast. Must be unique, because it identifies the message.
     type Op = EcoString;
     type Ret = &'static str;
     const NAME: &'static str = "broadcast";
@@ -65,7 +63,7 @@ impl Protocol for Broadcast {
         Ok(Broadcast { params })
     }
 
-    /// Two pieces of news among five servers.
+    /// Two broadcasts, among five servers by default.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
         scenario.network.latency = Latency::Constant(Ns::ms(20));

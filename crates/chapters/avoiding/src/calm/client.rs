@@ -1,4 +1,4 @@
-//! A client: tells one fact after another, each until a server has taken it.
+//! The client submits one fact at a time and retries until a server replies.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::words::TextOr;
@@ -9,16 +9,14 @@ use super::program::{Fact, Op, Program};
 use super::server::Disk;
 use super::{Calm, Msg, Name, Params, Ret, Timer};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
-    /// Whether it has crashed, and does not know whether a server has taken its last fact.
+    /// Set after a restart, while the client resends its last fact, which may not have reached a server.
     catches_up: bool,
 }
 
 impl Client {
-    /// A client that begins with the server of its own number.
     pub(super) fn new(params: &Params, ctx: &mut Ctx<'_, Calm>) -> Client {
         let servers = ctx.server_count().max(1) as u16;
         let server = NodeId::server(ctx.me().number() % servers);
@@ -44,7 +42,7 @@ impl Client {
         }
     }
 
-    /// The fact that it tells, or `None` if it reads.
+    /// Returns the name of the fact in flight, or `None` if the client is reading or idle.
     fn waits_for(&self, ctx: &Ctx<'_, Calm>) -> Option<Name> {
         let tells = self.catches_up || self.calls.current().is_some_and(|call| call.op != Op::Read);
         tells.then(|| (ctx.me(), ctx.stable().told.len() as u32))
@@ -60,7 +58,7 @@ impl Client {
                 let ret = Ret::Refused("it has promised that it has no more facts".into());
                 return self.finish(ret, params, ctx);
             }
-            // Its number is on disk before it is used, so no other fact gets the same one.
+            // Persist the fact before sending it, so that its sequence number is never reused.
             ctx.persist(|disk| disk.told.push_back(fact.clone()));
         }
         self.ask(params, ctx);
@@ -93,13 +91,11 @@ impl Client {
         self.start_next(params, ctx);
     }
 
-    /// What it is asked for, and what it has told, for the inspector.
     pub(super) fn view(&self, disk: &Disk) -> View {
         let call = self.calls.current().map(|call| &call.op).text_or("none");
         View::default().field("call", call).durable("facts told", disk.told.len())
     }
 
-    /// The call under way, if it is a read.
     fn reading(&self) -> Option<OpId> {
         self.calls.current().filter(|call| call.op == Op::Read).map(|call| call.id)
     }

@@ -1,4 +1,4 @@
-//! Nodes and messages in words.
+//! Display text for nodes and messages.
 
 use lightcone_sim::protocol::{MsgView, Status, Weight};
 
@@ -6,7 +6,7 @@ use super::program::{Fact, Program};
 use super::{Msg, Ret, State};
 
 impl Program {
-    /// A server draws a conclusion.
+    /// Describes a conclusion about `object`.
     pub(super) fn sentence(self, object: &str) -> String {
         match self {
             Program::Reachable => format!("The root leads to {object}."),
@@ -22,7 +22,6 @@ pub(super) fn status(state: &State) -> Status {
     Status { role, weight: Weight::Thin, epoch: None }
 }
 
-/// A fact as a sentence.
 fn sentence(fact: &Fact) -> String {
     match fact {
         Fact::Link(from, to) => format!("{from} leads to {to}."),

@@ -1,4 +1,4 @@
-//! One answer in every order, and a small system in which all orders are searched.
+//! Invariants, and a small configuration for exhaustive search.
 
 use itertools::Itertools;
 use lightcone_kit::digest::digest;
@@ -13,9 +13,8 @@ use super::{Calm, Name, Params};
 
 /// Servers that have the same facts have drawn the same conclusions, in whatever order the facts came (*confluence*).
 const ONE_ANSWER: &str = "one answer";
-/// The account never has less than nothing.
+/// The balance is never negative.
 const MINIMUM: &str = "minimum balance";
-/// A server has a fact of every client.
 const HEARD: &str = "a server has heard every client";
 
 impl Explored for Calm {

@@ -1,26 +1,21 @@
-//! Programs that need no coordination, and programs that do: the CALM theorem, *consistency as logical monotonicity*
-//! (Hellerstein, *The Declarative Imperative*, 2010; Ameloot, Neven and Van den Bussche, *Relational Transducers for Declarative
+//! The CALM theorem, *consistency as logical monotonicity*, which says which programs need coordination (Hellerstein,
+//! *The Declarative Imperative*, 2010; Ameloot, Neven and Van den Bussche, *Relational Transducers for Declarative
 //! Networking*, 2011).
 //!
-//! Clients tell servers facts, and servers tell one another. Each server draws conclusions from the facts that it has, and acts
-//! on them, so a conclusion is never taken back. Facts come in any order. Do all servers end with the same conclusions?
+//! Clients send facts to servers, which replicate them. Each server draws conclusions from its facts and acts on them,
+//! so a conclusion cannot be retracted. Facts arrive in any order. Do all servers reach the same conclusions? That
+//! depends on `program`.
 //!
-//! | `program` | concludes | more facts can make it wrong |
-//! |---|---|---|
-//! | `reachable` | which objects the root leads to | no |
-//! | `deadlock` | who waits for itself, through others | no |
-//! | `garbage` | which objects the root does not lead to | yes: a missing link |
-//! | `balance` | whether an account has enough for a withdrawal | yes: another withdrawal |
+//! `reachable` (objects reachable from the root) and `deadlock` (objects on a wait-for cycle) are *monotone*: more
+//! facts only add conclusions, so they need no coordination. The other two programs need `coordinate`:
 //!
-//! The first two are *monotone*: more facts only add conclusions. They need no coordination. The others need it (`coordinate`):
+//! - `garbage` (objects unreachable from the root) can be refuted by a late link. With coordination, a server waits for
+//!   every client's **seal**, a promise to send no more facts (Alvaro, Conway, Hellerstein and Maier, *Blazes*, 2014).
+//! - `balance` (whether an account covers a withdrawal) can be refuted by another withdrawal. With coordination, one
+//!   server decides on all withdrawals.
 //!
-//! - `garbage` waits for **seals**. With its seal, a client promises that it has no more facts. A server that has all facts of
-//!   all clients can say "nobody" (*sealing*: Alvaro, Conway, Hellerstein and Maier, *Blazes*, 2014);
-//! - `balance` lets one server decide on all withdrawals.
-//!
-//! - [`program`]: facts, and what follows from them;
-//! - [`server`]: how facts spread, and when a server concludes;
-//! - [`explored`]: one answer in every order, and a small system in which all orders are searched.
+//! [`program`] defines facts and conclusions, [`server`] replicates the facts, and [`explored`] checks that their order
+//! does not matter.
 
 mod client;
 mod describe;
@@ -44,11 +39,9 @@ use self::client::Client;
 use self::program::{Fact, Op, Program};
 use self::server::Disk;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Calm {
     params: Params,
-    /// How many clients have facts.
     clients: u16,
 }
 
@@ -63,34 +56,28 @@ params! {
     }
 }
 
-/// A fact's name: the client that knows it, and its number among that one's facts, from 1.
+/// Identifies a fact by its client and that client's sequence number, from 1.
 pub type Name = (NodeId, u32);
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client: take this fact.
+    /// A client submits a fact.
     Tell(Name, Fact),
-    /// A client: what do you conclude?
     Read(OpId),
-    /// The answer to a fact.
+    /// The reply to `Tell`.
     Answer(Option<Name>, Ret),
-    /// A server: this is a fact.
+    /// A server replicates a fact to a peer.
     Spread(Name, Fact),
-    /// I have it.
+    /// Acknowledges `Spread`.
     Heard(Name),
-    /// The answer to a read.
+    /// The reply to `Read`.
     Concluded(OpId, Ret),
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// The fact is taken.
     Ok,
-    /// What the server concludes.
     Value(EcoString),
-    /// The fact is not taken.
     Refused(EcoString),
 }
 
@@ -104,19 +91,15 @@ impl fmt::Display for Ret {
     }
 }
 
-/// A node's memory. Servers remember nothing that is not on their disks.
+/// A node's volatile state. Servers keep everything on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Server,
-    /// A client.
     Client(Client),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something was not answered.
     Resend,
 }
 
@@ -146,7 +129,7 @@ impl Protocol for Calm {
         }
     }
 
-    /// B hears of two links in the opposite order.
+    /// Two clients submit one link each. A and B receive the links in opposite orders.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let servers = nodes.unwrap_or(2);
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };

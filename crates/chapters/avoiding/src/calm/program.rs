@@ -8,41 +8,35 @@ use itertools::Itertools;
 use lightcone_sim::sorted::Set;
 use serde::{Deserialize, Serialize};
 
-/// From here, objects are reachable.
 const ROOT: &str = "root";
 
-/// What servers conclude.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Program {
-    /// Which objects the root leads to.
+    /// Finds the objects that are reachable from the root.
     #[default]
     Reachable,
-    /// Which objects are on a circle of links: each waits for the next.
+    /// Finds the objects on a cycle of wait-for links.
     Deadlock,
-    /// Which objects the root does not lead to.
+    /// Finds the objects that are unreachable from the root.
     Garbage,
-    /// How much money there is.
     Balance,
 }
 
-/// Something that is so, and stays so.
+/// An input to a program. Facts are never retracted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fact {
     /// One object points to another, or waits for it.
     Link(EcoString, EcoString),
-    /// So much money came in, or went out if it is negative.
+    /// A deposit, or a withdrawal if negative.
     Money(i64),
-    /// Its client knows no more facts.
+    /// The client promises to send no more facts.
     Seal,
 }
 
-/// What clients are asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// To tell a fact.
     Tell(Fact),
-    /// To read what a server concludes.
     Read,
 }
 
@@ -95,7 +89,6 @@ impl Program {
         matches!(self, Program::Reachable | Program::Deadlock)
     }
 
-    /// What follows from these facts.
     pub fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> Set<EcoString> {
         let links = facts
             .filter_map(|fact| match fact {
@@ -118,7 +111,7 @@ impl Program {
     }
 }
 
-/// All objects that links lead to from this one.
+/// Returns the objects reachable from `from` over one or more links.
 fn reached(from: &str, links: &[(&EcoString, &EcoString)]) -> Set<EcoString> {
     let mut reached: Set<EcoString> = Set::new();
     let mut next = vec![from];

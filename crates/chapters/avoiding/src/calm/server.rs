@@ -1,4 +1,4 @@
-//! A server: keeps facts, tells the others, and concludes.
+//! The server stores facts, replicates them and draws conclusions.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -12,28 +12,24 @@ use lightcone_sim::sorted::{Map, Set};
 use super::program::{Fact, Program};
 use super::{Calm, Msg, Name, Params, Ret, Timer};
 
-/// What is on a node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// The facts that it has.
     pub facts: TreeMap<Name, Fact>,
-    /// What it has concluded and acted on.
+    /// Conclusions that the server has acted on. They are never retracted.
     pub concluded: Set<EcoString>,
-    /// Its own clients' facts, and which servers have not said that they have them.
+    /// For each fact that a client submitted here, the peers that have not acknowledged it.
     unheard: Map<Name, Set<NodeId>>,
-    /// The withdrawals that it has refused. A client that asks again gets the same answer.
+    /// Refused withdrawals, kept so that a retry gets the same answer.
     refused: Set<Name>,
-    /// Of a client: the facts that it has told.
+    /// Clients only: the facts submitted so far.
     pub(super) told: List<Fact>,
 }
 
 impl Disk {
-    /// How much money there is, as far as this server has heard.
     pub fn balance(&self) -> i64 {
         balance(self.facts.values())
     }
 
-    /// What it concludes, as text.
     pub fn answer(&self, program: Program) -> EcoString {
         match program {
             Program::Balance => self.balance().to_string().into(),
@@ -50,7 +46,6 @@ impl Disk {
         sealed.filter(|name| has_all(*name)).count() == usize::from(clients)
     }
 
-    /// The facts that it has, and what it concludes from them.
     pub(super) fn pictures(&self, program: Program) -> Vec<Picture> {
         let fact = |fact: &Fact| match fact {
             Fact::Link(from, to) => Item::new(format!("{from}→{to}")),
@@ -70,7 +65,6 @@ impl Disk {
     }
 }
 
-/// What a program's conclusion is called.
 fn answer_name(program: Program) -> &'static str {
     match program {
         Program::Reachable => "reachable",
@@ -80,7 +74,6 @@ fn answer_name(program: Program) -> &'static str {
     }
 }
 
-/// The sum of all money that came in and went out.
 pub fn balance<'a>(facts: impl Iterator<Item = &'a Fact>) -> i64 {
     facts.map(|fact| if let Fact::Money(money) = fact { *money } else { 0 }).sum()
 }
@@ -120,7 +113,7 @@ impl Calm {
         }
     }
 
-    /// A client's fact: it is taken here and now, and the others hear of it.
+    /// Stores and replicates a client's fact, unless it would overdraw the account.
     fn on_tell(&self, name: Name, fact: &Fact, ctx: &mut Ctx<'_, Calm>) -> Ret {
         let disk = ctx.stable();
         if disk.facts.contains_key(&name) {
@@ -146,7 +139,7 @@ impl Calm {
         Ret::Ok
     }
 
-    /// Writes a fact, together with what follows from it.
+    /// Persists a fact and the resulting conclusions in one write.
     fn take(&self, name: Name, fact: &Fact, unheard: Set<NodeId>, ctx: &mut Ctx<'_, Calm>) {
         if ctx.stable().facts.contains_key(&name) {
             return;
@@ -171,7 +164,7 @@ impl Calm {
     }
 }
 
-/// Another server has a fact.
+/// Records that `peer` has acknowledged a fact.
 fn heard(peer: NodeId, name: Name, ctx: &mut Ctx<'_, Calm>) {
     if !ctx.stable().unheard.get(&name).is_some_and(|peers| peers.contains(&peer)) {
         return;

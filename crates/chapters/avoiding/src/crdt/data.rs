@@ -1,4 +1,4 @@
-//! The data types: how an update changes one, and how two states of one merge.
+//! The data types, with their update and merge rules.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -11,41 +11,40 @@ use super::latest::{Cell, LatestMap};
 use super::replica::News;
 use super::text::{Id, Place, Text};
 
-/// The types. `Sum`, `LastArrival` and `Mean` are wrong: each breaks one law of merging.
+/// The kind of CRDT. `Sum`, `LastArrival` and `Mean` are deliberately wrong: each breaks one merge law.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Type {
-    /// A set. Of an addition and a removal that did not know each other, the addition wins.
+    /// A set in which an addition wins over a concurrent removal.
     #[default]
     AddWins,
-    /// A set from which an element is removed for ever.
+    /// A set in which a removed element can never be added again.
     TwoPhase,
-    /// A register that keeps all values of which none replaced another.
+    /// A register that keeps the values of all concurrent writes.
     MultiValue,
     /// A register that keeps the latest value.
     LastWriterWins,
-    /// Keys with values. Each key is a multi-value register.
+    /// A map of multi-value registers.
     Map,
-    /// A number that goes up and down.
+    /// A counter that supports increments and decrements (a PN-counter).
     Counter,
-    /// A text. A letter stands after another one, and the latest comes first.
+    /// Text in which each character is anchored after another. Among siblings, the newest comes first.
     Rga,
-    /// A text. A letter has a number between those of its neighbours.
+    /// Text in which each character has a fractional position between those of its neighbours.
     Logoot,
-    /// A text. Text typed together stays together.
+    /// Text in which concurrently typed passages do not interleave.
     Fugue,
-    /// A number. Merging adds both: the same news twice counts twice (not idempotent).
+    /// A counter that merges by adding. Not idempotent: a duplicate counts twice.
     Sum,
-    /// A register. Merging takes the other one's value (not commutative).
+    /// A register that merges by taking the incoming value. Not commutative.
     LastArrival,
-    /// A number. Merging takes the mean (not associative).
+    /// A counter that merges by taking the mean. Not associative.
     Mean,
     /// Keys with values. The latest change of a key wins, and a removed key leaves a tombstone.
     LastWriterWinsMap,
 }
 
 impl Type {
-    /// In words.
     pub fn name(self) -> &'static str {
         match self {
             Type::AddWins | Type::TwoPhase => "a set",
@@ -56,35 +55,32 @@ impl Type {
         }
     }
 
-    /// Whether merging keeps the three laws.
+    /// Whether merging is associative, commutative and idempotent.
     pub fn is_lawful(self) -> bool {
         !matches!(self, Type::Sum | Type::LastArrival | Type::Mean)
     }
 }
 
-/// What an update does, with all that it must say to have the same effect everywhere.
+/// The effect of an update, with the metadata that makes it the same on every replica.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Change {
-    /// Adds to a number.
     Count(i64),
-    /// Writes a register at this time.
+    /// Writes a register: timestamp and value.
     Write(u64, EcoString),
-    /// Removes the entries of these updates, and adds one.
+    /// Removes the entries that the given updates added, and optionally adds an entry.
     Replace(Set<Dot>, Option<Entry>),
-    /// Adds an element.
     Include(EcoString),
-    /// Removes an element for ever.
+    /// Removes an element from a two-phase set permanently.
     Exclude(EcoString),
-    /// Types a text at a place.
+    /// Inserts text.
     Type(Place, EcoString),
-    /// Erases letters.
     Erase(Set<Id>),
-    /// Writes a key at this time, or removes it.
+    /// Writes a map key: timestamp, key and value. `None` removes the key.
     Set(u64, EcoString, Option<EcoString>),
 }
 
 impl Change {
-    /// When it was made, where the type asks for that.
+    /// Returns the timestamp, if this kind of change has one.
     pub fn time_mut(&mut self) -> Option<&mut u64> {
         match self {
             Change::Write(time, _) | Change::Set(time, ..) => Some(time),
@@ -102,27 +98,24 @@ pub struct Entry {
     pub value: EcoString,
 }
 
-/// A state of the data.
+/// The state of a CRDT. Several types can share one representation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Data {
-    /// What each replica has added and taken away.
+    /// Each replica's total increments and decrements.
     Counts(Map<NodeId, (i64, i64)>),
-    /// The latest value, its time and who wrote it.
+    /// The timestamp, writer and value of the latest write.
     Latest(Option<(u64, NodeId, EcoString)>),
-    /// What is there, by the update that added it.
+    /// The live entries, keyed by the update that added them.
     Entries(Map<Dot, Entry>),
-    /// All that was ever added, and all that was ever removed, with an update that did it.
+    /// The added and the removed elements of a two-phase set, each with an update that added or removed it.
     Phases(Map<EcoString, Dot>, Map<EcoString, Dot>),
-    /// A number, for the types that are wrong.
+    /// The value of the deliberately wrong counters `Sum` and `Mean`.
     Number(i64),
-    /// A text.
     Text(Text),
-    /// The latest change of each key.
     LatestByKey(LatestMap),
 }
 
 impl Data {
-    /// An empty state.
     pub fn new(kind: Type) -> Data {
         match kind {
             Type::AddWins | Type::MultiValue | Type::Map => Data::Entries(Map::new()),
@@ -145,7 +138,7 @@ impl Data {
         }
     }
 
-    /// The time of the latest change, where the type keeps it.
+    /// Returns the latest timestamp, or 0 if there is none.
     pub fn time(&self) -> u64 {
         match self {
             Data::Latest(Some((time, ..))) => *time,
@@ -154,7 +147,6 @@ impl Data {
         }
     }
 
-    /// Does what an update says.
     pub fn apply(&mut self, dot: Dot, change: &Change) {
         match (self, change) {
             (Data::Counts(counts), Change::Count(by)) => {
@@ -187,8 +179,8 @@ impl Data {
         }
     }
 
-    /// Merges another replica's state, or a part of it. `mine` are the updates that this one has seen: an entry that only one of
-    /// the two has, though the other has seen its update, was removed there.
+    /// Merges another replica's state or delta. `mine` holds the updates that this replica has seen. If one side has
+    /// seen an entry's update but lacks the entry, it has removed the entry.
     pub fn merge(&mut self, kind: Type, mine: &Set<Dot>, news: &News) {
         match (self, &news.data) {
             (Data::Counts(counts), Data::Counts(other)) => {
@@ -227,7 +219,8 @@ impl Data {
         }
     }
 
-    /// What updates other than these have changed, and of the entries that they made those that are still there.
+    /// Returns the delta of the updates that are not in `known`, and the updates in `known` whose entries are still
+    /// live.
     pub fn since(&self, seen: &Set<Dot>, known: &Set<Dot>) -> (Data, Set<Dot>) {
         let mut kept = Set::new();
         let data = match self {
@@ -251,13 +244,12 @@ impl Data {
             }
             Data::Text(text) => Data::Text(text.since(known)),
             Data::LatestByKey(map) => Data::LatestByKey(map.since(known)),
-            // One value: there is no smaller part.
+            // A single value has no smaller delta.
             Data::Latest(_) | Data::Number(_) => self.clone(),
         };
         (data, kept)
     }
 
-    /// What a client reads.
     pub fn read(&self, kind: Type) -> EcoString {
         let listed = |values: Set<String>, nothing: &str| match values.is_empty() {
             true => nothing.into(),
@@ -289,7 +281,7 @@ impl Data {
         }
     }
 
-    /// How many things a replica has to keep, those that are there no more included.
+    /// The number of stored items, including tombstones.
     pub fn size(&self) -> usize {
         match self {
             Data::Counts(counts) => counts.len(),

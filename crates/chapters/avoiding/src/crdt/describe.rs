@@ -1,4 +1,4 @@
-//! Replicas and messages for a reader.
+//! Pictures of replicas, and display text for messages.
 
 use itertools::Itertools;
 use lightcone_kit::readings::ms;
@@ -10,7 +10,7 @@ use super::params::Clock;
 use super::replica::Update;
 use super::{Msg, Params, Ret};
 
-/// What a replica keeps, with its tags, timestamps and tombstones. A counter also shows the counts that it adds up.
+/// Draws a replica's data with its tags, timestamps and tombstones. A counter also shows its per-replica counts.
 pub(super) fn pictures(params: &Params, data: &Data) -> Vec<Picture> {
     let time = |time: u64| if params.clock == Clock::Logical { time.to_string() } else { ms(time as i64) };
     let gone = |text| Item::new(text).standing(Standing::Gone);
@@ -91,7 +91,7 @@ fn view(kind: &'static str, label: String, sentence: String) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine: false }
 }
 
-/// `+milk`
+/// Returns a short label such as `+milk`.
 fn update(update: &Update) -> String {
     match &update.change {
         Change::Count(by) => format!("{by:+}"),

@@ -12,7 +12,6 @@ use super::{Crdt, Form, Params, Variant};
 
 /// Replicas that have seen the same updates have the same value.
 const CONVERGENCE: &str = "strong convergence";
-/// Some replica has seen updates of two others.
 const HEARD: &str = "a replica has seen three updates";
 
 impl Explored for Crdt {

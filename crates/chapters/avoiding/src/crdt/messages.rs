@@ -10,40 +10,33 @@ use lightcone_sim::stamp::version::Dot;
 
 use super::replica::{News, Update};
 
-/// How much can be typed at once.
+/// The maximum length of the text of one `type` operation, in bytes.
 const LONGEST: usize = 400;
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks for this.
     Ask(OpId, Op),
-    /// The answer.
     Answer(OpId, Ret),
-    /// All updates that a replica has seen, and whether it wants to know the same of the other one.
+    /// The updates that the sender has seen. If the flag is set and the receiver lacks some, it replies with its own
+    /// `Seen`.
     Seen(Set<Dot>, bool),
-    /// A state, or what has changed of it.
+    /// A full state or a delta.
     Merge(News),
-    /// Operations.
     Updates(Vec<Update>),
 }
 
-/// What clients ask for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Adds an element, or to a counter.
+    /// Adds an element to a set, or an amount to a counter.
     Add(EcoString),
-    /// Removes an element or a key, or takes from a counter.
+    /// Removes an element or a key, or subtracts from a counter.
     Remove(EcoString),
-    /// Writes a register.
     Write(EcoString),
-    /// Writes a key of a map.
     Put(EcoString, EcoString),
-    /// Reads all.
     Read,
-    /// Types a text before the letter at this index, from 0.
+    /// Inserts text before the character at this zero-based index.
     Type(usize, EcoString),
-    /// Erases so many letters, from this index on.
+    /// Erases characters: start index and count.
     Erase(usize, usize),
 }
 
@@ -73,7 +66,7 @@ impl FromStr for Op {
     }
 }
 
-/// `0 hello`, or `0 " hello"` where there are spaces at the ends.
+/// Parses the arguments of `type`: `0 hello`, or with JSON quoting `0 " hello"`.
 fn typed(text: &str) -> Result<Op, &'static str> {
     const WRONG: &str = "it must be `type 0 hello`: before which letter, and what";
     let (index, text) = text.split_once(' ').ok_or(WRONG)?;
@@ -105,16 +98,12 @@ impl fmt::Display for Op {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// It is done.
     Ok,
-    /// What was read.
     Value(EcoString),
-    /// This type has no such operation.
+    /// The data type does not support the operation.
     Refused(&'static str),
-    /// Nobody has answered.
     NoAnswer,
 }
 

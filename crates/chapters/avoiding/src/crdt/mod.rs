@@ -1,23 +1,24 @@
-//! Conflict-free replicated data types: every replica takes updates at once, and all agree when they have heard the same
-//! (Shapiro, Preguiça, Baquero and Zawirski, *Conflict-free Replicated Data Types*, SSS 2011; *A comprehensive study of
-//! Convergent and Commutative Replicated Data Types*, INRIA 7506).
+//! Conflict-free replicated data types: every replica accepts updates at once, and replicas that have seen the same
+//! updates agree (Shapiro, Preguiça, Baquero and Zawirski, *Conflict-free Replicated Data Types*, SSS 2011; *A
+//! comprehensive study of Convergent and Commutative Replicated Data Types*, INRIA 7506).
 //!
-//! Replicas tell one another in one of three **forms**:
+//! Replication takes one of three **forms**:
 //!
-//! - `states`: the whole state. Merging two is associative, commutative and idempotent, so they may come in any order, and
-//!   more than once;
-//! - `deltas`: only what has changed, merged in the same way (Almeida, Shoker and Baquero, *Delta State Replicated Data
-//!   Types*, 2018);
-//! - `operations`: the updates themselves. Each must be done exactly once, and after those that its replica had seen.
+//! - `states`: replicas send their whole state. Merging is associative, commutative and idempotent, so messages may be
+//!   reordered or duplicated;
+//! - `deltas`: replicas send only the changed part, which is merged in the same way (Almeida, Shoker and Baquero,
+//!   *Delta State Replicated Data Types*, 2018);
+//! - `operations`: replicas send the updates. Each must be applied exactly once, in causal order.
 //!
-//! Messages get lost. So each replica says now and then which updates it has seen, and a replica that has more replies with
-//! the missing ones.
+//! To recover from message loss, each replica periodically tells a peer which updates it has seen, and the peer replies
+//! with the missing ones.
 //!
-//! - [`data`]: the types, [`latest`]: a map with tombstones, and [`text`]: text that several people edit;
-//! - [`replica`]: what a replica knows, and the three forms;
-//! - [`explored`]: strong convergence, and a small system in which all schedules are searched.
+//! - [`data`]: the types, with the last-writer-wins map in [`latest`] and collaborative text in [`text`];
+//! - [`replica`]: a replica's state and the three forms;
+//! - `explored`: strong convergence, and a small configuration for exhaustive search.
 //!
-//! A replica that loses its disk numbers its updates anew, and the others take them for old ones: nothing is promised then.
+//! Nothing is guaranteed if a replica loses its disk: it reuses update numbers, and the others mistake its updates for
+//! duplicates.
 
 pub mod data;
 mod describe;
@@ -48,34 +49,30 @@ use self::replica::Replica;
 pub use self::messages::{Msg, Op, Ret};
 pub use self::params::{Clock, Form, Params, Variant};
 
-/// How long a client waits for an answer.
+/// The client's request timeout.
 const PATIENCE: Ns = Ns::ms(500);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Crdt {
     params: Params,
 }
 
-/// A node's memory. All that a replica knows is on its disk.
+/// A node's volatile state. A replica keeps its data on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A replica, and whom it compares with next.
+    /// A replica, with the peer for its next anti-entropy round.
     Replica(NodeId),
-    /// A client.
     Client(Calls<Op>),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A replica compares what it has seen with another one.
+    /// Starts an anti-entropy round with the next peer.
     Compare,
-    /// A client has no answer.
     Patience,
 }
 
-/// Replicas.
+/// The replica's event handlers.
 impl Crdt {
     fn replica(&self, ctx: &Ctx<'_, Crdt>) -> Replica {
         ctx.stable().clone().unwrap_or_else(|| Replica::new(self.params.kind))
@@ -111,7 +108,7 @@ impl Crdt {
         }
     }
 
-    /// A client's operation: it is done here and now, and the others hear of it.
+    /// Executes a client's operation locally, and sends any resulting update to all peers.
     fn on_ask(&self, client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Crdt>) {
         let mut replica = self.replica(ctx);
         if *op == Op::Read {
@@ -145,7 +142,7 @@ impl Crdt {
         }
     }
 
-    /// What a replica sends to one that has seen these updates.
+    /// Builds the message that catches up a peer that has the updates in `seen`.
     fn news(&self, replica: &Replica, seen: &Set<Dot>) -> Msg {
         match self.params.form {
             Form::States => Msg::Merge(replica.news(Set::new())),
@@ -160,7 +157,6 @@ impl Crdt {
         }
     }
 
-    /// Another replica has seen these updates.
     fn on_seen(&self, from: NodeId, theirs: &Set<Dot>, asks: bool, ctx: &mut Ctx<'_, Crdt>) {
         let replica = self.replica(ctx);
         let (me, mine) = (ctx.me(), &replica.seen);
@@ -174,7 +170,6 @@ impl Crdt {
         }
     }
 
-    /// Throws away old tombstones.
     fn forget(&self, ctx: &mut Ctx<'_, Crdt>) {
         let before = wall(ctx).saturating_sub(self.params.forget_after.0);
         if self.params.forget_after == Ns::ZERO {
@@ -191,7 +186,7 @@ impl Crdt {
         }
     }
 
-    /// Writes what has been learned.
+    /// Persists `replica` if it has changed.
     fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
         if ctx.stable().as_ref() == Some(&replica) {
             let me = ctx.me();
@@ -202,18 +197,17 @@ impl Crdt {
     }
 }
 
-/// The replica's wall clock.
 fn wall(ctx: &Ctx<'_, Crdt>) -> u64 {
     ctx.now().max(0).unsigned_abs()
 }
 
-/// The replica after this one, round all but the one that asks.
+/// Returns the peer after `node` in round-robin order.
 fn after(node: NodeId, ctx: &Ctx<'_, Crdt>) -> NodeId {
     let later = ctx.peers().find(|peer| *peer > node);
     later.or_else(|| ctx.peers().next()).unwrap_or(node)
 }
 
-/// Clients.
+/// The client's event handler.
 impl Crdt {
     fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
         let pending_id = calls.current().map(|call| call.id);
@@ -222,7 +216,7 @@ impl Crdt {
             Event::Message { msg: Msg::Answer(id, ret), .. } if pending_id == Some(*id) => {
                 calls.answer(&(), ret.clone(), ctx)
             }
-            // The operation may have been done, and some must not be done twice.
+            // Do not retry: the operation may have been applied, and not all operations are idempotent.
             Event::Timer(_) => calls.give_up(&(), Ret::NoAnswer, ctx),
             Event::Message { .. } => {}
         }
@@ -232,7 +226,7 @@ impl Crdt {
 impl Protocol for Crdt {
     type Params = Params;
     type State = State;
-    /// A replica's; `None`: it has seen nothing yet.
+    /// `None` on clients, and on replicas that have stored nothing yet.
     type Stable = Option<Replica>;
     type Msg = Msg;
     type Timer = Timer;
@@ -331,7 +325,7 @@ impl Protocol for Crdt {
         describe::message(self.params.kind, msg)
     }
 
-    /// A few bytes for each update and each thing.
+    /// Estimates the size in bytes from the number of update IDs and entries.
     fn size(&self, msg: &Msg) -> u32 {
         let things = match msg {
             Msg::Ask(..) | Msg::Answer(..) => 0,

@@ -1,4 +1,4 @@
-//! Parameters.
+//! The CRDT protocol's parameters.
 
 use lightcone_kit::{params, variants};
 use lightcone_sim::time::Ns;
@@ -23,46 +23,43 @@ params! {
     }
 }
 
-/// What replicas tell one another.
+/// Whether replication is state-based, delta-based or operation-based.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Form {
-    /// The whole state.
     #[default]
     States,
-    /// What has changed of it.
     Deltas,
-    /// The updates.
     Operations,
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
         /// As in the papers.
         Correct,
-        /// Operations are done as they come, and not after those that they depend on.
+        /// Operations are applied on arrival instead of in causal order.
         AnyOrder,
-        /// An operation that comes twice is done twice.
+        /// A duplicated operation is applied twice.
         CountTwice,
     }
 }
 
-/// Which clock says which write is the last one, in the types that keep only that.
+/// The clock that timestamps writes in the last-writer-wins types.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Clock {
-    /// A counter: a write comes after all that its replica knew (Lamport's clock).
+    /// A Lamport clock: a write is later than every write that its replica has seen.
     #[default]
     Logical,
-    /// The wall clock of the replica.
     Wall,
-    /// The wall clock, but never behind what the replica knew (Kulkarni et al., *Logical Physical Clocks*, 2014).
+    /// The wall clock, but never behind a timestamp that the replica has seen (Kulkarni et al., *Logical Physical
+    /// Clocks*, 2014).
     Hybrid,
 }
 
 impl Clock {
-    /// The time of a write, by the counter and by the wall clock.
+    /// Returns a write's timestamp, given the logical and the wall-clock time.
     pub(super) fn time(self, counter: u64, wall: u64) -> u64 {
         match self {
             Clock::Logical => counter,

@@ -1,4 +1,4 @@
-//! A replica: the updates that it has seen, the data, and the three forms in which it tells others.
+//! A replica's durable state, and its replication by states, deltas or operations.
 
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -8,51 +8,45 @@ use lightcone_sim::stamp::version::Dot;
 use super::data::{Change, Data, Entry, Type};
 use super::{Clock, Form, Op, Params, Variant};
 
-/// What can be done to a text.
 const TEXT: &str = "a text knows `type 0 hello`, `erase 0 5` and `read`";
 
-/// An update as it travels.
+/// An update, as sent in operation-based replication.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Update {
-    /// Who made it, and which of theirs it was.
     pub dot: Dot,
-    /// What its replica had seen before: operations need these first.
+    /// The causal dependencies: the updates that the origin had seen. Empty unless the form is `Operations`.
     pub after: Set<Dot>,
-    /// What it does.
     pub change: Change,
 }
 
-/// What a replica tells of its state: all of it, or what has changed since some updates.
+/// A full state or a delta, sent to another replica to merge.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct News {
-    /// The updates that the receiver must have seen, or it would miss something (the condition for merging deltas
-    /// causally).
+    /// The updates that the receiver must have seen before it merges this delta (the causal delta-merging condition).
+    /// Empty for a full state.
     pub since: Set<Dot>,
     /// All updates that the sender has seen.
     pub seen: Set<Dot>,
-    /// Entries that are older than that and still there.
+    /// The updates in `since` whose entries are still live at the sender.
     pub kept: Set<Dot>,
-    /// The rest.
+    /// The changes made by updates that are not in `since`.
     pub data: Data,
 }
 
-/// What a replica has on its disk.
+/// A replica's durable state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// The updates that it has seen.
     pub seen: Set<Dot>,
-    /// What came of them.
     pub data: Data,
-    /// Where operations are sent: all of them, for replicas that lack some.
+    /// All applied updates, kept to catch up other replicas. Empty unless the form is `Operations`.
     pub log: Map<Dot, Update>,
-    /// Operations that came before others on which they depend.
+    /// Updates buffered until their causal dependencies arrive.
     pub early: Map<Dot, Update>,
-    /// The calls that it has made updates for, so that a call that comes twice counts once.
+    /// The client calls already applied, to detect duplicates.
     pub(super) calls: TreeSet<OpId>,
 }
 
 impl Replica {
-    /// A replica that has seen nothing.
     pub fn new(kind: Type) -> Replica {
         Replica {
             seen: Set::new(),
@@ -63,7 +57,7 @@ impl Replica {
         }
     }
 
-    /// What a client's operation does here, or why it cannot be done.
+    /// Translates a client's operation into a change. Fails if the type does not support the operation.
     pub fn change(&self, kind: Type, op: &Op) -> Result<Change, &'static str> {
         let data = &self.data;
         let count = |text: &str, sign: i64| {
@@ -109,7 +103,7 @@ impl Replica {
         }
     }
 
-    /// An update that this replica makes itself.
+    /// Creates and applies a local update.
     pub fn update(&mut self, me: NodeId, params: &Params, change: Change) -> Update {
         let seen = &self.seen;
         let count = seen.iter().filter(|dot| dot.by == me).map(|dot| dot.count).max().unwrap_or(0) + 1;
@@ -127,7 +121,7 @@ impl Replica {
         }
     }
 
-    /// Operations of another replica: each is done once, and after those that its replica had seen.
+    /// Applies another replica's updates, each once and in causal order.
     pub fn take(&mut self, params: &Params, updates: &[Update]) {
         for update in updates {
             if params.variant == Variant::CountTwice || !self.seen.contains(&update.dot) {
@@ -145,7 +139,7 @@ impl Replica {
         }
     }
 
-    /// Merges a state, or what has changed of one. Says whether it could: a part needs what came before it.
+    /// Merges a state or a delta. Returns false if the delta depends on updates that this replica has not seen.
     pub fn merge(&mut self, kind: Type, news: &News) -> bool {
         let can = news.since.is_subset(&self.seen);
         if can {
@@ -155,8 +149,8 @@ impl Replica {
         can
     }
 
-    /// How many writes of a register are gone, though no later write was made by a replica that held them. Only operations keep
-    /// the history for this count, and it needs a clock that respects causes.
+    /// Counts the register's writes that vanished without being overwritten by a replica that held them. Returns `None`
+    /// unless the form is `Operations`, which keeps the history, and the clock respects causality.
     pub(super) fn lost_writes(&self, params: &Params) -> Option<usize> {
         let is_register = matches!(params.kind, Type::LastWriterWins | Type::MultiValue);
         if !is_register || params.form != Form::Operations || params.clock == Clock::Wall {
@@ -181,7 +175,7 @@ impl Replica {
         Some(self.log.keys().filter(|dot| !accounted.contains(*dot)).count())
     }
 
-    /// What has changed since these updates; since none: the whole state.
+    /// Returns the delta on top of the updates in `since`. An empty set gives the full state.
     pub fn news(&self, since: Set<Dot>) -> News {
         let (data, kept) = self.data.since(&self.seen, &since);
         News { since, seen: self.seen.clone(), kept, data }

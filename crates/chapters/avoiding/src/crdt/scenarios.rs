@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 
 use super::Crdt;
 
-/// A shopping list on three replicas. While one of them is cut off, two people change it.
+/// A replicated shopping list, which two clients change on opposite sides of a partition.
 pub(super) fn usual(servers: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(2_500), ..Scenario::new(Crdt::NAME, servers) };
     scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
@@ -35,7 +35,6 @@ pub(super) fn usual(servers: u16) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![
         ("Two people write one text", writing("fugue", false)),
@@ -44,7 +43,8 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// Two people who do not hear each other write at the same place, letter by letter: from front to back, or from back to front.
+/// During a partition, two clients each type a word at the same position, one letter at a time. With `backwards`, they
+/// type the last letter first.
 fn writing(kind: &str, backwards: bool) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Crdt::NAME, 2) };
     scenario.params.insert("type".to_owned(), kind.into());

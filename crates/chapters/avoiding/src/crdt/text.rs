@@ -1,15 +1,15 @@
-//! Text that several people edit: letters, in an order on which all replicas agree.
+//! Collaborative text: a sequence of characters whose order is the same on all replicas.
 //!
-//! Each letter has a name that never changes, and a place that its author gave it. What is erased keeps its place, because others may
-//! have typed beside it. Three ways to give places:
+//! Each character has a permanent ID and a position that its author assigned. An erased character stays as a tombstone,
+//! because concurrent insertions may refer to it. There are three ways to assign positions:
 //!
-//! - `rga`: a letter stands after another one, and the latest comes first (Roh, Jeon, Kim and Lee, *Replicated abstract data types*,
-//!   2011). Two people who type from back to front at one place get their letters mixed.
-//! - `logoot`: a letter has a number between those of its neighbours (Weiss, Urso and Molli, *Logoot*, 2009). Two people who type at one
-//!   place get their letters mixed (Kleppmann, Gomes, Mulligan and Beresford, *Interleaving anomalies in collaborative text editors*,
-//!   2019).
-//! - `fugue`: a letter stands to the left or the right of another one, in a tree, so that what was typed together stays together
-//!   (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
+//! - `rga`: a character is anchored after another, and the newest sibling comes first (Roh, Jeon, Kim and Lee,
+//!   *Replicated abstract data types*, 2011). Words typed concurrently and backwards at one position interleave.
+//! - `logoot`: a character has a fractional position between those of its neighbours (Weiss, Urso and Molli, *Logoot*,
+//!   2009). Words typed concurrently at one position interleave (Kleppmann, Gomes, Mulligan and Beresford,
+//!   *Interleaving anomalies in collaborative text editors*, 2019).
+//! - `fugue`: a character is a left or right child of another in a tree, which avoids interleaving (Weidner and
+//!   Kleppmann, *The Art of the Fugue*, 2023).
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -18,15 +18,14 @@ use lightcone_sim::stamp::version::Dot;
 
 use super::data::Type;
 
-/// A letter's name: the update that typed it, and which of its letters it is.
+/// Identifies a character by the update that inserted it and its offset in that update.
 pub type Id = (Dot, u32);
 
-/// A text with all that was ever in it.
+/// A text, including its erased characters.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Text {
-    /// All letters.
     letters: Map<Id, Letter>,
-    /// Those that are gone, with an update that erased them.
+    /// The erased characters, each with an update that erased it.
     erased: Map<Id, Dot>,
 }
 
@@ -36,36 +35,34 @@ struct Letter {
     place: Place,
 }
 
-/// Where a letter stands.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Place {
-    /// After this letter, or at the beginning. Of several, the one with the latest Lamport time comes first.
+    /// RGA: the preceding character (`None` at the start) and a Lamport timestamp. Among siblings, the newest comes
+    /// first.
     After(Option<Id>, u64),
-    /// On this side of that letter; or at the beginning, where there was none.
+    /// Fugue: the parent character (`None` for the root) and the side of it.
     Beside(Option<Id>, Side),
-    /// Between two numbers.
+    /// Logoot: the positions of the two neighbours. In a stored letter, the first path is the letter's own position.
     Between(Path, Path),
 }
 
-/// A side of a letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Side {
-    /// Before it.
     Left,
-    /// After it.
     Right,
 }
 
-/// A number with as many digits as it needs. Each digit says who made it, so that no two numbers are equal.
+/// A Logoot position: a fraction with any number of digits. Each digit is tagged with its replica and update number, so
+/// positions are unique.
 pub type Path = Vec<(u32, NodeId, u32)>;
 
-/// Letters by the one beside which they stand, and the side; each with what decides their order.
+/// Maps a parent and a side to the child characters, each with its sort key.
 type Children = Map<(Option<Id>, Side), Vec<(u64, Id)>>;
 
-/// Digits are less than this.
+/// The radix of a `Path`'s digits.
 const BASE: u32 = 1 << 16;
 
-/// A number between two others, or beyond the one, or below the other, where they are empty.
+/// Returns a position between `left` and `right`. An empty path means no bound on that side.
 fn between(left: &Path, right: &Path, by: Dot) -> Path {
     let (mut path, mut right) = (Path::new(), Some(right).filter(|right| !right.is_empty()));
     for place in 0.. {
@@ -76,7 +73,8 @@ fn between(left: &Path, right: &Path, by: Dot) -> Path {
             path.push((least + 1, by.by, by.count as u32));
             break;
         }
-        // There is no room at this digit. Once it is below that of the greater number, the next ones may be anything.
+        // No gap at this digit, so go one digit deeper. Once the prefix is less than `right`, that bound no longer
+        // applies.
         let digit = low.or(high.filter(|high| high.0 == least)).unwrap_or((least, by.by, by.count as u32));
         path.push(digit);
         right = right.filter(|_| Some(digit) == high);
@@ -85,19 +83,19 @@ fn between(left: &Path, right: &Path, by: Dot) -> Path {
 }
 
 impl Text {
-    /// How many letters are kept, and how many erasures.
+    /// The number of stored characters plus the number of erasures.
     pub fn size(&self) -> usize {
         self.letters.len() + self.erased.len()
     }
 
-    /// All letters in order, those that are gone included.
+    /// Returns all characters in document order, including erased ones.
     fn order(&self) -> Vec<Id> {
         let mut numbered: Vec<(&Path, Id)> = Vec::new();
         let mut beside: Children = Map::new();
         for (id, letter) in &self.letters {
             match &letter.place {
                 Place::Between(path, _) => numbered.push((path, *id)),
-                // The latest first.
+                // Invert the timestamp so that the newest sorts first.
                 Place::After(other, time) => {
                     beside.or_default((*other, Side::Right)).push((u64::MAX - time, *id));
                 }
@@ -106,7 +104,7 @@ impl Text {
         }
         numbered.sort();
         let mut order = numbered.into_iter().map(|(_, id)| id).collect_vec();
-        // Through the tree: what stands to the left of a letter, the letter, and what stands to the right. `true`: the letter itself.
+        // In-order traversal. On the stack, `true` means emit the character, and `false` means expand its children.
         let mut next: Vec<(Option<Id>, bool)> = vec![(None, false)];
         while let Some((id, itself)) = next.pop() {
             if itself {
@@ -126,19 +124,18 @@ impl Text {
         order
     }
 
-    /// What a reader sees, letter by letter.
+    /// Returns the visible characters in document order.
     fn shown(&self) -> Vec<Id> {
         let mut order = self.order();
         order.retain(|id| !self.erased.contains_key(id));
         order
     }
 
-    /// What a reader sees.
     pub fn read(&self) -> String {
         self.shown().iter().filter_map(|id| self.letters.get(id)).map(|letter| letter.what).collect()
     }
 
-    /// Where something stands that is typed before the letter at an index.
+    /// Returns the position for an insertion before the visible character at `index`.
     pub fn place(&self, kind: Type, index: usize) -> Place {
         let (order, shown) = (self.order(), self.shown());
         let left = index.min(shown.len()).checked_sub(1).and_then(|index| shown.get(index)).copied();
@@ -166,12 +163,11 @@ impl Text {
         }
     }
 
-    /// The letters from an index on.
     pub fn letters(&self, index: usize, count: usize) -> Set<Id> {
         self.shown().into_iter().skip(index).take(count).collect()
     }
 
-    /// An update types a text at a place. Each letter follows the one before.
+    /// Inserts `text` at `place`, anchoring each further character after the previous one.
     pub fn insert(&mut self, by: Dot, place: &Place, text: &str) {
         let mut place = match place {
             Place::Between(left, right) => Place::Between(between(left, right, by), right.clone()),
@@ -188,14 +184,12 @@ impl Text {
         }
     }
 
-    /// An update erases letters.
     pub fn erase(&mut self, by: Dot, gone: &Set<Id>) {
         for id in gone {
             self.erased.get_or_insert(*id, by);
         }
     }
 
-    /// Adds all that another replica knows.
     pub fn merge(&mut self, other: &Text) {
         for (id, letter) in &other.letters {
             self.letters.get_or_insert(*id, letter.clone());
@@ -205,7 +199,7 @@ impl Text {
         }
     }
 
-    /// What other updates than these have typed and erased.
+    /// Returns the delta: the insertions and erasures of updates that are not in `known`.
     pub fn since(&self, known: &Set<Dot>) -> Text {
         let letters = self.letters.iter().filter(|((dot, _), _)| !known.contains(dot));
         let erased = self.erased.iter().filter(|(_, dot)| !known.contains(dot));
@@ -224,7 +218,7 @@ mod tests {
     fn there_is_always_a_number_in_between() {
         let dot = |node: u16, count| Dot { by: NodeId::server(node), count };
         let mut all = vec![between(&Path::new(), &Path::new(), dot(0, 1))];
-        // Always at the beginning, always at the end, and always right after the first.
+        // Insert in turn at the start, at the end, and right after the first element.
         for count in 2..400_u64 {
             let nothing = Path::new();
             let place = match count % 3 {

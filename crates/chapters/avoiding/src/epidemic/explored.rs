@@ -1,6 +1,5 @@
-//! A deleted item stays deleted, and a small system in which all schedules are searched: a client writes an item and deletes it.
-//!
-//! Which partner a site picks is part of a schedule, so the search tries each of them.
+//! Checks by exhaustive search that a deleted item stays deleted. One client writes an item and deletes it. The search
+//! tries every choice of partner.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -13,15 +12,14 @@ use lightcone_sim::single_step::Local;
 
 use super::{Epidemic, Params, STAYS_DELETED, Stamp, Variant};
 
-/// A deletion has spread.
 const SPREAD: &str = "a site hears of a deletion from another site";
 
-/// The site has had this item.
+/// The milestone key for "`site` has stored this version of `key`".
 fn had(site: NodeId, key: &EcoString, stamp: Stamp) -> u64 {
     digest((site, key, stamp))
 }
 
-/// An item of this key was deleted at the site.
+/// The milestone key for "`key` was deleted at `site`".
 fn deleted(site: NodeId, key: &EcoString) -> u64 {
     digest((site, key))
 }
@@ -37,7 +35,7 @@ impl Explored for Epidemic {
         let here = items.iter().filter(|(_, item)| item.value.is_some());
         let here = here.map(|(key, item)| milestone(had(me, key, item.stamp), format!("{me} has had {key}")));
         let certified = items.iter().filter(|(_, item)| item.value.is_none()).map(|(key, _)| key);
-        // A site without certificates still tells that the item is gone, as long as the news is hot.
+        // Without death certificates, a deletion shows only as a hot key that has no item.
         let hot = local.state.iter().flat_map(|site| site.hot_keys());
         let gone = certified.chain(hot.filter(|key| !items.contains_key(*key)));
         here.chain(gone.map(|key| milestone(deleted(me, key), format!("{key} was deleted at {me}"))))

@@ -1,19 +1,17 @@
-//! Epidemics: updates spread from site to site like a disease (Demers, Greene, Hauser, Irish, Larson, Shenker, Sturgis, Swinehart and
-//! Terry, *Epidemic Algorithms for Replicated Database Maintenance*, PODC 1987 and Xerox CSL-89-1).
+//! Epidemic replication: updates spread from site to site like a disease (Demers, Greene, Hauser, Irish, Larson,
+//! Shenker, Sturgis, Swinehart and Terry, *Epidemic Algorithms for Replicated Database Maintenance*, PODC 1987 and
+//! Xerox CSL-89-1).
 //!
-//! In each cycle a site picks another one at random.
+//! In each cycle a site picks a random partner.
 //!
-//! - **Rumour mongering** (§1.4): a site that has just learned of an update finds it *hot* and tells it. It loses interest when too
-//!   many had heard it already. That is quick and costs little, but a few sites may never hear: the **residue**.
-//! - **Anti-entropy** (§1.3): now and then two sites compare all they have. That costs more, and reaches everybody.
+//! - **Rumour mongering** (§1.4): a site spreads a fresh update as a *hot* rumour, and loses interest when too many
+//!   partners already know it. This is fast and cheap, but may miss a few sites: the **residue**.
+//! - **Anti-entropy** (§1.3): two sites periodically compare all their data. This costs more, but reaches every site.
 //!
-//! `direction`: the site that knows something tells it (`push`), or each site asks (`pull`), or both (`push-pull`). `feedback`: whether a site
-//! loses interest only when the other one had heard the rumour (or whatever it answers: *blind*). `loses_interest`: after `k` such contacts
-//! (`counter`), or with a chance of 1 in `k` after each (`coin`).
+//! A site cannot simply forget a deleted item, because another site would bring it back. It keeps a **death
+//! certificate** instead (§2).
 //!
-//! A site cannot simply forget a deleted item: another site would bring it back. So it keeps a **death certificate** in its place (§2).
-//!
-//! Cycles begin at the same moment everywhere, as in the paper's simulations, as long as clocks run alike.
+//! Unless clocks drift, cycles begin at the same moment everywhere, as in the paper's simulations.
 
 mod explored;
 mod site;
@@ -33,10 +31,8 @@ use serde::{Deserialize, Serialize};
 
 pub use self::site::{Item, Site, Stamp};
 
-/// The invariant.
 const STAYS_DELETED: &str = "what is deleted stays deleted";
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Epidemic {
     params: Params,
@@ -58,7 +54,6 @@ params! {
     }
 }
 
-/// Who tells whom.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Direction {
@@ -71,19 +66,18 @@ pub enum Direction {
     PushPull,
 }
 
-/// How a site loses interest in a rumour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Interest {
-    /// After `k` contacts.
+    /// A site stops spreading a rumour after `k` unnecessary contacts.
     #[default]
     Counter,
-    /// With a chance of 1 in `k` after each.
+    /// A site stops spreading a rumour with probability 1/`k` after each unnecessary contact.
     Coin,
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
         /// As in the paper.
         Correct,
@@ -92,37 +86,32 @@ variants! {
     }
 }
 
-/// Items by key, as they travel.
 pub type Items = Map<EcoString, Item>;
 
-/// What sites send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Have you heard this?
+    /// The sender's hot rumours.
     Rumours(Items),
-    /// What of it I had heard, and what not.
+    /// The reply to `Rumours`.
     Feedback {
-        /// These were no news.
+        /// The keys whose updates the sender already had.
         known: Vec<EcoString>,
-        /// These were.
+        /// The keys whose updates were new to the sender.
         needed: Vec<EcoString>,
     },
-    /// What do you hear?
+    /// Requests the receiver's hot rumours.
     Pull,
-    /// All that I have.
+    /// Starts anti-entropy with all of the sender's items.
     Everything(Items),
-    /// What you lack of that.
+    /// The reply to `Everything`: the items that it lacked or had in an older version.
     Rest(Items),
-    /// A client changes an item: its new value, or none.
+    /// A client writes a key, or deletes it if the value is `None`.
     Change(EcoString, Option<EcoString>),
 }
 
-/// What clients ask for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Writes an item.
     Write(EcoString, EcoString),
-    /// Deletes it.
     Delete(EcoString),
 }
 
@@ -138,10 +127,9 @@ operations! {
 impl Protocol for Epidemic {
     type Params = Params;
     type State = Site;
-    /// The items, which survive a crash.
     type Stable = Items;
     type Msg = Msg;
-    /// A cycle begins.
+    /// Fires at the start of each cycle.
     type Timer = ();
     type Op = Op;
     type Ret = &'static str;
@@ -203,7 +191,7 @@ impl Protocol for Epidemic {
         }
     }
 
-    /// The role says it.
+    /// Empty, because the epoch only marks the role "spreads".
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }
@@ -254,12 +242,11 @@ impl Protocol for Epidemic {
     }
 }
 
-/// An invariant: an item that a site has deleted does not come back to it, unless somebody writes it anew.
+/// Checks that a deleted item does not reappear at a site, except through a later write.
 #[derive(Clone, Default)]
 struct StaysDeleted {
-    /// What each site had of an item when it was deleted there, and the event.
+    /// For each site and key: the stamp of the deleted version, and the event that deleted it.
     deleted: Map<(NodeId, EcoString), (Stamp, EventId)>,
-    /// What each site has.
     there: Map<NodeId, Items>,
 }
 

@@ -10,57 +10,51 @@ use lightcone_sim::time::Ns;
 
 use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
 
-/// When an item was changed: by a counter that goes beyond all that its site has seen, and by whom.
+/// A Lamport timestamp, with the writing site as tie-breaker.
 pub type Stamp = (u64, NodeId);
 
-/// An item, or what is left of one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Item {
-    /// When it was changed.
     pub stamp: Stamp,
-    /// Its value; `None`: its death certificate.
+    /// `None` is a death certificate.
     pub value: Option<EcoString>,
 }
 
-/// What became of a rumour in this cycle.
+/// The feedback on a hot rumour, which decides when the site loses interest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Rumour {
-    /// How many contacts in vain the site has had since somebody needed it.
+    /// The number of cycles with only unnecessary contacts since a partner last needed the rumour.
     in_vain: u32,
-    /// Whether somebody had heard it already in this cycle.
+    /// Whether a contact was counted in this cycle. The contact was unnecessary unless `was_needed` is also set.
     was_known: bool,
-    /// Whether somebody needed it in this cycle.
+    /// Whether the rumour was new to a partner in this cycle.
     was_needed: bool,
-    /// Whether the site has heard it in an earlier cycle. All contacts of a cycle count as one moment: who hears a rumour twice
-    /// then needed it both times.
+    /// Whether the rumour arrived in an earlier cycle. Contacts within a cycle count as simultaneous, so a duplicate in
+    /// the first cycle is still reported as needed.
     is_older: bool,
 }
 
-/// A site's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Site {
     hot: Map<EcoString, Rumour>,
 }
 
 impl Site {
-    /// Whether it has something to tell.
     pub fn is_hot(&self) -> bool {
         !self.hot.is_empty()
     }
 
-    /// The keys of its hot rumours.
     pub(super) fn hot_keys(&self) -> impl Iterator<Item = &EcoString> {
         self.hot.keys()
     }
 
-    /// The same as a list.
     pub fn hot(&self) -> String {
         self.hot_keys().join_or(", ", "nothing")
     }
 }
 
 impl Epidemic {
-    /// A site that only pushes, and has nothing to tell, sleeps until it hears something.
+    /// Sets the timer for the next cycle, unless the site only pushes and has nothing to send.
     pub(super) fn wait_for_cycle(&self, site: &Site, ctx: &mut Ctx<'_, Epidemic>) {
         let sleeps =
             self.params.direction == Direction::Push && self.params.anti_entropy == 0 && !site.is_hot();
@@ -90,10 +84,10 @@ impl Epidemic {
         self.wait_for_cycle(site, ctx);
     }
 
-    /// Tells another site all hot rumours.
     fn send_rumours(&self, site: &mut Site, to: NodeId, ctx: &mut Ctx<'_, Epidemic>) {
         let items = ctx.stable();
-        // A push and a pull can meet at a site. All contacts of a cycle count as one moment, so the rumour waits for the next one.
+        // With push-pull, a site can receive a rumour and a pull in one cycle. These count as simultaneous, so hold the
+        // rumour until the next cycle.
         let is_due = |rumour: &Rumour| rumour.is_older || self.params.direction != Direction::PushPull;
         let due = site.hot.iter().filter(|(_, rumour)| is_due(rumour));
         let rumours: Items =
@@ -109,8 +103,8 @@ impl Epidemic {
         }
     }
 
-    /// What happened in the last cycle counts: where somebody needed a rumour, it is hot as before. (Several may have asked for
-    /// it where sites pull.)
+    /// Applies the last cycle's feedback and drops rumours that have gone cold. With pull there can be several
+    /// partners: if any of them needed a rumour, its counter resets.
     fn lose_interest(&self, site: &mut Site, ctx: &mut Ctx<'_, Epidemic>) {
         let (me, k) = (ctx.me(), self.params.k);
         site.hot.retain(|key, rumour| {
@@ -181,7 +175,7 @@ impl Epidemic {
         }
     }
 
-    /// Takes what is new, which is then hot. Says which keys were known, and which were needed.
+    /// Stores the newer items and makes them hot. Returns the keys as `(known, needed)`.
     fn learn(
         &self,
         site: &mut Site,
@@ -217,7 +211,6 @@ impl Epidemic {
     }
 }
 
-/// Messages for a reader.
 pub(super) fn describe(msg: &Msg) -> MsgView {
     let listed = |items: &Items| {
         let item = |(key, item): (&EcoString, &Item)| match &item.value {

@@ -1,4 +1,4 @@
-//! Messages for a reader, by their names in the paper.
+//! Display text for messages, using the paper's names.
 
 use lightcone_sim::protocol::MsgView;
 

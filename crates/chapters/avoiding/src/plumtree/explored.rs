@@ -1,4 +1,4 @@
-//! State invariants, and a small system in which all of them are searched: two messages among three servers.
+//! Invariants, and a small configuration for exhaustive search: two messages among three servers.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -20,7 +20,6 @@ impl Explored for Plumtree {
         received::milestones(me, local)
     }
 
-    /// The work is done when all have the messages.
     fn may_end(&self, world: &World<'_, Plumtree>) -> bool {
         all_agree(world)
     }

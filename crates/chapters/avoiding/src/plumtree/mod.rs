@@ -1,17 +1,16 @@
-//! Plumtree: broadcast along a tree that gossip builds and mends (Leitão, Pereira and Rodrigues, *Epidemic Broadcast Trees*, SRDS
-//! 2007).
+//! Plumtree: broadcast along a spanning tree that gossip builds and repairs (Leitão, Pereira and Rodrigues, *Epidemic
+//! Broadcast Trees*, SRDS 2007).
 //!
-//! Each server knows a few others, its neighbours. At first it sends every message on to all of them: its links are **eager**. A
-//! server that gets a message for the second time answers PRUNE, and the link becomes **lazy**. After the first message the eager
-//! links form a tree, and nobody gets anything twice.
+//! At first, a server forwards every message to all its neighbours: its links are **eager**. A server that receives a
+//! duplicate replies PRUNE, and the link becomes **lazy**. After the first broadcast, the eager links form a tree.
 //!
-//! Lazy links carry only the news that a message is there (IHAVE). If the message itself does not come in time, the tree is
-//! broken. The server then asks for it over the lazy link (GRAFT), and that link is eager again.
+//! Lazy links carry only announcements (IHAVE). If an announced message does not arrive in time, the server requests it
+//! over the lazy link (GRAFT), which becomes eager again.
 //!
-//! With `threshold`, a server also changes to a lazy link that would have brought a message over so many links fewer (§3.8).
+//! A server also switches to a lazy link whose path is at least `threshold` hops shorter (§3.8).
 //!
-//! In the paper a membership protocol, HyParView, chooses the neighbours and replaces those that fail. Here they stay the same:
-//! a ring, and random links beside it.
+//! In the paper, the membership protocol HyParView chooses the neighbours and replaces those that fail. Here they are
+//! fixed: a ring plus random links.
 
 mod describe;
 mod explored;
@@ -32,11 +31,10 @@ use lightcone_sim::time::Ns;
 use crate::names;
 use crate::received::{self, Received};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Plumtree {
     params: Params,
-    /// Each server's neighbours.
+    /// Indexed by server number.
     neighbours: Vec<Set<NodeId>>,
 }
 
@@ -54,7 +52,7 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
         /// As in the paper.
         Correct,
@@ -67,32 +65,30 @@ variants! {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client begins a message.
+    /// A client asks a server to broadcast this text.
     Begin(EcoString),
-    /// The message, and over how many links it has come.
+    /// The broadcast text and its hop count.
     Gossip(EcoString, u32),
-    /// I have this message; from me it would have come over so many links.
+    /// Announces a message, with the hop count that it would have over this link.
     IHave(EcoString, u32),
-    /// Our link is part of the tree. Send me this message, if one is named.
+    /// Makes the link eager, and optionally requests a missing message.
     Graft(Option<EcoString>),
-    /// Our link is not needed.
+    /// Makes the link lazy.
     Prune,
 }
 
-/// Who has announced a message that is not here yet, and over how many links it would come from there; the first one first.
+/// The neighbours that announced a missing message, with their hop counts, in order of arrival.
 type Announcements = Vec<(NodeId, u32)>;
 
-/// A server's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// To whom it sends messages at once.
+    /// The neighbours that are sent full messages.
     eager: Set<NodeId>,
-    /// To whom it only announces them.
+    /// The neighbours that are sent only announcements.
     lazy: Set<NodeId>,
-    /// Messages that it waits for. A timer is set for each.
+    /// Messages that were announced but have not arrived. Each has a timer.
     missing: Map<EcoString, Announcements>,
 }
 
@@ -108,7 +104,7 @@ impl Server {
     }
 }
 
-/// Gossip and the building of the tree (§3.5).
+/// Gossip and tree construction (§3.5).
 impl Plumtree {
     fn on_gossip(
         &self,
@@ -138,7 +134,6 @@ impl Plumtree {
         }
     }
 
-    /// Sends a message over eager links, and announces it over lazy ones.
     fn push(&self, server: &Server, from: NodeId, text: &EcoString, hops: u32, ctx: &mut Ctx<'_, Plumtree>) {
         for neighbour in server.eager.iter().filter(|neighbour| **neighbour != from) {
             ctx.send(*neighbour, Msg::Gossip(text.clone(), hops));
@@ -150,7 +145,7 @@ impl Plumtree {
         }
     }
 
-    /// Changes to the link over which a message would have come on a much shorter way (§3.8).
+    /// Switches to a lazy link whose announced path is at least `threshold` hops shorter (§3.8).
     fn optimize(
         &self,
         server: &mut Server,
@@ -171,7 +166,7 @@ impl Plumtree {
     }
 }
 
-/// The mending of the tree (§3.6).
+/// Tree repair (§3.6).
 impl Plumtree {
     fn on_announcement(
         &self,
@@ -190,7 +185,7 @@ impl Plumtree {
         server.missing.or_default(text.clone()).push((from, hops));
     }
 
-    /// A message that was announced has not come.
+    /// Handles the timeout of an announced message by grafting the link to the earliest remaining announcer.
     fn on_missing(&self, server: &mut Server, text: &EcoString, ctx: &mut Ctx<'_, Plumtree>) {
         let mut announced = server.missing.remove(text).unwrap_or_default();
         if announced.is_empty() {
@@ -231,9 +226,9 @@ impl Protocol for Plumtree {
     type State = Server;
     type Stable = Received;
     type Msg = Msg;
-    /// This message was announced, and has not come.
+    /// The text of the announced message that the timer waits for.
     type Timer = EcoString;
-    /// The text of a message. Each must be different.
+    /// The text to broadcast. Must be unique, because it identifies the message.
     type Op = EcoString;
     type Ret = &'static str;
     const NAME: &'static str = "plumtree";
@@ -251,7 +246,7 @@ impl Protocol for Plumtree {
         }
     }
 
-    /// Four messages among eight servers. One that others depend on crashes before the third.
+    /// Four broadcasts. B, an inner node of the tree, crashes before the third.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let servers = nodes.unwrap_or(8);
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
@@ -322,7 +317,7 @@ impl Protocol for Plumtree {
         describe::message(msg)
     }
 
-    /// A message itself is long, and what is said about it is short.
+    /// Payloads are large, and control messages are small.
     fn size(&self, msg: &Msg) -> u32 {
         if matches!(msg, Msg::Begin(_) | Msg::Gossip(..)) { 1_000 } else { 40 }
     }
@@ -336,7 +331,7 @@ impl Protocol for Plumtree {
     }
 
     fn promises(&self) -> Promises {
-        // Nothing is sent twice, and neighbours that fail are not replaced.
+        // There is no retransmission, and failed neighbours are not replaced.
         let failures = [Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart];
         Promises::default()
             .model("convergence of message", Hazards::ASYNCHRONOUS.without(&failures))

@@ -5,10 +5,10 @@ use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-/// How often links are drawn again because two of them join the same servers.
+/// The maximum number of attempts to draw links that duplicate no existing link.
 const TRIES: u32 = 200;
 
-/// Each server's neighbours: a ring, then random rings, and random pairs for a last odd link. The same for the same numbers.
+/// Returns each server's neighbours: a ring, then random rings, and random pairs if `links` is odd. Deterministic.
 pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
     let mut neighbours = vec![Set::default(); usize::from(servers)];
     let links = links.min(servers.saturating_sub(1));
@@ -21,7 +21,7 @@ pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
             let pairs = if links - number == 1 { in_pairs(&order) } else { in_a_ring(&order) };
             let is_new =
                 |(one, other): &(u16, u16)| !neighbours[usize::from(*one)].contains(&NodeId::server(*other));
-            // In a small network there may be no way to avoid it.
+            // Accept duplicate links on the last attempt: in a small network they may be unavoidable.
             if attempt + 1 == TRIES || pairs.iter().all(is_new) {
                 for (one, other) in pairs {
                     neighbours[usize::from(one)].insert(NodeId::server(other));

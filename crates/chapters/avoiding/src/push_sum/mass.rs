@@ -2,37 +2,35 @@
 
 use std::ops::{Add, Sub};
 
-/// The highest value that a node can have, and the lowest below zero.
+/// The largest absolute amount of one `add` operation.
 pub const MOST: i32 = 1_000_000;
-/// So many parts make one.
+/// The fixed-point scale: the representation of 1.
 const PARTS: i64 = 1 << 32;
 
-/// A sum with its weight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Mass {
-    /// In parts of one.
+    /// Fixed-point, scaled by `PARTS`.
     sum: i64,
-    /// In parts of one.
+    /// Fixed-point, scaled by `PARTS`.
     weight: i64,
 }
 
 impl Mass {
-    /// A value as it is at first.
     pub fn new(value: i32, has_weight: bool) -> Mass {
         Mass { sum: i64::from(value) * PARTS, weight: if has_weight { PARTS } else { 0 } }
     }
 
-    /// Half of it. The rest is more by one part where it cannot be halved.
+    /// Rounds towards zero.
     pub fn half(self) -> Mass {
         Mass { sum: self.sum / 2, weight: self.weight / 2 }
     }
 
-    /// The weight, as a whole number that is halved in each round.
+    /// Returns the raw fixed-point weight.
     pub fn weight(self) -> u64 {
         self.weight.unsigned_abs()
     }
 
-    /// The sum over the weight. `None`: it has no weight yet.
+    /// Returns the sum divided by the weight, or `None` if the weight is zero.
     pub fn estimate(self) -> Option<f64> {
         (self.weight > 0).then(|| self.sum as f64 / self.weight as f64)
     }
@@ -50,7 +48,7 @@ impl Mass {
     }
 }
 
-/// With two decimals, without zeros at the end.
+/// Formats with at most two decimals and no trailing zeros.
 fn short(number: f64) -> String {
     let text = format!("{number:.2}");
     let text = text.trim_end_matches('0').trim_end_matches('.');

@@ -1,19 +1,19 @@
-//! Push-Sum: all nodes learn the average of their values, or the sum, without anybody who collects them (Kempe, Dobra and
-//! Gehrke, *Gossip-Based Computation of Aggregate Information*, FOCS 2003, §2).
+//! Push-Sum: all nodes learn the average or the sum of their values, without a coordinator (Kempe, Dobra and Gehrke,
+//! *Gossip-Based Computation of Aggregate Information*, FOCS 2003, §2).
 //!
-//! Each node has a **sum**, which is its own value at first, and a **weight** of 1. In each round it gives half of both to a node
-//! that it picks at random, and keeps the other half. Sum and weight are only moved, so that all of them together stay what they
-//! were. The sum over the weight comes closer to the average everywhere, exponentially fast. If only A begins with a weight, it
-//! comes closer to the sum of all values instead.
+//! Each node starts with its own value as its **sum**, and a **weight** of 1. In each round it sends half of both to a
+//! random node. The totals are conserved, and each node's ratio of sum to weight converges exponentially to the
+//! average. If only A starts with a weight, the ratio converges to the sum of all values.
 //!
-//! What a lost message carries is gone for good, and all answers are a little wrong from then on. With `running_sums` a message
-//! says how much its sender has given to that node *in all*. So the next message makes up for a lost one, and a copy does no harm
-//! (Hadjicostis, Vaidya and Domínguez-García, *Robust Distributed Average Consensus via Exchange of Running Sums*, 2016).
+//! A lost message destroys its share, which skews all later estimates. With `running_sums`, a message carries the total
+//! that its sender has ever sent to that node. The next message then makes up for a lost one, and duplicates are
+//! harmless (Hadjicostis, Vaidya and Domínguez-García, *Robust Distributed Average Consensus via Exchange of Running
+//! Sums*, 2016).
 //!
-//! The minimum and the maximum need no weights: a node sends the most extreme value that it knows, and keeps it too. Lost messages and
-//! copies do no harm then, but a value that has spread stays when its node's value changes.
+//! The minimum and the maximum need no weights: a node sends the most extreme value that it knows. Loss and duplicates
+//! are harmless, but a value that has spread cannot be retracted.
 //!
-//! Sums and weights are whole numbers here: halves are rounded, and the sender keeps the rest. So nothing is lost by rounding.
+//! Sums and weights are fixed-point numbers. The sender keeps the remainder of each halving, so rounding loses nothing.
 
 pub mod mass;
 
@@ -35,7 +35,6 @@ use serde::{Deserialize, Serialize};
 
 pub use self::mass::Mass;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct PushSum {
     params: Params,
@@ -52,50 +51,42 @@ params! {
     }
 }
 
-/// What nodes want to know of their values.
+/// The aggregate to compute.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Wanted {
-    /// Their average.
     #[default]
     Average,
-    /// Their sum.
     Sum,
-    /// The lowest.
     Minimum,
-    /// The highest.
     Maximum,
 }
 
-/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Take this.
     Share(Mass),
-    /// I have given you this in all, in so many messages.
+    /// With `running_sums`: the number of messages and the total mass sent to the receiver so far.
     Total(u32, Mass),
-    /// A client changes a node's value by so much.
+    /// A client adds this amount to the node's value.
     Change(i32),
-    /// The lowest or highest value that I know, with a weight of 1.
+    /// The lowest or highest value that the sender knows, with a weight of 1.
     Extreme(Mass),
 }
 
-/// What a node has on its disk, so that a crash loses nothing.
+/// A node's state. All of it is durable, so that a crash loses no mass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Node {
-    /// Whether it has its first value.
     has_begun: bool,
-    /// Its own value, with its first weight.
+    /// The node's own input value, with its initial weight.
     value: Mass,
-    /// What it has.
     pub mass: Mass,
-    /// With `running_sums`: what it has given to each other node, and in how many messages.
+    /// With `running_sums`: the message count and total mass sent to each peer.
     given: Map<NodeId, (u32, Mass)>,
-    /// What it has got from each.
+    /// With `running_sums`: the latest message count and total mass received from each peer.
     taken: Map<NodeId, (u32, Mass)>,
 }
 
-/// What clients ask for: that a node's value changes by so much.
+/// Adds an amount to a node's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Op(pub i32);
 
@@ -118,7 +109,7 @@ impl fmt::Display for Op {
 }
 
 impl PushSum {
-    /// The lower or the higher of two values, where a minimum or a maximum is wanted.
+    /// Returns the minimum or maximum of the two, or `None` when computing an average or a sum.
     fn extreme(&self, one: Mass, other: Mass) -> Option<Mass> {
         match self.params.wanted {
             Wanted::Average | Wanted::Sum => None,
@@ -155,7 +146,7 @@ impl Protocol for PushSum {
     type State = ();
     type Stable = Node;
     type Msg = Msg;
-    /// A round begins.
+    /// Fires at the start of each round.
     type Timer = ();
     type Op = Op;
     type Ret = &'static str;
@@ -302,7 +293,7 @@ impl Protocol for PushSum {
     }
 
     fn promises(&self) -> Promises {
-        // A copy of a message doubles its weight, unless messages carry running sums.
+        // A duplicated message counts its weight twice, unless messages carry running sums.
         let copies: &[Hazard] = if self.params.running_sums { &[] } else { &[Hazard::Duplicate] };
         Promises::invariants(hunted::NO_RESTART.without(copies)).option(&["running_sums=true"]).option(&[
             "wanted=sum",
@@ -312,8 +303,8 @@ impl Protocol for PushSum {
     }
 }
 
-/// An invariant: all weights together are never more than at the beginning. Copies of messages violate it, and so does a node that
-/// loses its disk; with `running_sums` copies do no harm.
+/// Checks that the total weight never exceeds its initial value. A lost disk violates this, and so does a duplicated
+/// message without `running_sums`.
 #[derive(Clone, Default)]
 struct NothingFromNothing {
     weights: Map<NodeId, (u64, EventId)>,
@@ -327,7 +318,7 @@ impl Monitor<PushSum> for NothingFromNothing {
     fn observe(&mut self, seen: Seen<'_, PushSum>, report: &mut Report<'_>) {
         let weight = seen.stable.mass.weight();
         let before = self.weights.insert(seen.event.node, (weight, seen.event));
-        // Only a node that gets something can bring the whole above what it was.
+        // The total can only have grown if this node's weight has grown.
         if before.is_none_or(|(before, _)| before >= weight) {
             return;
         }

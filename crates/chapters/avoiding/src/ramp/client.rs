@@ -15,40 +15,37 @@ use super::{
     VersionQuery, home,
 };
 
-/// How often a client asks in vain before it gives up. It never gives up a transaction that it has begun to commit.
+/// The number of timeouts in one phase before a client aborts. The commit phase retries for ever.
 const TRIES: u16 = 5;
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
-    /// Later than all stamps that it has seen or given.
+    /// The highest timestamp that this client has read or assigned.
     clock: u64,
     phase: Phase,
-    /// How many requests this transaction has sent.
     requests: u16,
-    /// Requests without an answer.
+    /// The requests in flight, by request number.
     waits: Map<u16, (Key, ItemRequest)>,
-    /// How often it has asked in vain.
+    /// The number of timeouts in the current phase.
     tries: u16,
-    /// The stamps of a first round of RAMP-Small.
+    /// The timestamps returned by RAMP-Small's first round.
     stamps: Vec<Stamp>,
-    /// What the transaction under way has read so far.
+    /// The versions that the current transaction has read so far.
     read: Map<Key, Option<Version>>,
-    /// The result of its last complete read, with an entry for each item that it was asked to read.
+    /// The result of the last completed read phase, with an entry for every requested key.
     pub(super) result: Map<Key, Option<Version>>,
-    /// The stamp of its last transaction, if that writes, and what it writes.
+    /// The timestamp and writes of the latest transaction, set when its prepare phase starts.
     pub(super) written: Option<(Stamp, Vec<(Key, EcoString)>)>,
 }
 
-/// What a transaction is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Phase {
     #[default]
     Idle,
     /// The first round of a read.
     First,
-    /// The second round.
+    /// The second round of a read.
     Second,
     Prepare,
     Commit,
@@ -93,8 +90,8 @@ impl Client {
         }
     }
 
-    /// The item of a request that is answered for the first time. Each transaction numbers its requests from 1, so a late answer
-    /// to an earlier transaction can have the number of an open request.
+    /// Closes a request and returns its key, or `None` for a duplicate or stale reply. The call ID must match too,
+    /// because each transaction numbers its requests from 1.
     fn answered(&mut self, (id, number): Request, params: &Params) -> Option<Key> {
         if self.calls.current().is_some_and(|call| call.id == id) {
             return self.waits.remove(&number).map(|(key, _)| key);
@@ -105,7 +102,6 @@ impl Client {
         None
     }
 
-    /// Takes what an answer says of an item.
     fn take(&mut self, key: Key, answer: &Answer) {
         match answer {
             Answer::Done => {}
@@ -114,7 +110,7 @@ impl Client {
                 self.clock = self.clock.max(version.stamp.0);
                 self.read.insert(key, Some(version.clone()));
             }
-            // No server has it. Where the first round has found another version, that one must do.
+            // The server has no such version. Keep the result of the first round, if any.
             Answer::Found(None) => {
                 self.read.get_or_insert(key, None);
             }
@@ -137,7 +133,6 @@ impl Client {
         self.ask(Phase::First, all, params, ctx);
     }
 
-    /// Sends a request for each item, at the same time.
     fn ask(&mut self, phase: Phase, all: Vec<(Key, ItemRequest)>, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         (self.phase, self.tries) = (phase, 0);
@@ -149,7 +144,7 @@ impl Client {
         ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
-    /// Some server is silent.
+    /// Resends the requests in flight, or aborts after `TRIES` timeouts.
     fn ask_again(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         self.tries += 1;
@@ -165,7 +160,6 @@ impl Client {
         ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
-    /// All servers have answered.
     fn next_phase(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         match self.phase {
             Phase::Idle => {}
@@ -176,7 +170,7 @@ impl Client {
         }
     }
 
-    /// Fetches what the first round has missed.
+    /// Fetches the versions that the first round missed.
     fn second_round(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let missed: Vec<(Key, ItemRequest)> = match params.algorithm {
             _ if params.variant == Variant::OneRound => Vec::new(),
@@ -205,7 +199,8 @@ impl Client {
         self.ask(Phase::Second, missed, params, ctx);
     }
 
-    /// The items of which it has read a version older than one that another item names.
+    /// Returns the keys to fetch again, each with the required timestamp: those that another version's metadata shows
+    /// to be stale.
     fn missed(&self) -> Map<Key, Stamp> {
         let mut missed: Map<Key, Stamp> = Map::new();
         for version in self.read.values().flatten() {
@@ -221,7 +216,8 @@ impl Client {
         missed
     }
 
-    /// The first round of a write: every server gets its version, and shows it to nobody.
+    /// Ends the read phase and starts the first round of the write, which stores the versions without making them
+    /// visible.
     fn prepare(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some(call) = self.calls.current() else { return };
         let found = |key: &Key| (key.clone(), self.read.get(key).cloned().flatten());
@@ -230,7 +226,7 @@ impl Client {
         if writes.is_empty() {
             return self.done(params, ctx);
         }
-        // Its clock only makes a later write look later. What readers see of one transaction does not depend on it.
+        // The wall clock only helps later writes to win. Read atomicity does not depend on it.
         self.clock = (self.clock + 1).max(u64::try_from(ctx.now()).unwrap_or(0));
         let stamp = (self.clock, call.id);
         self.written = Some((stamp, writes.clone()));
@@ -243,7 +239,7 @@ impl Client {
         self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect_vec(), params, ctx);
     }
 
-    /// The second round: all versions are there, so they may be shown.
+    /// The second round of the write: makes the prepared versions visible.
     fn commit(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some((stamp, writes)) = self.written.clone().filter(|_| params.variant != Variant::CommitAtOnce)
         else {
@@ -277,7 +273,6 @@ impl Client {
         self.start_next(params, ctx);
     }
 
-    /// Its memory for the inspector.
     pub(super) fn view(&self) -> View {
         let call = self.calls.current().map(|call| &call.op).text_or("none");
         let phase = match self.phase {

@@ -1,4 +1,4 @@
-//! Nodes and messages in words.
+//! Display text for nodes and messages.
 
 use lightcone_sim::protocol::{MsgView, Status, Weight};
 

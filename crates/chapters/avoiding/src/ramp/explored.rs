@@ -11,10 +11,10 @@ use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 
 /// Read atomic isolation (§3.1): a transaction that reads one write of another reads nothing older than its other writes.
 const ATOMIC_READS: &str = "atomic reads";
-/// Somebody reads two new values.
 const READ: &str = "a client reads two items of one transaction";
 
-/// Whether a transaction has written an item: its client knows, and a reader concludes that it has not.
+/// A claim about whether transaction `stamp` wrote `key`. The writer claims `true`, and a reader that got an older
+/// version claims `false`. Conflicting claims mean a fractured read.
 fn wrote(stamp: Stamp, key: &Key, is: bool, text: String) -> Milestone {
     Milestone { property: ATOMIC_READS, about: digest((stamp, key)), is: is.into(), text }
 }
@@ -50,7 +50,7 @@ impl Explored for Ramp {
         if found > 1 { vec![READ] } else { Vec::new() }
     }
 
-    // It looks at milestones alone.
+    // The invariant depends only on milestones.
     fn looks_alike(&self, _: &Local<Ramp>, _: &Local<Ramp>) -> bool {
         true
     }

@@ -1,30 +1,27 @@
-//! RAMP transactions: a transaction that reads several items sees all of another transaction's writes, or none of them, and
-//! nobody waits for anybody (Bailis, Fekete, Ghodsi, Hellerstein and Stoica, *Scalable Atomic Visibility with RAMP
-//! Transactions*, SIGMOD 2014).
+//! RAMP transactions: a reader sees all of another transaction's writes or none, without blocking (Bailis, Fekete,
+//! Ghodsi, Hellerstein and Stoica, *Scalable Atomic Visibility with RAMP Transactions*, SIGMOD 2014).
 //!
-//! Each item is on one server. Servers do not talk to each other, and they never lock anything.
+//! Each item is on one server. Servers do not talk to each other and take no locks.
 //!
-//! - **Writing** takes two rounds (Algorithm 1, `PUT_ALL`). First all versions are *prepared*: they are on their servers, but no
-//!   reader sees them yet. Then they are *committed*, one server after another.
-//! - **Reading** (`GET_ALL`) may come between two commits. The reader notices, and fetches what it misses in a second round. That
-//!   is there, since all was prepared before anything was committed.
+//! - **Writing** takes two rounds (Algorithm 1, `PUT_ALL`). First all versions are *prepared*: stored, but not yet
+//!   visible. Then they are *committed* on each server.
+//! - **Reading** (`GET_ALL`) may see only some of these commits. The reader then fetches the missing versions in a
+//!   second round. They exist, because all were prepared before any was committed.
 //!
-//! Two algorithms differ in how a reader notices:
+//! There are two algorithms:
 //!
-//! | `algorithm` | a version names | a read takes |
-//! |---|---|---|
-//! | `fast` (§4.1) | the other items of its transaction | one round, or two if something was missed |
-//! | `small` (§4.2) | only its time stamp | always two rounds |
+//! - `fast` (§4.1): a version lists the other keys of its transaction. A read needs a second round only if it missed a
+//!   version.
+//! - `small` (§4.2): a version has only a timestamp. A read always takes two rounds.
 //!
-//! This is *read atomic* isolation. It does not prevent lost updates: two transactions can read the same value and both replace
-//! it (§3.3).
+//! This is *read atomic* isolation. It does not prevent lost updates (§3.3).
 //!
-//! Left out are the Bloom filters of RAMP-Hybrid (§4.3), the removal of old versions, and the protocol that ends a transaction
-//! whose client has stopped for ever. Until then its writes can stay invisible, but nobody sees a part of them.
+//! Not implemented: RAMP-Hybrid's Bloom filters (§4.3), garbage collection of old versions, and the termination
+//! protocol for failed clients. A failed client's writes can stay invisible, but are never seen in part.
 //!
 //! - [`client`]: `GET_ALL` and `PUT_ALL`;
 //! - [`server`]: `PREPARE`, `COMMIT` and `GET`;
-//! - [`explored`]: atomic reads, and a small system in which all schedules are searched.
+//! - [`explored`]: read atomicity, and a small configuration for exhaustive search.
 
 pub mod client;
 mod describe;
@@ -54,7 +51,6 @@ use self::server::Disk;
 #[doc(hidden)]
 pub use crate::compat::ramp::*;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Ramp {
     params: Params,
@@ -70,100 +66,87 @@ params! {
     }
 }
 
-/// How readers notice what they miss.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
     /// RAMP-Fast: a version names the other items of its transaction.
     #[default]
     Fast,
-    /// RAMP-Small: a version has a time stamp, and readers ask for all stamps that they have seen.
+    /// RAMP-Small: a version has only a timestamp. A reader's second round sends all timestamps from its first.
     Small,
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
         /// As in the paper.
         Correct,
-        /// A reader takes what it finds, without a second round.
+        /// A reader skips the second round.
         OneRound,
-        /// A server shows a version as soon as it has it, without a second round of the writer.
+        /// A server makes a version visible on prepare, without waiting for the commit.
         CommitAtOnce,
         /// A late answer to an earlier transaction closes the open request that has the same number.
         LateAnswerCounts,
     }
 }
 
-/// A transaction's time stamp: later than what its client has seen, and no other transaction's.
+/// A transaction's timestamp: unique, and later than any that its client has seen.
 pub type Stamp = (u64, OpId);
 
-/// A version of an item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Version {
-    /// Its transaction.
     pub stamp: Stamp,
-    /// Its value.
     pub value: EcoString,
-    /// The other items of its transaction. RAMP-Small does without.
+    /// The other keys that the transaction wrote. Empty in RAMP-Small.
     pub beside: Vec<Key>,
 }
 
-/// Which version of an item a reader wants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum VersionQuery {
-    /// The latest that is committed.
+    /// The latest committed version.
     Latest,
-    /// Only the stamp of that one.
+    /// Only the timestamp of the latest committed version.
     Stamp,
-    /// This one, committed or not.
+    /// The version with this timestamp, committed or not.
     Exactly(Stamp),
-    /// The latest with one of these stamps, committed or not.
+    /// The latest version with one of these timestamps, committed or not.
     OneOf(Vec<Stamp>),
 }
 
-/// A client's request: its call, and which request of that call.
+/// Identifies a request by its call and its sequence number within the call.
 pub type Request = (OpId, u16);
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client wants something done with an item.
     Ask(Request, Key, ItemRequest),
-    /// The server's answer.
     Answer(Request, Answer),
 }
 
-/// What a client wants done with an item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ItemRequest {
-    /// Keep this, and do not show it yet.
+    /// Stores a version without making it visible.
     Prepare(Version),
-    /// Show it.
+    /// Makes the prepared version with this timestamp visible.
     Commit(Stamp),
-    /// What do you have?
     Get(VersionQuery),
 }
 
-/// What a server answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// It is prepared, or committed.
+    /// Acknowledges `Prepare` or `Commit`.
     Done,
-    /// This is the version that was wanted.
+    /// The requested version, if the server has one.
     Found(Option<Version>),
-    /// This is its stamp.
+    /// The timestamp of the latest committed version, if any.
     Stamped(Option<Stamp>),
 }
 
-/// What a client is asked for: a transaction that first reads and then writes.
+/// A transaction: all its reads, followed by all its writes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    /// What it reads.
     pub reads: Vec<Key>,
-    /// What it writes.
     pub writes: Vec<(Key, EcoString)>,
-    /// As it was written.
+    /// The original operation, kept for display.
     text: language::Op,
 }
 
@@ -195,7 +178,7 @@ impl FromStr for Op {
 }
 
 impl Op {
-    /// Whether it is written as `get x` or `put x 1`.
+    /// Whether the operation was written as `get x` or `put x 1` instead of `txn …`.
     pub fn is_single(&self) -> bool {
         self.text.is_single
     }
@@ -207,23 +190,19 @@ impl fmt::Display for Op {
     }
 }
 
-/// A node's memory. Servers remember nothing that is not on their disks.
+/// A node's volatile state. Servers keep everything on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Server,
-    /// A client.
     Client(Box<Client>),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client has no answer.
     Resend,
 }
 
-/// The server that has an item.
+/// Returns the server that stores `key`.
 pub fn home(key: &Key, servers: usize) -> NodeId {
     let place = key.to_string().bytes().map(usize::from).sum::<usize>();
     NodeId::server((place % servers.max(1)) as u16)
@@ -330,7 +309,7 @@ impl Protocol for Ramp {
     }
 }
 
-/// B hears late that y is committed, and c2 reads before that.
+/// The commit of y at B is delayed, and c2 reads x and y in the meantime.
 fn between() -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(500), ..Ramp::scenario(None) };
     scenario.workload.ops.clear();

@@ -1,4 +1,4 @@
-//! A server: keeps versions, and knows which one of each item is the latest that was committed (Algorithm 1, lines 1 to 13).
+//! The server stores all versions and tracks each item's latest commit (Algorithm 1, lines 1 to 13).
 
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::txn::items::Key;
@@ -9,17 +9,16 @@ use lightcone_sim::sorted::Map;
 
 use super::{Answer, ItemRequest, Msg, Params, Ramp, Stamp, Variant, Version, VersionQuery};
 
-/// What is on a server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Every version that it was ever given.
+    /// All prepared and committed versions. They are never removed.
     versions: TreeMap<(Key, Stamp), Version>,
-    /// `latestCommit`: what readers see of each item.
+    /// The paper's `latestCommit`: each item's highest committed timestamp.
     latest: Map<Key, Stamp>,
 }
 
 impl Disk {
-    /// `GET`: the version that a reader wants.
+    /// The paper's `GET`.
     fn get(&self, key: &Key, wanted: &VersionQuery) -> Option<&Version> {
         let version = |stamp: &Stamp| self.versions.get(&(key.clone(), *stamp));
         match wanted {
@@ -37,7 +36,7 @@ impl Disk {
         }
     }
 
-    /// The versions that readers see or will see, as `x=1`, and whether each is committed.
+    /// Returns each item's latest committed version and any newer prepared ones, as `("x=1", is_committed)`.
     fn current(&self) -> impl Iterator<Item = (String, bool)> {
         self.versions.iter().filter_map(|((key, stamp), version)| {
             let latest = self.latest.get(key);
@@ -45,14 +44,12 @@ impl Disk {
         })
     }
 
-    /// What it has, for the inspector.
     pub(super) fn view(&self) -> View {
         self.current().fold(View::default(), |view, (text, is_committed)| {
             view.durable(if is_committed { "committed" } else { "prepared" }, text)
         })
     }
 
-    /// The same as a picture.
     pub(super) fn picture(&self) -> Picture {
         let item = |(text, is_committed)| {
             Item::new(text).standing(if is_committed { Standing::Firm } else { Standing::Tentative })

@@ -1,4 +1,4 @@
-//! Members and messages for a reader.
+//! Pictures of members, and display text for messages.
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -8,7 +8,8 @@ use lightcone_sim::protocol::MsgView;
 use super::members::{Health, MemberUpdate, Members};
 use super::{Kind, Msg};
 
-/// Whom a member suspects or holds for dead, and how long its first suspect has left. `timer` names a suspicion's timer.
+/// Draws the suspected and dead members, and the first suspect's countdown. `timer` returns the name of a suspect's
+/// timer.
 pub(super) fn pictures(me: NodeId, members: &Members, timer: impl Fn(NodeId) -> String) -> Vec<Picture> {
     let with = |health: Health, standing| {
         let item = move |member| Item::new(member).version(health).standing(standing);
@@ -37,7 +38,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine: is_quiet }
 }
 
-/// `C suspected`
+/// Returns a label such as `C suspected`.
 fn news((member, standing): &MemberUpdate) -> String {
     match standing.health {
         Health::Alive => format!("{member} alive"),

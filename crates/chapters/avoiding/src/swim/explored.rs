@@ -1,7 +1,7 @@
-//! Failure detector invariants, and a small system in which all schedules are searched.
+//! The failure detector's invariant, and a small configuration for exhaustive search.
 //!
-//! SWIM finds every crash. It avoids declaring a live member dead only where messages arrive in time: its small system is
-//! synchronous.
+//! SWIM detects every crash, but avoids false positives only if messages arrive in time. The search is therefore
+//! synchronous by default.
 
 use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
@@ -13,7 +13,6 @@ use super::{Params, Swim, Variant};
 
 /// A member declared dead is down, or has rejoined since.
 const ACCURACY: &str = "no living member is declared dead";
-/// A crash was noticed.
 const NOTICED: &str = "a member is declared dead";
 
 impl Explored for Swim {

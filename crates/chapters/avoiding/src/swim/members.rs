@@ -9,39 +9,34 @@ use lightcone_sim::sorted::{Map, sort};
 #[doc(hidden)]
 pub use crate::compat::swim_members::*;
 
-/// At most so many news travel with one message.
+/// The maximum number of queued updates piggybacked on one message.
 const NEWS_A_MESSAGE: usize = 6;
 
-/// How a member fares, as far as another one knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Health {
-    /// It answers.
     Alive,
-    /// It has not answered, but may yet refute this.
+    /// The member missed a ping, but can still refute the suspicion.
     Suspect,
-    /// It has failed.
     Dead,
 }
 
-/// What is known of one member.
+/// An entry of the membership list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Standing {
-    /// How often the member has joined: one that comes back after its death joins as another member.
+    /// Raised each time that the member rejoins, so that an earlier death does not apply to it.
     pub life: u32,
-    /// How often it has refuted a suspicion in this life. Only the member itself raises this number.
+    /// Raised to refute a suspicion, and only by the member itself. Starts at 0 in each life.
     pub incarnation: u32,
-    /// How it fares.
     pub health: Health,
 }
 
 impl Standing {
-    /// A member that has joined so many times before.
     pub fn joined(life: u32) -> Standing {
         Standing { life, incarnation: 0, health: Health::Alive }
     }
 
-    /// Whether this replaces what was known (§4.2). A death is final for its life. Of two other news, the later incarnation
-    /// counts; in the same one, a suspicion counts more than a sign of life.
+    /// Whether `self` takes precedence over `known` (§4.2). The later life wins. Within a life, death is final;
+    /// otherwise the higher incarnation wins, and on a tie `Suspect` beats `Alive`.
     pub fn replaces(self, known: Standing) -> bool {
         let rank = |standing: Standing| {
             let Standing { life, incarnation, health } = standing;
@@ -52,30 +47,27 @@ impl Standing {
     }
 }
 
-/// One piece of news: a member and how it fares.
 pub type MemberUpdate = (NodeId, Standing);
 
-/// What a server knows of all members, itself included.
+/// One member's membership list, including itself.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
     known: Map<NodeId, Standing>,
-    /// Updates still to spread, and how many members each has been sent to.
+    /// The members whose latest update is still being spread, and how many times it has been sent.
     untold: Map<NodeId, u32>,
 }
 
 impl Members {
-    /// All have joined, and nothing has happened yet.
     pub fn new(all: impl Iterator<Item = NodeId>) -> Members {
         let known = all.map(|member| (member, Standing::joined(0))).collect();
         Members { known, untold: Map::new() }
     }
 
-    /// What is known of a member.
     pub fn of(&self, member: NodeId) -> Standing {
         self.known.get(&member).copied().unwrap_or(Standing::joined(0))
     }
 
-    /// Takes note of something that is to spread, if it replaces what was known. Says whether it does.
+    /// Applies an update and queues it for dissemination. Returns false, and does nothing, if the update is stale.
     pub fn learn(&mut self, (member, standing): MemberUpdate) -> bool {
         let is_news = standing.replaces(self.of(member));
         if is_news {
@@ -85,27 +77,27 @@ impl Members {
         is_news
     }
 
-    /// What a member says of itself is always news.
+    /// Sets this member's own standing and queues it for dissemination, regardless of precedence.
     pub fn say(&mut self, me: NodeId, standing: Standing) {
         self.known.insert(me, standing);
         self.untold.insert(me, 0);
     }
 
-    /// The members of this health, without one.
+    /// Returns the members with the given health, excluding `but`.
     pub fn with(&self, health: Health, but: NodeId) -> Vec<NodeId> {
         let found = self.known.iter().filter(|(member, known)| **member != but && known.health == health);
         found.map(|(member, _)| *member).collect_vec()
     }
 
-    /// The members that count, without one: the dead do not.
+    /// Returns the alive and suspected members, excluding `but`.
     pub fn living(&self, but: NodeId) -> Vec<NodeId> {
         let found =
             self.known.iter().filter(|(member, known)| **member != but && known.health != Health::Dead);
         found.map(|(member, _)| *member).collect_vec()
     }
 
-    /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. A member
-    /// marked suspected or dead is notified too, since only it can refute that.
+    /// Returns the updates to piggyback on a message to `to`: least sent first, each at most `times` times. If `to` is
+    /// suspected or dead, its own entry is always included, so that it can refute.
     pub fn take_news(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
         let mut next = self.untold.iter().map(|(member, told)| (*told, *member)).collect_vec();
         sort(&mut next);

@@ -1,18 +1,17 @@
 //! SWIM: failure detection and membership for large groups (Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent
 //! Infection-style Process Group Membership Protocol*, DSN 2002).
 //!
-//! In each protocol period a member **pings** one other. If no answer comes, it asks a few others to ping that one
-//! (**ping-req**), since the fault may lie between the two alone. If none of them hears anything either, the member is
-//! **suspected** (§4.2). It can refute that with a higher **incarnation** number. If it does not, it is declared dead. News of
-//! all this travels on the pings and answers themselves (§4.1), so a member sends the same number of messages however many
-//! members there are.
+//! In each protocol period a member **pings** one other. If no ack arrives, it asks a few helpers to ping the target
+//! (**ping-req**), since only the direct link may be faulty. If that fails too, the target is **suspected** (§4.2).
+//! Unless the target refutes the suspicion with a higher **incarnation** number, it is declared dead. Membership
+//! updates are piggybacked on pings and acks (§4.1), so each member's load does not grow with the group.
 //!
-//! Members are pinged in a random order that goes round all of them (§4.3); with `round_robin=false` each is drawn anew (§3.1).
+//! Targets are chosen round-robin in a shuffled order (§4.3), or independently at random with `round_robin=false`
+//! (§3.1).
 //!
-//! The paper leaves open how a member comes back. Here it joins again, as another member: the number of its life is on
-//! disk. So that the two sides of a healed cut find each other, every fifth ping goes to a member that is held for dead, as
-//! in HashiCorp's Serf. A member marked suspected or dead learns so from the first message it receives, as in Lifeguard
-//! (Dadgar, Phillips and Currey, 2018).
+//! The paper leaves rejoining open. Here a member rejoins with a higher *life* number, which it keeps on disk. To heal
+//! partitions, a member also pings a dead member about every fifth ping, as in HashiCorp's Serf. Every message to a
+//! suspected or dead member tells it of that status, as in Lifeguard (Dadgar, Phillips and Currey, 2018).
 
 mod describe;
 mod explored;
@@ -35,18 +34,17 @@ use lightcone_sim::time::Ns;
 use self::members::{Health, MemberUpdate, Members, Standing};
 use crate::names;
 
-/// Every so many pings, one more goes to a member that is held for dead.
+/// A period also pings a dead member if the sender's ping count is a multiple of this.
 const TRY_THE_DEAD_EVERY: u32 = 5;
 
-/// How many members there are unless a scenario says otherwise.
 const MEMBERS: u16 = 5;
 
-/// A suspect has as many periods of a second as each piece of news is told, as in the paper's experiments (§5).
+/// Returns the default suspicion timeout: one 1 s period for each time that an update is piggybacked, as in the paper's
+/// experiments (§5).
 fn suspicion(members: u16) -> Ns {
     Ns::s(u64::from(times_told(usize::from(members))))
 }
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Swim {
     params: Params,
@@ -67,75 +65,69 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
         /// As in the paper.
         Correct,
-        /// A suspect that refutes keeps its incarnation number: its sign of life looks older than the suspicion.
+        /// A suspect refutes without raising its incarnation number, so the suspicion still takes precedence.
         SameIncarnation,
-        /// A member that comes back goes on with its old life: for the others, it stays dead.
+        /// A member rejoins without raising its life number, so the others still consider it dead.
         SameLife,
     }
 }
 
-/// What members send one another. News travels along.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Msg {
-    /// What it is for.
     pub kind: Kind,
     /// The ping's number, assigned by its original sender.
     pub number: u32,
-    /// What its sender has learned of late.
+    /// Piggybacked membership updates.
     pub news: Vec<MemberUpdate>,
 }
 
 /// The three messages of the protocol (§3.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
-    /// Are you up?
     Ping,
-    /// Please ping this member for me.
+    /// Asks the receiver to ping this member on the sender's behalf.
     PingReq(NodeId),
-    /// This member is up.
+    /// Confirms that this member is up. A helper may relay it.
     Ack(NodeId),
 }
 
-/// A member's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
     me: NodeId,
     members: Members,
-    /// Who is still to be pinged in this round, the next one last.
+    /// The remaining ping targets of this round, with the next one last.
     round: Vec<NodeId>,
-    /// How many pings it has sent, those for others included.
+    /// The number of pings sent, including those on behalf of others.
     pings: u32,
-    /// Its own ping of this period, until the answer comes.
+    /// This period's ping, until it is acknowledged.
     unanswered: Option<Unanswered>,
-    /// Pings for others: by its own number, who asked, and under which number.
+    /// Maps the number of a ping sent for a ping-req to the requester and the requester's ping number.
     favours: Map<u32, (NodeId, u32)>,
 }
 
-/// A ping that has no answer yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Unanswered {
     number: u32,
     to: NodeId,
-    /// What was known of that member then. Silence speaks only against this: who has joined anew or refuted since is alive.
+    /// The target's standing when the ping was sent. If the target has rejoined or refuted since, the missing ack is
+    /// ignored.
     known: Standing,
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A protocol period is over.
     Period,
-    /// The ping of this period has no answer yet.
+    /// The direct ping of this period has timed out.
     NoAnswer,
     /// This suspect has not refuted in time.
     Suspicion(NodeId),
 }
 
-/// Members need no clients.
+/// An uninhabited type: SWIM has no client operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Nothing {}
 
@@ -179,7 +171,7 @@ impl Swim {
         }
     }
 
-    /// Whom to ping next: the next of the round (§4.3), or anybody.
+    /// Picks the next ping target, round-robin (§4.3) or at random.
     fn next_target(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) -> Option<NodeId> {
         let living = member.members.living(member.me);
         if !self.params.round_robin {
@@ -204,7 +196,7 @@ impl Swim {
         ctx.send(to, Msg { kind, number, news });
     }
 
-    /// No answer to the direct ping: the fault may lie between the two, so others are asked.
+    /// Sends ping-reqs after the direct ping times out, since only the direct link may be faulty.
     fn on_no_answer(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
         let Some(Unanswered { number, to: silent, .. }) = member.unanswered else { return };
         let others =
@@ -241,7 +233,7 @@ impl Swim {
 
 /// Suspicion, refutation and death (§4.2).
 impl Swim {
-    /// Neither the member nor its helpers had an answer.
+    /// Suspects the target of a ping that got no ack, directly or through helpers.
     fn suspect(&self, member: &mut Member, ping: Unanswered, ctx: &mut Ctx<'_, Swim>) {
         let Unanswered { to: silent, known, .. } = ping;
         if known.health != Health::Alive || member.members.of(silent) != known {
@@ -255,7 +247,6 @@ impl Swim {
         self.hear(member, (silent, Standing { health, ..known }), ctx);
     }
 
-    /// The suspect has not refuted in time.
     fn on_suspicion(&self, member: &mut Member, suspect: NodeId, ctx: &mut Ctx<'_, Swim>) {
         let known = member.members.of(suspect);
         if known.health == Health::Suspect {
@@ -266,7 +257,7 @@ impl Swim {
         }
     }
 
-    /// News, of another member or of this one.
+    /// Applies a membership update, and starts or cancels the suspicion timer.
     fn hear(&self, member: &mut Member, news: MemberUpdate, ctx: &mut Ctx<'_, Swim>) {
         let (about, standing) = news;
         if about == member.me {
@@ -283,14 +274,14 @@ impl Swim {
         }
     }
 
-    /// The others believe something about this member that is wrong.
+    /// Handles an update about this member: refutes a suspicion, or rejoins if declared dead.
     fn answer_for_myself(&self, member: &mut Member, said: Standing, ctx: &mut Ctx<'_, Swim>) {
         let (me, mine) = (member.me, member.members.of(member.me));
         if said.health == Health::Alive {
             return;
         }
         if mine.replaces(said) {
-            // Its own news has not reached everybody, so it is told again.
+            // The update is stale, so spread the current standing again.
             member.members.say(me, mine);
         } else if said.health == Health::Dead {
             if self.params.variant != Variant::SameLife {
@@ -309,20 +300,18 @@ impl Swim {
         }
     }
 
-    /// Joins, with news of it for all.
     fn join(&self, member: &mut Member, life: u32, ctx: &mut Ctx<'_, Swim>) {
         ctx.persist(|disk| *disk = Some(life));
         member.members.say(member.me, Standing::joined(life));
     }
 }
 
-/// How often each piece of news is told: λ log n times (§4.1). The paper's experiments take 3⌈log(n + 1)⌉ (§5), here to base 2.
-/// With fewer, a refutation sometimes misses a member, which then declares the suspect dead.
+/// Returns the number of times that an update is piggybacked: λ log n (§4.1). The paper's experiments take 3⌈log(n +
+/// 1)⌉ (§5), here to base 2. With fewer, a refutation sometimes misses a member, which then declares the suspect dead.
 fn times_told(members: usize) -> u32 {
     3 * (members.max(1).ilog2() + 1)
 }
 
-/// The nodes in a random order.
 fn shuffled(mut nodes: Vec<NodeId>, ctx: &mut Ctx<'_, Swim>) -> Vec<NodeId> {
     for last in (1..nodes.len()).rev() {
         nodes.swap(last, ctx.pick(last as u64 + 1) as usize);
@@ -333,7 +322,7 @@ fn shuffled(mut nodes: Vec<NodeId>, ctx: &mut Ctx<'_, Swim>) -> Vec<NodeId> {
 impl Protocol for Swim {
     type Params = Params;
     type State = Member;
-    /// How often the member has joined before; `None`: it has never started.
+    /// The member's life number, or `None` before its first boot.
     type Stable = Option<u32>;
     type Msg = Msg;
     type Timer = Timer;
@@ -383,7 +372,7 @@ impl Protocol for Swim {
             Some(life) if self.params.variant == Variant::SameLife => self.join(&mut member, life, ctx),
             Some(life) => self.join(&mut member, life + 1, ctx),
         }
-        // Members do not start at the same moment.
+        // Stagger the members' periods.
         ctx.set_timer(Timer::Period, Ns(1), self.params.period);
         member
     }
@@ -425,7 +414,7 @@ impl Protocol for Swim {
         describe::message(msg)
     }
 
-    /// As UDP packets: the few bytes of a ping, and some for each piece of news.
+    /// Approximates a UDP packet: a fixed header plus the piggybacked updates.
     fn size(&self, msg: &Msg) -> u32 {
         40 + 10 * msg.news.len() as u32
     }

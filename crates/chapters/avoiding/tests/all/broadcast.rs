@@ -1,4 +1,4 @@
-//! Telling everybody: at once, through all, or along a tree.
+//! Tests of best-effort broadcast, reliable broadcast and Plumtree.
 
 use lightcone_avoiding::broadcast::Broadcast;
 use lightcone_avoiding::plumtree::Plumtree;
@@ -12,7 +12,6 @@ fn say(ms: u64, text: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: text.to_owned(), node: Some(A) })
 }
 
-/// Which servers that are up have this message at the end.
 fn who_has(story: &Story, text: &str) -> Vec<NodeId> {
     let scenario = story.session().scenario();
     let servers = (0..scenario.nodes).map(NodeId::server);
@@ -58,7 +57,7 @@ fn a_broken_tree_is_mended_by_those_who_have_heard_of_the_message() {
     let story = play::<Plumtree>(Plumtree::scenario(None));
     assert!(!story.labels_of("GRAFT").is_empty());
     assert_eq!((who_has(&story, "three").len(), who_has(&story, "four").len()), (7, 7));
-    // Six for those who are up, and one from each neighbour of B, which nobody takes for dead.
+    // Six messages to the live servers, and up to three to B, whose crash its neighbours do not detect.
     assert!((6..=9).contains(&count(&story, "GOSSIP", "four")));
     let lost = play::<Plumtree>(with(Plumtree::scenario(None), "variant", "no-announcements"));
     assert!(who_has(&lost, "three").len() < 7);

@@ -1,4 +1,4 @@
-//! Conclusions in any order: monotone programs always end with one answer, and others do so with seals or with one server that decides.
+//! CALM tests: monotone programs agree in any order of facts, and the others need coordination.
 
 use lightcone_avoiding::calm::Calm;
 use lightcone_sim::ids::NodeId;
@@ -14,14 +14,13 @@ fn ask(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) })
 }
 
-/// What each server concludes at the end, A first.
 fn concluded(story: &Story, name: &str) -> Vec<String> {
     let scenario = story.session().scenario();
     let servers = (0..scenario.nodes).map(NodeId::server);
     servers.flat_map(|node| story.field(node, scenario.until, name)).collect()
 }
 
-/// Three servers in trouble, and clients who tell them links. Each client ends with a seal.
+/// Three servers under random faults. Two clients submit random links, then seal.
 fn linked(seed: u64, program: &str, coordinate: bool) -> Scenario {
     let usual = Scenario { nodes: 3, ..quiet::<Calm>() };
     let usual = with(with(usual, "program", program), "coordinate", coordinate);

@@ -1,4 +1,4 @@
-//! Tests of replicated data types: what the three forms and the laws of merging promise, and what happens without them.
+//! CRDT tests: convergence in all three forms, the merge laws, and the broken variants.
 
 use lightcone_avoiding::crdt::data::Type;
 use lightcone_avoiding::crdt::replica::Replica;
@@ -19,7 +19,7 @@ const FORMS: [&str; 3] = ["states", "deltas", "operations"];
 
 const TYPING: &[&str] = &["type 0 ab", "type 1 xyz", "type 9 q", "erase 0 1", "erase 1 2"];
 
-/// The types that keep the laws, with operations of each.
+/// The types that obey the merge laws, with sample operations.
 const LAWFUL: [(&str, Type, &[&str]); 10] = [
     ("add-wins", Type::AddWins, &["add x", "add y", "remove x", "remove y"]),
     ("two-phase", Type::TwoPhase, &["add x", "add y", "add z", "remove x"]),
@@ -37,14 +37,12 @@ fn ask(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) })
 }
 
-/// What each replica holds at the end, A first.
 fn values(story: &Story) -> Vec<String> {
     let until = story.session().scenario().until;
     let held = |node| story.field(node, until, "value").into_iter().chain(story.field(node, until, "text"));
     [A, B, C].into_iter().flat_map(held).collect()
 }
 
-/// Two clients of different replicas call these at random.
 fn with_calls(mut scenario: Scenario, seed: u64, ops: &[&str]) -> Scenario {
     let mut dice = Dice::new(seed);
     scenario.script.retain(|entry| !matches!(entry.action, Action::Op { .. }));
@@ -79,7 +77,7 @@ fn all_forms_give_the_same_values_for_the_same_operations() {
     }
 }
 
-/// Replicas of one type after random operations and some exchange.
+/// Returns three replicas after random operations and merges.
 fn replicas(kind: Type, ops: &[&str], seed: u64) -> [Replica; 3] {
     let params = Params { kind, ..Params::default() };
     let mut dice = Dice::new(seed);
@@ -102,7 +100,7 @@ fn merged(kind: Type, one: &Replica, other: &Replica) -> Replica {
     merged
 }
 
-/// Whether merging is associative, commutative and idempotent on random states, as far as a reader sees.
+/// Returns whether merging is associative, commutative and idempotent, comparing the read values of random states.
 fn laws(kind: Type, ops: &[&str]) -> [bool; 3] {
     let mut laws = [true; 3];
     for seed in 0..300 {
@@ -147,8 +145,8 @@ fn an_operation_of_another_type_is_refused() {
     assert_eq!(play::<Crdt>(counter).answers(), [Some(refused.to_owned())]);
 }
 
-/// What two people have who do not hear each other, once they do. Each types this, letter by letter: from front to back, or each letter
-/// before the one that was typed before it.
+/// Types one word on each of two disconnected replicas, and returns the merged text. With `backwards`, the last letter
+/// is typed first.
 fn typed_at_once(kind: Type, words: [&str; 2], backwards: bool) -> String {
     let params = Params { kind, ..Params::default() };
     let replicas = [0, 1].map(|place| {

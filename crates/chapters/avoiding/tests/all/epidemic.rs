@@ -1,4 +1,4 @@
-//! Epidemics in stories, and the published tables of how far and how fast rumours spread.
+//! Tests of epidemic replication, including a comparison with the paper's tables.
 
 use lightcone_avoiding::epidemic::Epidemic;
 use lightcone_sim::ids::NodeId;
@@ -7,16 +7,16 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// How one update spread among many sites, in the paper's words.
+/// The paper's metrics for the spread of one update.
 #[derive(Debug, Default)]
 struct Spread {
-    /// The share of sites that never heard (s).
+    /// The fraction of sites that never received the update (s).
     residue: f64,
-    /// Rumours sent for each site (m).
+    /// Rumours sent per site (m).
     traffic: f64,
-    /// After how many cycles a site heard, on average.
+    /// The mean number of cycles until a site received the update.
     average: f64,
-    /// After how many cycles the last one heard.
+    /// The number of cycles until the last receipt.
     last: f64,
 }
 
@@ -24,7 +24,7 @@ fn change(ms: u64, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(node) })
 }
 
-/// The mean of some runs with a thousand sites.
+/// Averages the metrics over `runs` runs with 1,000 sites.
 fn spread(runs: u64, set: impl Fn(Scenario) -> Scenario) -> Spread {
     let sites = 1_000_u16;
     let mut mean = Spread::default();

@@ -1,4 +1,4 @@
-//! The example of a protocol of one's own, in stories.
+//! Tests of `gossip`, the example protocol.
 
 use lightcone_avoiding::gossip::Gossip;
 use lightcone_kit::chapter::Registered;

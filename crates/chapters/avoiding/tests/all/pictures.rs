@@ -1,4 +1,4 @@
-//! The pictures of state follow what the protocols do.
+//! Tests that state pictures match the protocols' behaviour.
 
 use lightcone_avoiding::crdt::Crdt;
 use lightcone_avoiding::swim::Swim;

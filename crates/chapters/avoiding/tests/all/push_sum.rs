@@ -1,4 +1,4 @@
-//! Push-Sum tests: all come to know the average, exponentially fast, and a lost message spoils it unless sums run on.
+//! Push-Sum tests: estimates converge exponentially, and only running sums tolerate message loss.
 
 use lightcone_avoiding::push_sum::PushSum;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -9,7 +9,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// What all nodes take for the answer at a moment, as far as they know one.
+/// Returns the nodes' estimates at time `at`, skipping nodes that have none.
 fn estimates(run: &Run<PushSum>, at: Ns) -> Vec<f64> {
     let mut cursor = Cursor::new(run);
     cursor.seek(run, Key::end_of(at));

@@ -40,7 +40,7 @@ fn a_reader_waits_for_no_writer() {
     let op = |ms, client, op: &str| {
         (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None })
     };
-    // c1 is cut off when only one of its values can be seen.
+    // Cut off c1 when only one of its two writes is committed.
     let mut scenario = example::<Ramp>(BETWEEN);
     scenario.script.truncate(2);
     let groups = vec![vec![A, B, NodeId::client(1)], vec![NodeId::client(0)]];
@@ -53,7 +53,6 @@ fn call(ms: u64, client: u16, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None })
 }
 
-/// A message is held from one moment to another.
 fn late(message: MsgId, from: u64, until: u64) -> [(Ns, Action); 2] {
     [(Ns::ms(from), Action::Hold { message }), (Ns::ms(until), Action::Deliver { message })]
 }

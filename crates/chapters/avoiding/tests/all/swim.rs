@@ -15,14 +15,14 @@ fn at(ms: u64, action: Action) -> (Ns, Action) {
     (Ns::ms(ms), action)
 }
 
-/// Whom each member that is up holds for dead at the end, A first.
+/// Returns each running member's list of dead members at the end of the run.
 fn dead(story: &Story) -> Vec<String> {
     let scenario = story.session().scenario();
     let nodes = 0..scenario.nodes;
     nodes.flat_map(|node| story.field(NodeId::server(node), scenario.until, "dead")).collect()
 }
 
-/// B stands still for two seconds.
+/// B pauses for two seconds.
 fn slow(variant: &str) -> Scenario {
     let pause = [at(2_000, Action::Pause { node: B, vm: false }), at(4_000, Action::Resume { node: B })];
     let scenario = Scenario { until: Ns::s(12), ..with_script(quiet::<Swim>(), pause) };
@@ -75,7 +75,7 @@ fn after_all_trouble_everybody_knows_that_all_are_up() {
     }
 }
 
-/// In which period after its crash a member is first pinged, with so many members.
+/// Returns the number of periods between a member's crash and the first ping sent to it.
 fn periods_until_noticed(seed: u64, members: u16) -> f64 {
     let (crash, node) = (Ns::ms(1_500), NodeId::server(members - 1));
     let mut scenario = Swim::scenario(Some(members));
@@ -91,7 +91,8 @@ fn periods_until_noticed(seed: u64, members: u16) -> f64 {
     (first.since(crash).0 as f64 / 1e9).ceil()
 }
 
-/// With so many members the expectation is 1 / (1 − (1 − 1/(n − 1))^(n − 1)), which tends to e / (e − 1) = 1.58 (§3.2).
+/// For n members, the expected number of periods is 1 / (1 − (1 − 1/(n − 1))^(n − 1)), which tends to e / (e − 1) =
+/// 1.58 (§3.2).
 #[test]
 fn a_crash_is_noticed_within_the_periods_that_the_paper_expects() {
     let (runs, members) = (seeds(200), 12_u16);

@@ -13,49 +13,39 @@ use super::{Bank, Method};
 #[doc(hidden)]
 pub use crate::compat::bank_account::*;
 
-/// The most that is paid at once.
 const PAYMENT_MAX: u64 = 30;
 
-/// An account's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Account {
-    /// What it has, and what went in and out.
     pub books: Ledger,
-    /// What it records, for the last snapshot of each initiator.
+    /// This account's recording for each initiator's latest snapshot.
     pub recordings: Map<NodeId, Recording>,
-    /// The snapshot that it has recorded last.
+    /// The snapshot for which this account last recorded its state.
     pub last: Option<Snapshot>,
-    /// How many snapshots it has begun.
+    /// The number of snapshots that this account has initiated.
     pub begun: u32,
-    /// The parts that have come of the snapshot that it has begun, until all have.
+    /// The parts reported so far for this account's own snapshot. `None` if none is in progress.
     pub gathered: Option<Map<NodeId, Part>>,
-    /// What its last snapshot came to.
+    /// The result of this account's last completed snapshot.
     pub result: Option<SnapshotTotals>,
-    /// Clients that asked for a snapshot; the one under way is for the first.
+    /// Queued snapshot requests. The snapshot in progress serves the first.
     pub callers: Vec<OpId>,
-    /// Its ends of the channels.
     pub channels: Channels<Body>,
 }
 
 /// An account's part of a snapshot, while it is being recorded and after.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Recording {
-    /// Which snapshot.
     pub snapshot: Snapshot,
-    /// What is recorded so far.
     pub part: Part,
-    /// From whom no marker has come: the channels whose payments are being recorded.
+    /// The peers whose marker has not arrived. Their payments are still being recorded.
     pub open: Set<NodeId>,
 }
 
-/// What a snapshot came to, in detail.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SnapshotTotals {
-    /// Which snapshot.
     pub snapshot: Snapshot,
-    /// The sum.
     pub total: Total,
-    /// The recorded balances.
     pub balances: Map<NodeId, u64>,
     /// The money recorded on channels.
     pub on_the_way: u64,
@@ -85,7 +75,6 @@ impl Account {
         }
     }
 
-    /// Pays somebody something.
     pub(super) fn pay(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         self.pay_later(bank, ctx);
@@ -102,7 +91,6 @@ impl Account {
         self.channels.send(to, Body::Pay(amount), ctx);
     }
 
-    /// A message whose turn it is.
     pub(super) fn handle(&mut self, bank: &Bank, from: NodeId, body: Body, ctx: &mut Ctx<'_, Bank>) {
         match body {
             Body::Pay(amount) => self.on_payment(from, amount, ctx),
@@ -135,7 +123,7 @@ impl Account {
         }
     }
 
-    /// Begins a snapshot, if a client waits for one and none of its own is under way.
+    /// Starts a snapshot if a request is queued and this account has none in progress.
     fn begin(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         if self.callers.is_empty() {
@@ -149,8 +137,8 @@ impl Account {
         self.record(bank, Snapshot { number: self.begun, initiator: me }, None, ctx);
     }
 
-    /// Records its state. Chandy and Lamport's *marker-sending rule*: on each channel that leads away from it a marker is
-    /// sent after it has recorded its state, and before any other message.
+    /// Records the account's state and applies the *marker-sending rule*: a marker goes out on every channel before any
+    /// other message. `via` is the sender of the marker that triggered this.
     fn record(&mut self, bank: &Bank, snapshot: Snapshot, via: Option<NodeId>, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         let with_markers = bank.params.snapshot == Method::ChandyLamport;
@@ -197,7 +185,7 @@ impl Account {
         }
     }
 
-    /// Hands in its part, once no channel is being recorded any more.
+    /// Reports this account's part to the initiator once all markers have arrived.
     fn finish_part(&mut self, bank: &Bank, snapshot: Snapshot, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         let Some(recording) = self.recordings.get(&snapshot.initiator) else { return };

@@ -10,12 +10,11 @@ use lightcone_sim::sorted::Map;
 #[doc(hidden)]
 pub use crate::compat::bank_messages::*;
 
-/// Which snapshot: the first, second, … that an account has begun.
+/// Identifies a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Snapshot {
-    /// The how manieth, from 1.
+    /// The initiator's sequence number, from 1.
     pub number: u32,
-    /// Who began it.
     pub initiator: NodeId,
 }
 
@@ -25,12 +24,10 @@ impl fmt::Display for Snapshot {
     }
 }
 
-/// Payments that went one way between two accounts.
+/// The number and total amount of payments from one account to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Flow {
-    /// How many.
     pub payments: u32,
-    /// How much in all.
     pub amount: u64,
 }
 
@@ -41,56 +38,49 @@ impl Flow {
     }
 }
 
-/// What an account's state is, and so what it records of itself.
+/// The account state that a snapshot records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ledger {
-    /// What it has.
     pub balance: u64,
-    /// What it has paid, by receiver.
+    /// Payments sent, by receiver.
     pub paid: Map<NodeId, Flow>,
-    /// What it was paid, by payer.
+    /// Payments received, by payer.
     pub got: Map<NodeId, Flow>,
 }
 
 /// One account's part of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Part {
-    /// The recorded state of the process.
     pub books: Ledger,
-    /// The recorded states of the channels that lead to it, by payer: payments that were on their way.
+    /// The payments recorded as in flight to this account, by payer.
     pub channels: Map<NodeId, Vec<u64>>,
 }
 
 impl Part {
-    /// The money that was recorded as being on its way.
     pub fn on_the_way(&self) -> u64 {
         self.channels.values().flatten().sum()
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// Account to account: money.
     Pay(u64),
-    /// A marker: what comes behind it on this channel is later than the snapshot.
+    /// Later messages on this channel are not part of the snapshot.
     Marker(Snapshot),
-    /// The naive way: write down what you have.
+    /// Naive method only: asks the receiver to record its balance.
     WriteDown(Snapshot),
     /// Account to the initiator: its part.
     Report(Snapshot, Part),
     /// Client to account: take a snapshot.
     Take(OpId),
-    /// Account to client: what was counted, and what there is.
+    /// Account to client: the snapshot's result.
     Counted(OpId, Total),
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// It is time to pay somebody something.
     Pay,
-    /// Messages that were not acknowledged are repeated.
+    /// Retransmits unacknowledged messages.
     Again,
 }
 
@@ -100,7 +90,7 @@ impl From<Again> for Timer {
     }
 }
 
-/// What clients call: a snapshot, begun by the account that is asked.
+/// The only client operation: asks an account to initiate a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Take;
 
@@ -109,12 +99,10 @@ operations! {
     usage: "write `snapshot`: accounts pay by themselves, and there is nothing else to ask for",
 }
 
-/// What a snapshot came to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Total {
-    /// What was counted, on accounts and on the way.
+    /// The recorded balances plus the money recorded as in flight.
     pub counted: u64,
-    /// What was issued in the beginning.
     pub issued: u64,
 }
 

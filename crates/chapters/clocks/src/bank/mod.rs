@@ -1,28 +1,25 @@
-//! A bank and its snapshots: Chandy and Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems*
-//! (ACM Transactions on Computer Systems 3, 1985).
+//! A bank and its snapshots: Chandy and Lamport, *Distributed Snapshots: Determining Global States of Distributed
+//! Systems* (ACM Transactions on Computer Systems 3, 1985).
 //!
-//! Each server is an account. Accounts pay one another at random, so the sum of all money is the same at all times; but
-//! nobody can look at all accounts at once, and what is on its way is on no account. A snapshot is to count it.
+//! Each server is an account, and accounts pay one another at random. The total is constant but hard to count: no node
+//! can read all accounts at once, and some money is always in flight.
 //!
-//! The paper's algorithm (§3) records the state of every process and of every channel:
+//! The paper's algorithm (§3) records the state of every process and every channel:
 //!
-//! - *Marker-sending rule for a process p*: on each channel c that leads away from p, p sends one marker after p records
-//!   its state and before p sends further messages on c.
-//! - *Marker-receiving rule for a process q*, on receiving a marker on c: if q has not recorded its state, it does so, and
-//!   records the state of c as empty; else it records the state of c as the messages that came on c after q recorded its
-//!   state and before q received the marker.
+//! - *Marker-sending rule*: after recording its state, a process sends a marker on each outgoing channel, before any
+//!   further message.
+//! - *Marker-receiving rule*: on its first marker, a process records its state, and records that channel as empty. On a
+//!   later marker, it records the messages received on that channel since it recorded its state.
 //!
-//! The naive way is to have every account write down its balance when it is told to. It forgets what is on its way; and
-//! it may count money twice, where a payment was made after one account had written down its balance and arrived before
-//! the other did.
+//! In the naive method, each account records only its balance, on request. This misses payments in flight. It also
+//! counts a payment twice if the payer recorded before sending it and the payee after receiving it.
 //!
-//! **What is assumed.** The paper assumes that channels deliver everything in order, and that processes do not fail. Here
-//! messages are numbered and handled in order ([`lightcone_kit::fifo`]); a lost one stops its channel, so that the snapshot behind it
-//! is never finished, unless `resend` says after how long messages are repeated. An account that comes back from a crash
-//! knows (by a mark on its disk) that it has forgotten its balance and its channels, and takes no part any more.
+//! **Assumptions.** The paper assumes reliable FIFO channels and no process failures. Here messages are numbered and
+//! handled in order ([`lightcone_kit::fifo`]). A lost message blocks its channel, and so the snapshot, unless `resend`
+//! is set. An account that restarts has lost its balance and channels. It detects this by a flag on disk, and takes no
+//! further part.
 //!
-//! So whatever delays, reordering, copies, losses, cuts, pauses, clocks and crashes there are, as long as no disk is lost:
-//! a snapshot of Chandy and Lamport's that is finished is consistent, and counts all the money that was issued.
+//! Under any fault except disk loss, a completed Chandy-Lamport snapshot is consistent and counts all the money.
 
 use lightcone_kit::fifo::{Channels, Packet};
 use lightcone_kit::params;
@@ -43,7 +40,6 @@ mod describe;
 pub mod messages;
 pub mod monitors;
 
-/// The bank for one set of parameters and accounts.
 #[derive(Clone, Debug)]
 pub struct Bank {
     params: Params,
@@ -63,35 +59,30 @@ params! {
     }
 }
 
-/// How snapshots are taken.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Method {
-    /// With markers; channels are recorded, too.
+    /// Uses markers to record both balances and channels.
     #[default]
     ChandyLamport,
-    /// Every account writes down its balance when it is told to.
+    /// Records only the balances.
     Naive,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Account(Account),
-    /// A client, which has channels and nothing else.
     Client(Channels<Body>),
-    /// Who has forgotten everything in a crash.
+    /// The node lost its state in a crash and takes no further part.
     Gone,
 }
 
 impl Bank {
-    /// All the money that there is.
     pub fn issued(&self) -> u64 {
         self.params.initial * u64::from(self.servers)
     }
 
-    /// A snapshot as one number.
+    /// Encodes a snapshot's ID as an epoch number for display. `epoch_name` decodes it.
     pub fn number(&self, snapshot: Snapshot) -> u64 {
         u64::from(snapshot.number.saturating_sub(1)) * u64::from(self.servers)
             + u64::from(snapshot.initiator.number())
@@ -101,7 +92,7 @@ impl Bank {
     fn client(&self, channels: &mut Channels<Body>, event: Event<'_, Bank>, ctx: &mut Ctx<'_, Bank>) {
         match event {
             Event::Op { id, at, .. } => {
-                // Unless it is told otherwise, c1 asks A, c2 asks B, and so on.
+                // By default, c1 asks A, c2 asks B, and so on.
                 let own = NodeId::server(ctx.me().number() % self.servers);
                 channels.send(at.unwrap_or(own), Body::Take(id), ctx);
             }
@@ -147,7 +138,7 @@ impl Protocol for Bank {
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        // Long ways: there is always money on them.
+        // High latency keeps money in flight.
         scenario.network.latency = Latency::Uniform { min: Ns::ms(30), max: Ns::ms(120) };
         scenario.workload.start = Ns::ms(600);
         scenario.workload.every = Ns::s(1);

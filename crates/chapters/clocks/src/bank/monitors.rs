@@ -8,23 +8,22 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Flow, Part, Snapshot};
 use super::{Bank, State};
 
-/// The parts of snapshots, as accounts record them.
+/// Collects the accounts' parts of each snapshot for the monitors.
 #[derive(Clone, Debug, Default)]
 struct Album {
-    /// When each account recorded its state, and its part once that is complete.
+    /// For each snapshot and account: the event that recorded the state, and the part once it is complete.
     parts: Map<Snapshot, Map<NodeId, (EventId, Option<Part>)>>,
-    /// The last snapshot of each initiator that is whole, and was judged.
+    /// Each initiator's last complete snapshot, so that it is checked only once.
     judged: Map<NodeId, Snapshot>,
 }
 
-/// A snapshot of which every part is there.
 struct CompleteSnapshot {
     snapshot: Snapshot,
     parts: Map<NodeId, (EventId, Part)>,
 }
 
 impl Album {
-    /// Takes note of an account. Hands out the snapshot that this has completed.
+    /// Collects an account's recordings. Returns the snapshot that this event completes, if any.
     fn look(&mut self, seen: &Seen<'_, Bank>) -> Option<CompleteSnapshot> {
         let Some(State::Account(account)) = seen.state else { return None };
         let node = seen.event.node;
@@ -59,13 +58,12 @@ impl CompleteSnapshot {
         self.parts.values().map(|&(event, _)| event).collect_vec()
     }
 
-    /// The money that was recorded as being on its way between two accounts.
     fn on_the_way(&self, payer: NodeId, receiver: NodeId) -> u64 {
         let part = self.parts.get(&receiver).map(|(_, part)| part);
         part.and_then(|part| part.channels.get(&payer)).into_iter().flatten().sum()
     }
 
-    /// Every channel: payer, receiver, what the payer recorded as paid, what the receiver recorded as got.
+    /// Returns `(payer, receiver, recorded as sent, recorded as received)` for every channel.
     fn channels(&self) -> impl Iterator<Item = (NodeId, NodeId, Flow, Flow)> {
         self.parts.iter().flat_map(move |(&payer, (_, from))| {
             self.parts.iter().map(move |(&receiver, (_, to))| {
@@ -76,7 +74,7 @@ impl CompleteSnapshot {
     }
 }
 
-/// The money that a snapshot counts, on accounts and on channels, is all the money that there is.
+/// Checks that a snapshot's balances and channels add up to the money issued.
 #[derive(Clone, Debug, Default)]
 pub struct Conserved(Album);
 

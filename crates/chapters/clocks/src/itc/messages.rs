@@ -7,12 +7,11 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::stamp::itc::Stamp;
 use lightcone_sim::stamp::version::VersionVector;
 
-/// A process by where it lives, and by the gift that began it: a node can be home to one after another.
+/// Identifies a process. The node is not enough, because it can host several processes in turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Process {
-    /// Its node.
     pub node: NodeId,
-    /// The gift; `None`: the first process of all.
+    /// The ID transfer that started the process. `None` for the initial process.
     pub birth: Option<Gift>,
 }
 
@@ -25,74 +24,61 @@ impl fmt::Display for Process {
     }
 }
 
-/// A part of the line that is given away, by who gives and which of its gifts it is.
+/// Identifies a transfer of part of the ID interval, by a fork or a retirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Gift {
-    /// Who gives.
     pub from: NodeId,
-    /// Which of the giver's gifts, counted from 1.
+    /// The sender's sequence number, from 1.
     pub number: u32,
 }
 
-/// What a process knows: its stamp; and beside it the usual vector clock, with an entry for each process that ever did
-/// something.
+/// A process's causal knowledge, both as an interval tree stamp and as a vector clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Knowledge {
-    /// The stamp.
     pub stamp: Stamp,
-    /// The vector clock. No process looks at it: it is what stamps are compared with.
+    /// The reference that stamps are checked against. It does not affect the protocol.
     pub vector: VersionVector<Process>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to process: please do this.
     Do {
-        /// The call.
         id: OpId,
-        /// What.
         op: Op,
     },
-    /// Process to client: what came of it.
     Answer {
-        /// The call.
         id: OpId,
-        /// What came of it.
         ret: Ret,
-        /// Who was given a part of the line for it.
+        /// The node that the operation transferred an ID to, if any.
         heir: Option<NodeId>,
-        /// Whether a process lives here now.
+        /// Whether the sender hosts a process after the operation.
         alive: bool,
     },
     /// A message between processes, with an anonymous stamp.
     Tell(Knowledge),
-    /// A part of the line, with all that its owner knows: a fork or a retirement.
+    /// Transfers an ID along with the sender's knowledge: a fork or a retirement.
     Give {
-        /// Which gift it is.
         gift: Gift,
-        /// What the receiver gets.
         knowledge: Knowledge,
-        /// Whether the giver keeps nothing.
+        /// True for a retirement, false for a fork.
         whole: bool,
     },
 }
 
-/// What clients ask for. Who is not named is picked at random.
+/// A client operation. A target of `None` is picked at random.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Do something: an event.
+    /// Records a local event.
     Work,
-    /// Send a message.
+    /// Sends the process's knowledge to the target.
     Tell(Option<NodeId>),
-    /// Invite a process to a node, or give one that lives there a larger part.
+    /// Gives half of the ID to the target, which starts a process if it has none.
     Fork(Option<NodeId>),
-    /// End, and hand everything on to another.
+    /// Ends the process and gives its whole ID to the target.
     Retire(Option<NodeId>),
 }
 
 impl Op {
-    /// Its name, and whom it names.
     fn parts(&self) -> (&'static str, Option<NodeId>) {
         match self {
             Op::Work => ("work", None),
@@ -138,14 +124,12 @@ impl FromStr for Op {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// It is done, and this is the process's stamp now.
+    /// The process's stamp after the operation.
     Stamp(Stamp),
-    /// It has ended.
+    /// The process has retired.
     Ended,
-    /// It was not done, for this reason.
     Refused(&'static str),
 }
 

@@ -1,19 +1,22 @@
-//! Interval tree clocks at work (Almeida, Baquero and Fonte, *Interval Tree Clocks: A Logical Clock for Dynamic Systems*,
-//! OPODIS 2008): processes come and go, and nobody keeps a list of them.
+//! Interval tree clocks (Almeida, Baquero and Fonte, *Interval Tree Clocks: A Logical Clock for Dynamic Systems*,
+//! OPODIS 2008) track causality among processes that come and go, without a membership list.
 //!
-//! There is one process at first, on A; the other servers are empty homes. A process works (an event), tells another what it
-//! knows (event and peek; join and event at the other end), invites another (fork: half of its part of the line travels to
-//! an empty home, where a process begins), and retires (its whole part travels to another, which joins it to its own). Which
-//! of two knows what the other knows is told by their stamps alone.
+//! Each process owns a part of the unit interval as its ID. At first there is one process, on A, and the other servers
+//! are empty. A process can:
 //!
-//! Beside its stamp each process carries a vector clock, for comparison: it needs an entry for every process that ever did
-//! something, and keeps it for ever. A stamp becomes simple again when parts are joined. What is lost on its way with a
-//! message, or dies with a disk, is nobody's from then on: no stamp becomes wrong by that, but the line stays in pieces.
+//! - work (event);
+//! - send its knowledge to another process (event and peek, then join and event at the receiver);
+//! - invite a process to an empty server, giving it half of its ID (fork);
+//! - retire, giving its whole ID to another process (join).
 //!
-//! A gift that comes twice must be taken once. Without that (`remember`) one part of the line gets two owners.
+//! For comparison, each process also has a vector clock, which keeps an entry for every process that ever acted. A
+//! stamp, in contrast, shrinks when IDs are joined. An ID lost with a message or a disk is never reclaimed: stamps stay
+//! correct, but the interval stays fragmented.
 //!
-//! - `process`: what a process does with its stamp;
-//! - [`monitors`]: stamps are ordered as what is known, and each point of the line has one owner.
+//! An ID transfer (a *gift*) must be accepted only once. Without `remember`, a duplicate can give a part of the
+//! interval two owners.
+//!
+//! `process` implements the operations. [`monitors`] checks that stamps match causality and that IDs are disjoint.
 
 use itertools::Itertools;
 use lightcone_kit::params;
@@ -41,42 +44,37 @@ params! {
     }
 }
 
-/// Processes with interval tree clocks.
 #[derive(Clone, Debug)]
 pub struct Itc {
     params: Params,
 }
 
-/// What is on a server's disk.
+/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Home {
-    /// The process that lives here.
+    /// The process on this server, if any.
     pub life: Option<ProcessState>,
-    /// How many gifts were made from here.
+    /// The number of ID transfers sent from this server.
     pub gifts: u32,
-    /// The gifts that were taken here.
+    /// The ID transfers accepted here, to detect duplicates.
     pub taken: Set<Gift>,
 }
 
-/// A process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProcessState {
-    /// Which one it is, for the vector clock. Its stamp has no need of that.
+    /// Identifies the process in the vector clock. The stamp needs no such name.
     pub process: Process,
-    /// What it knows.
     pub knows: Knowledge,
 }
 
-/// What is in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server's process is on its disk.
+    /// A server keeps all its state on disk.
     Server,
-    /// A client knows, more or less, where processes live, and what it waits for.
     Client {
-        /// Where it believes that processes live.
+        /// The servers that the client believes to host a process.
         alive: Set<NodeId>,
-        /// Calls without an answer yet.
+        /// The calls in flight.
         waits: Set<OpId>,
     },
 }
@@ -232,7 +230,8 @@ impl Protocol for Itc {
     }
 }
 
-/// A client asks a process for something; whom and what is left open it picks as it believes things to be.
+/// Sends a client's operation to a process. If the process or the target is unspecified, picks one at random using
+/// `alive`.
 fn ask(alive: &Set<NodeId>, (id, op, at): (OpId, Op, Option<NodeId>), ctx: &mut Ctx<'_, Itc>) {
     let at = at.filter(|at| !at.is_client()).or_else(|| somebody(alive.iter().copied(), ctx));
     let at = at.unwrap_or(NodeId::server(0));
@@ -248,13 +247,13 @@ fn ask(alive: &Set<NodeId>, (id, op, at): (OpId, Op, Option<NodeId>), ctx: &mut 
     ctx.send(at, Msg::Do { id, op });
 }
 
-/// One of these, picked at random.
+/// Picks one of `nodes` at random.
 fn somebody(nodes: impl Iterator<Item = NodeId>, ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
     let nodes = nodes.collect_vec();
     if nodes.is_empty() { None } else { Some(nodes[ctx.pick(nodes.len() as u64) as usize]) }
 }
 
-/// A word and a tree, if there is room for it on an arrow.
+/// Returns an arrow label: `word`, followed by `tree` if that is short enough.
 fn short(word: &str, tree: &impl std::fmt::Display) -> String {
     const CHARS_MAX: usize = 20;
     let tree = tree.to_string();

@@ -8,10 +8,10 @@ use lightcone_sim::stamp::Relation;
 use super::Itc;
 use super::messages::Knowledge;
 
-/// What someone knew last, and since when. The dead are remembered as they were in the end.
+/// Each node's last observed knowledge, and the event that produced it.
 type Latest = Map<NodeId, (Knowledge, EventId)>;
 
-/// Takes note of what a node knows. `false`: nothing new.
+/// Records the knowledge of the node's process. Returns whether it changed.
 fn update(latest: &mut Latest, seen: &Seen<'_, Itc>) -> bool {
     let Some(life) = &seen.stable.life else { return false };
     let node = seen.event.node;
@@ -22,9 +22,7 @@ fn update(latest: &mut Latest, seen: &Seen<'_, Itc>) -> bool {
     true
 }
 
-/// *Stamps are ordered as what is known*: one is less than another exactly if all that the one process had heard of the
-/// other had heard of, too. Their causal history is tracked by a vector clock that has an entry for every process that ever
-/// was.
+/// Checks that any two processes' stamps compare in the same way as their vector clocks, which track causality exactly.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
     latest: Latest,
@@ -59,7 +57,6 @@ impl Monitor<Itc> for Agreement {
     }
 }
 
-/// How one process lies to another.
 fn word(relation: Relation) -> &'static str {
     match relation {
         Relation::Before => "knows less than",
@@ -69,7 +66,7 @@ fn word(relation: Relation) -> &'static str {
     }
 }
 
-/// *Each point of the line has one owner.*
+/// Checks that the IDs of live processes do not overlap.
 #[derive(Clone, Debug, Default)]
 pub struct OneOwner {
     alive: Latest,

@@ -1,4 +1,4 @@
-//! A process: works, sends, invites others and goes.
+//! A process's operations: work, tell, fork and retire.
 
 use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -9,30 +9,28 @@ use lightcone_sim::stamp::version::VersionVector;
 use super::messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 use super::{Home, Itc, Params, ProcessState};
 
-/// Parts of the line that were given away and lost are never joined again. Who has halved what it has so often stops giving.
+/// A process refuses to fork once its ID tree is this deep. Lost IDs are never rejoined, so the tree could otherwise
+/// keep growing.
 const DEPTH_MAX: u32 = 60;
 
 impl ProcessState {
-    /// The first process of all.
     pub(super) fn first(node: NodeId) -> ProcessState {
         let process = Process { node, birth: None };
         ProcessState { process, knows: Knowledge { stamp: Stamp::seed(), vector: VersionVector::new() } }
     }
 
-    /// Something happens here.
     fn event(&mut self) {
         self.knows.stamp = self.knows.stamp.event();
         self.knows.vector.increment(self.process);
     }
 
-    /// Hears all that someone else knows.
+    /// Merges another process's knowledge.
     fn hear(&mut self, other: &Knowledge) {
         self.knows.stamp = self.knows.stamp.join(&other.stamp);
         self.knows.vector.merge(&other.vector);
     }
 }
 
-/// A client asks for something.
 pub(super) fn on_do(client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Itc>) {
     let mut home = ctx.stable().clone();
     let to = match op {
@@ -68,7 +66,7 @@ pub(super) fn on_do(client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Itc>) {
     ctx.send(client, Msg::Answer { id, ret, heir, alive });
 }
 
-/// What concerns another: the message to it, or why not.
+/// Performs an operation that involves a peer. Returns the message to send, or the reason for refusing.
 fn act(home: &mut Home, op: &Op, me: NodeId) -> Result<Msg, &'static str> {
     let gift = Gift { from: me, number: home.gifts + 1 };
     let Some(life) = &mut home.life else { return Err("there is no process here") };
@@ -112,13 +110,13 @@ fn explanation(me: NodeId, op: &Op, refused: Option<&&str>, home: &Home) -> Stri
     }
 }
 
-/// Another server, picked at random.
+/// Picks a random peer.
 fn anybody(ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
     let peers = ctx.peers().collect_vec();
     if peers.is_empty() { None } else { Some(peers[ctx.pick(peers.len() as u64) as usize]) }
 }
 
-/// A message from another process: all that it knew, and then the event of having received it.
+/// Merges the sender's knowledge, then records the receive event.
 pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     let me = ctx.me();
     let Some(mut life) = ctx.stable().life.clone() else {
@@ -132,7 +130,7 @@ pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) 
     ctx.persist(|disk| disk.life = Some(life));
 }
 
-/// A part of the line: a process begins here, or the one that lives here owns more.
+/// Accepts a transferred ID: joins it with the local process's, or starts a process with it.
 pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     let me = ctx.me();
     if params.remember && ctx.stable().taken.contains(&gift) {

@@ -1,4 +1,4 @@
-//! The client: it asks for the lock, and looks at its clock before each write.
+//! The client acquires the lock, and checks its lease before each write.
 
 use lightcone_kit::client::Call;
 use lightcone_kit::readings::ms;
@@ -8,7 +8,7 @@ use lightcone_sim::time::{LocalNs, Ns};
 
 use super::{Client, HeldLease, LOCK_SERVICE, Lease, Msg, Params, Ret, STORAGE, Timer};
 
-/// After how long a client that was refused, or heard nothing, asks again.
+/// The retry interval for lock requests.
 const ASK_AGAIN: Ns = Ns::ms(150);
 
 impl Client {
@@ -26,7 +26,7 @@ impl Client {
                 self.look(params, now, ctx);
             }
             Event::Message { msg: &Msg::Granted(_, token, _), .. } => {
-                // It was asked for twice, or for what is over.
+                // Release a grant that answers a duplicate or outdated request.
                 if self.held.is_none_or(|held| held.token != token) {
                     ctx.send(LOCK_SERVICE, Msg::Release(token));
                 }
@@ -43,7 +43,7 @@ impl Client {
             Event::Message { .. } => {}
             Event::Timer(Timer::Prepared) => {
                 let Some(held) = self.held else { return };
-                // No look at the clock: that was before. Should the answer not come, it tries again.
+                // The lease is deliberately not checked again here. The timer retries the write if no reply arrives.
                 ctx.send(STORAGE, Msg::Write(held.token));
                 ctx.set_timer_after(Timer::Ask, Ns::s(1));
             }
@@ -73,7 +73,7 @@ impl Client {
         ctx.set_timer_after(Timer::Ask, ASK_AGAIN);
     }
 
-    /// The look at the clock, before each write.
+    /// Checks the lease and prepares the next write, or finishes the operation.
     fn look(&mut self, params: &Params, now: LocalNs, ctx: &mut Ctx<'_, Lease>) {
         let me = ctx.me();
         let Some(held) = self.held else { return };

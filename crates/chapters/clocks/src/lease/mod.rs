@@ -1,12 +1,12 @@
-//! A lock as a lease: a lock service grants it for a limited time, and the holder must stop by itself when it expires (Gray
-//! and Cheriton, *Leases*, SOSP 1989). By which clock it knows, and what happens between its look at the clock and what it
-//! then does, decides whether two act at once. A fencing token, a number that grows with every grant, lets the storage
-//! refuse a stale holder (Kleppmann, *How to do distributed locking*, 2016, after what happened to HBase in pauses of the
-//! garbage collector).
+//! A lock as a lease: a lock service grants it for a limited time, and the holder must stop by itself when it expires
+//! (Gray and Cheriton, *Leases*, SOSP 1989). Two clients can still act at once, if the holder's clock is wrong or it
+//! pauses between checking the clock and acting. A fencing token, a number that grows with every grant, lets the
+//! storage reject a stale holder (Kleppmann, *How to do distributed locking*, 2016, on garbage collection pauses in
+//! HBase).
 //!
-//! A is the lock service, B the storage, and the clients want to write there. A client counts its lease from when it asked,
-//! so it should give up before the lock service does. Before each write it looks at its clock; then it prepares the write,
-//! which takes a while; then it sends it.
+//! A is the lock service, and B is the storage that clients write to. A client counts its lease from the time of its
+//! request, so it should stop before the lock service expires the lease. For each write, it checks its clock, spends
+//! some time preparing the write, and then sends it.
 
 use std::fmt;
 
@@ -27,12 +27,9 @@ use crate::stopwatch::Measure;
 mod client;
 mod monitor;
 
-/// The lock service.
 pub const LOCK_SERVICE: NodeId = NodeId::server(0);
-/// The storage.
 pub const STORAGE: NodeId = NodeId::server(1);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Lease {
     params: Params,
@@ -50,7 +47,7 @@ params! {
     }
 }
 
-/// What a client is asked for: to write under the lock.
+/// The only client operation: acquires the lock, writes, and releases the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write;
 
@@ -59,72 +56,64 @@ operations! {
     usage: "the one operation is `write`",
 }
 
-/// What nodes say. A token is the number of a grant.
+/// The `u32` in each message is the fencing token, which grows with every grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client wants the lock, and asks at this time of its own.
+    /// Requests the lock, with the client's clock reading.
     Acquire(OpId, LocalNs),
-    /// It has it; with the token, and the time at which it asked.
+    /// Grants the lock, with the token and the clock reading from `Acquire`.
     Granted(OpId, u32, LocalNs),
-    /// Somebody else has it.
+    /// Denies the request because the lock is held.
     Held(OpId),
-    /// The client is done.
     Release(u32),
-    /// A holder writes.
     Write(u32),
-    /// The storage has written.
     Written(u32),
-    /// The storage has not: it has seen a greater token.
+    /// The storage rejects a write because it has seen a greater token.
     Refused(u32),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The lock service: a lease ends.
+    /// Lock service: the lease expires.
     End,
-    /// A client: it is time to ask again.
+    /// Client: retries the lock request or the write.
     Ask,
-    /// A client: the write is prepared.
+    /// Client: the write is ready to send.
     Prepared,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Whether the lock is held, and by whom if that is known.
+    /// The lock's holder: `None` if free, `Some(None)` if unknown after a restart.
     LockService(Option<Option<NodeId>>),
-    /// The last write that the storage took (token, client), how many it took, and how many it refused.
+    /// The last accepted write's token and client, the number of accepted writes, and the number of rejected writes.
     Storage(Option<(u32, NodeId)>, u32, u32),
-    /// Of a client.
     Client(Client),
-    /// Of another server, which has nothing to do.
+    /// An extra server with no role.
     Idle,
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Write>,
     held: Option<HeldLease>,
 }
 
-/// A lock that a client believes to hold.
+/// A lease that the client believes it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct HeldLease {
     token: u32,
-    /// Until when, by the clock that it judges by.
+    /// The expiry time, on the clock chosen by `Params::clock`.
     until: LocalNs,
-    /// How many writes are still to be made.
+    /// The number of writes remaining.
     left: u32,
 }
 
-/// How a client's work ended.
+/// The result of a client's operation, with its fencing token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// All is written.
     Done(u32),
-    /// The lease was over before all was written.
+    /// The lease expired before all writes were done.
     TooLate(u32),
     /// The storage refused a write.
     Refused(u32),
@@ -266,7 +255,7 @@ impl Protocol for Lease {
             Some(State::LockService(_)) => {
                 (Some(Deadline::Timer(self.describe_timer(&Timer::End))), greatest)
             }
-            // The holder counts down by its own clock, which the lock service knows nothing of.
+            // The holder's countdown uses its own clock, and may disagree with the lock service's.
             Some(State::Client(Client { held: Some(held), .. })) => {
                 let end = match self.params.clock {
                     Measure::Wall => Deadline::Wall(held.until, self.params.lease),

@@ -5,11 +5,11 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::{Lease, STORAGE, State};
 
-/// What a lock is for: when one holder has written, none before it writes any more.
+/// Checks that the storage accepts no write under an older lease after one under a newer lease.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneHolder {
     taken: u32,
-    /// The write with the greatest token: token, whose, and where the storage took it.
+    /// The token, client and storage event of the accepted write with the greatest token.
     greatest: Option<(u32, NodeId, EventId)>,
 }
 

@@ -6,12 +6,12 @@ use lightcone_kit::fifo::Again;
 use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 
-/// *Tm:Pi requests resource*. In the total order ⇒ of the paper: by time, and at the same time by process.
+/// The paper's *Tm:Pi requests resource*. The derived ordering is its total order ⇒: by time, then by process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Request {
-    /// What the process's clock showed when it made the request (Tm).
+    /// The requester's Lamport time (Tm).
     pub time: u64,
-    /// Whose it is (Pi).
+    /// The requester (Pi).
     pub process: NodeId,
 }
 
@@ -21,37 +21,26 @@ impl fmt::Display for Request {
     }
 }
 
-/// Protocol messages. Processes stamp what they send one another with their clock's time.
+/// Messages between processes carry the sender's Lamport time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// Client to process: enter for me.
+    /// A client asks a process to enter the critical section.
     Enter(OpId),
-    /// Process to client: I was in, with this request.
+    /// Tells the client that this request was granted and released.
     Done(OpId, Request),
     /// Rule 1: a process requests the resource.
     Request(Request),
-    /// Rule 2: it is in my queue.
-    Acknowledge {
-        /// When it was sent.
-        time: u64,
-        /// What it answers.
-        of: Request,
-    },
+    /// Rule 2: the sender has queued the request.
+    Acknowledge { time: u64, of: Request },
     /// Rule 3: a process releases the resource.
-    Release {
-        /// When it was sent.
-        time: u64,
-        /// The request that is over.
-        of: Request,
-    },
+    Release { time: u64, of: Request },
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The process has done what it entered for.
+    /// Ends the critical section.
     Leave,
-    /// Messages that were not acknowledged are repeated.
+    /// Retransmits unacknowledged messages.
     Again,
 }
 
@@ -61,7 +50,7 @@ impl From<Again> for Timer {
     }
 }
 
-/// What clients call: a process is to enter the critical section once.
+/// The only client operation: asks a process to enter the critical section once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Enter;
 

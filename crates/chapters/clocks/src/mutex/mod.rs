@@ -1,31 +1,29 @@
 //! Mutual exclusion by logical clocks: Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System*
-//! (Communications of the ACM 21, 1978), the algorithm that shows what the total ordering of events is good for.
+//! (Communications of the ACM 21, 1978).
 //!
-//! Processes share a resource that one may have at a time. There is no central scheduler. The paper asks for:
+//! Processes share one resource, without a central scheduler. The paper requires:
 //!
 //! - I: a process which has been granted the resource must release it before it can be granted to another;
 //! - II: different requests must be granted in the order in which they are made;
 //! - III: if every process which is granted the resource eventually releases it, every request is eventually granted.
 //!
-//! Every process has a logical clock and a queue of requests, ordered by time, and where times are the same by process
-//! (⇒). Its rules, which bear their numbers in [`process`]:
+//! Every process has a logical clock and a queue of requests, ordered by timestamp and then by process (⇒). [`process`]
+//! implements the five rules:
 //!
-//! 1. to request, a process puts *Tm:Pi* into its queue and sends it to every other process;
-//! 2. who receives it puts it into its queue and sends an acknowledgement with its own time;
-//! 3. to release, it takes the request out and sends a release with its time to every other process;
-//! 4. who receives that takes the request out;
-//! 5. the resource is granted to a process when its request is before any other in its queue, and it has received a
-//!    message from every other process that is later than the request.
+//! - Rule 1: to request, a process queues *Tm:Pi* and sends it to every other process.
+//! - Rule 2: the receiver queues the request and sends a timestamped acknowledgement.
+//! - Rule 3: to release, a process dequeues its request and sends a timestamped release to every other process.
+//! - Rule 4: the receiver dequeues the request.
+//! - Rule 5: a process enters when its request is first in its queue, and it has a later message from every other
+//!   process.
 //!
-//! **What is assumed.** The paper assumes that messages between two processes arrive in the order in which they were sent,
-//! and all of them. Here they are numbered and handled in order ([`lightcone_kit::fifo`]); a lost one stops its channel, so that
-//! nobody enters wrongly and perhaps nobody enters at all, unless `resend` says after how long messages are repeated.
-//! The paper has no failures: "the failure of a single process will make it impossible for any other process to execute
-//! state machine commands, thereby halting the system". So a process that comes back from a crash knows (by a mark on its
-//! disk) that it has forgotten its clock, its queue and its channels, and takes no part any more.
+//! **Assumptions.** The paper assumes reliable FIFO channels. Here messages are numbered and handled in order
+//! ([`lightcone_kit::fifo`]). Unless `resend` is set, a lost message blocks its channel, which is safe but can stop all
+//! progress. The paper also assumes no failures, since a single one halts the system. A process that restarts has lost
+//! its clock, queue and channels. It detects this by a flag on disk, and takes no further part.
 //!
-//! I and II hold under any delays, reordering, copies, losses, cuts, pauses, clocks and crashes, as long as no disk is lost.
-//! III holds if in addition messages are repeated, nobody crashes, and every cut heals.
+//! I and II hold under any fault except disk loss. III also requires that `resend` is set, no process crashes, and
+//! every partition heals.
 
 use lightcone_kit::fifo::{Channels, Packet};
 use lightcone_kit::{params, variants};
@@ -45,7 +43,6 @@ pub mod messages;
 pub mod monitors;
 pub mod process;
 
-/// The algorithm for one set of parameters and processes.
 #[derive(Clone, Debug)]
 pub struct Mutex {
     params: Params,
@@ -62,35 +59,31 @@ params! {
 }
 
 variants! {
-    /// The algorithm, or one that lacks something.
+    /// The correct algorithm, or a deliberately broken version.
     pub enum Variant {
         /// As in the paper.
         Correct,
         /// A process enters as soon as its own request is the first in its own queue (rule 5 without its second half).
         NoAcknowledgement,
-        /// Messages are handled as they come, and not in the order in which they were sent.
+        /// Messages are handled in order of arrival instead of in FIFO order.
         NoFifo,
     }
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server.
     Process(Process),
-    /// A client, which has channels and nothing else.
     Client(Channels<Body>),
-    /// Who has forgotten everything in a crash.
+    /// The node lost its state in a crash and takes no further part.
     Gone,
 }
 
 impl Mutex {
-    /// Every process.
     pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.servers).map(NodeId::server)
     }
 
-    /// A request as one number, in the total order.
+    /// Encodes a request as an epoch number, preserving the total order.
     pub fn number(&self, request: Request) -> u64 {
         request.time.saturating_sub(1) * u64::from(self.servers) + u64::from(request.process.number()) + 1
     }
@@ -98,7 +91,7 @@ impl Mutex {
     fn client(&self, channels: &mut Channels<Body>, event: Event<'_, Mutex>, ctx: &mut Ctx<'_, Mutex>) {
         match event {
             Event::Op { id, at, .. } => {
-                // Unless it is told otherwise, c1 asks A, c2 asks B, and so on.
+                // By default, c1 asks A, c2 asks B, and so on.
                 let own = NodeId::server(ctx.me().number() % self.servers);
                 channels.send(at.unwrap_or(own), Body::Enter(id), ctx);
             }

@@ -7,7 +7,7 @@ use lightcone_sim::sorted::Map;
 use super::messages::Request;
 use super::{Mutex, State};
 
-/// The request with which a node is inside, if it is.
+/// Returns the node's request if the node is in the critical section.
 fn granted(seen: &Seen<'_, Mutex>) -> Option<Request> {
     match seen.state {
         Some(State::Process(process)) if process.inside => process.mine,
@@ -17,7 +17,7 @@ fn granted(seen: &Seen<'_, Mutex>) -> Option<Request> {
 
 /// Condition I: *a process which has been granted the resource must release it before it can be granted to another*.
 ///
-/// A process that crashes inside is not inside any more; nobody follows it all the same, for it releases nothing.
+/// A crashed process counts as having left the critical section, although it never sends a release.
 #[derive(Clone, Debug, Default)]
 pub struct MutualExclusion {
     inside: Map<NodeId, EventId>,
@@ -44,13 +44,13 @@ impl Monitor<Mutex> for MutualExclusion {
     }
 }
 
-/// Condition II: *different requests for the resource must be granted in the order in which they are made*. As the
-/// algorithm has it: in the total order ⇒, which is that of their times, and then of the processes.
+/// Condition II: *different requests for the resource must be granted in the order in which they are made*. The order
+/// is the total order ⇒: by timestamp, then by process.
 #[derive(Clone, Debug, Default)]
 pub struct Order {
-    /// The last request that was granted to each.
+    /// Each process's last granted request.
     granted: Map<NodeId, Request>,
-    /// The latest of all, and when it was granted.
+    /// The greatest request granted so far, and the event that granted it.
     latest: Option<(Request, EventId)>,
 }
 

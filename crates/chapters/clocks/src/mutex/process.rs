@@ -1,4 +1,4 @@
-//! A process: Lamport's five rules, each under its number.
+//! A process, implementing Lamport's five rules.
 
 use itertools::Itertools;
 use lightcone_kit::fifo::Channels;
@@ -9,22 +9,20 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Body, Request, Timer};
 use super::{Mutex, Variant};
 
-/// A process's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// Its logical clock.
+    /// The Lamport clock.
     pub clock: u64,
-    /// The requests that it knows of and that are not over, in the total order.
+    /// The known requests that have not been released, in the total order.
     pub queue: Set<Request>,
-    /// The latest time on a message from each other process.
+    /// The highest timestamp received from each peer.
     pub heard: Map<NodeId, u64>,
-    /// Its own request, while it waits and while it is inside.
+    /// This process's own request, until it is released.
     pub mine: Option<Request>,
-    /// Whether the resource is granted to it.
+    /// Whether this process is in the critical section.
     pub inside: bool,
-    /// Its clients' calls; its own request is for the first.
+    /// Queued client calls. `mine` serves the first.
     pub callers: Vec<OpId>,
-    /// Its ends of the channels.
     pub channels: Channels<Body>,
 }
 
@@ -41,7 +39,6 @@ impl Process {
         }
     }
 
-    /// A message whose turn it is.
     pub(super) fn handle(&mut self, mutex: &Mutex, from: NodeId, body: Body, ctx: &mut Ctx<'_, Mutex>) {
         let me = ctx.me();
         match body {
@@ -61,7 +58,7 @@ impl Process {
             Body::Acknowledge { time, .. } => self.hear(from, time),
             Body::Release { time, of } => {
                 self.hear(from, time);
-                // Rule 4: any request of this process is taken out.
+                // Rule 4: remove the sender's requests from the queue.
                 let theirs =
                     self.queue.iter().filter(|request| request.process == from).copied().collect_vec();
                 for request in &theirs {
@@ -88,7 +85,7 @@ impl Process {
         *heard = time.max(*heard);
     }
 
-    /// Rule 1.
+    /// Rule 1: queues a request and sends it to all peers.
     fn request(&mut self, ctx: &mut Ctx<'_, Mutex>) {
         let me = ctx.me();
         let mine = Request { time: self.tick(), process: me };
@@ -104,7 +101,7 @@ impl Process {
         }
     }
 
-    /// Rule 2.
+    /// Rule 2: queues and acknowledges a peer's request.
     fn on_request(&mut self, from: NodeId, request: Request, ctx: &mut Ctx<'_, Mutex>) {
         let me = ctx.me();
         let time = self.clock;
@@ -113,9 +110,8 @@ impl Process {
         self.channels.send(from, Body::Acknowledge { time, of: request }, ctx);
     }
 
-    /// Rule 5. (i) Its own request is before any other in its queue; (ii) it has received a message from every other
-    /// process that is later than its request in the total order (with the paper's footnote: at the same time, the order of
-    /// processes decides).
+    /// Rule 5: enters if (i) this process's request is first in its queue, and (ii) every peer has sent a message later
+    /// than the request. Process order breaks ties, as in the paper's footnote.
     fn enter_if_granted(&mut self, mutex: &Mutex, ctx: &mut Ctx<'_, Mutex>) {
         let me = ctx.me();
         let Some(mine) = self.mine.filter(|_| !self.inside) else { return };
@@ -146,14 +142,14 @@ impl Process {
         ctx.set_timer_after(Timer::Leave, mutex.params.hold);
     }
 
-    /// From which of these processes nothing later than its own request has come.
+    /// Returns the peers from which no message later than this process's request has arrived.
     pub(super) fn missing(&self, peers: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         let Some(mine) = self.mine else { return Vec::new() };
         let last = |process| Request { time: self.heard.get(&process).copied().unwrap_or(0), process };
         peers.filter(|&peer| last(peer) < mine).collect_vec()
     }
 
-    /// Rule 3.
+    /// Rule 3: releases the resource, then requests it again if another call is queued.
     pub(super) fn leave(&mut self, mutex: &Mutex, ctx: &mut Ctx<'_, Mutex>) {
         let me = ctx.me();
         let Some(mine) = self.mine.take().filter(|_| self.inside) else { return };

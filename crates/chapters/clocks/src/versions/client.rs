@@ -11,19 +11,16 @@ use super::messages::{Msg, Op, Read, Ret, Timer, Written};
 use super::object::listed;
 use super::{Params, Versions};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked to do.
     pub calls: Calls<Op>,
-    /// What it has read of each key last.
+    /// The result of the last read of each key.
     pub read: Map<EcoString, Read>,
-    /// Its latest request. The upper half counts its starts, so that a request after a crash has a number of its own.
+    /// The latest request number. The upper 32 bits hold the boot count, so numbers stay unique across crashes.
     number: u64,
 }
 
 impl Client {
-    /// Each client begins with a server of its own. Its disk counts how often it has started.
     pub(super) fn boot(ctx: &mut Ctx<'_, Versions>) -> Client {
         ctx.persist(|disk| disk.boots += 1);
         let servers = ctx.server_count().max(1) as u16;
@@ -106,7 +103,7 @@ impl Client {
         }
     }
 
-    /// Asking again could store a value twice, as two writes: a client gives up instead.
+    /// Gives up on timeout, because a retry could store the value twice.
     pub(super) fn on_patience(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} gives up without an answer: a retry could store its write twice."));

@@ -1,4 +1,4 @@
-//! A version vector whose entries can grow old and be dropped (DeCandia et al. 2007, §4.4, end).
+//! A version vector whose oldest entries can be pruned (DeCandia et al. 2007, end of §4.4).
 
 use std::fmt;
 
@@ -8,7 +8,7 @@ use lightcone_sim::sorted::{Map, sort_by_key};
 use lightcone_sim::stamp::version::{Dot, VersionVector};
 use lightcone_sim::time::LocalNs;
 
-/// A version vector, and for each entry when it was last counted up, by the wall clock of the server that did it.
+/// A version vector that also records the server's wall-clock time of each entry's last increment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Clock {
     vector: VersionVector,
@@ -16,18 +16,16 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// The vector.
     pub fn vector(&self) -> &VersionVector {
         &self.vector
     }
 
-    /// One event more of this one: the count is now this, which is not less than before.
+    /// Advances the entry of `dot.by` to `dot.count`, and records `now` as its update time.
     pub fn count(&mut self, dot: Dot, now: LocalNs) {
         self.vector.learn(dot);
         self.counted.insert(dot.by, now);
     }
 
-    /// Knows all that the other knows as well.
     pub fn merge(&mut self, other: &Clock) {
         self.vector.merge(&other.vector);
         for (&by, &when) in &other.counted {
@@ -36,7 +34,8 @@ impl Clock {
         }
     }
 
-    /// Drops what was counted longest ago, until so many entries are left; 0: drops nothing. What it has dropped.
+    /// Drops the least recently updated entries until `keep` remain, and returns their nodes. Drops nothing if `keep`
+    /// is 0.
     pub fn prune(&mut self, keep: u32) -> Vec<NodeId> {
         let surplus = match keep {
             0 => 0,
@@ -53,7 +52,7 @@ impl Clock {
     }
 }
 
-/// A vector alone: nothing in it is ever dropped.
+/// The entries get no update times, so `prune` does not drop them.
 impl From<VersionVector> for Clock {
     fn from(vector: VersionVector) -> Clock {
         Clock { vector, counted: Map::new() }

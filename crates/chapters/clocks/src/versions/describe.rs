@@ -1,4 +1,4 @@
-//! Nodes and messages in words.
+//! Display text and pictures for nodes and messages.
 
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture};
@@ -9,7 +9,7 @@ use super::messages::Msg;
 use super::object::{Object, listed};
 use super::{Disk, State};
 
-/// The most values that stand beside one another for one key.
+/// Returns the largest number of siblings of any key.
 fn siblings(disk: &Disk) -> usize {
     disk.store.values().map(|object| object.values().len()).max().unwrap_or(0)
 }
@@ -52,7 +52,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 }
 
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-    // A key is named only where there are several.
+    // Show the key only if there are several keys.
     let named = |key: &str, keys: usize, text: String| {
         Item::new(if keys > 1 { format!("{key}: {text}") } else { text })
     };
@@ -103,7 +103,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine }
 }
 
-/// So many values, for an arrow.
+/// Returns an arrow label: the values, or just their count if there are many.
 fn short(count: usize, listed: impl FnOnce() -> String) -> String {
     if count > 3 { format!("{count} values") } else { listed() }
 }

@@ -11,15 +11,13 @@ use lightcone_sim::ids::OpId;
 use super::clock::Clock;
 use super::object::Object;
 
-/// A value that a client has written. Two are equal if they are the same write: what its client had read is no part of it.
+/// A client's write. Equality and hashing ignore `saw`.
 #[derive(Clone, Debug)]
 pub struct Written {
-    /// The call that wrote it, which makes it this write and no other.
+    /// The call that made the write, which identifies it.
     pub id: OpId,
-    /// What it says.
     pub value: EcoString,
-    /// The writes that its client had read and meant to overwrite. No server looks at it: the monitors do, which hold what
-    /// clocks say against it.
+    /// The writes that the client had read and meant to overwrite. Only the monitors use this, as ground truth.
     pub saw: Arc<[OpId]>,
 }
 
@@ -37,85 +35,69 @@ impl Hash for Written {
     }
 }
 
-/// What a client has read of a key.
+/// The result of reading a key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Read {
-    /// The values: more than one if there is a conflict, none if nobody has written.
+    /// Empty if the key was never written. Several values are conflicting siblings.
     pub values: Vec<Written>,
-    /// What the server's clocks say that one knows who has read them. To be handed back with a write.
+    /// The causal context of `values`, to pass with the next write.
     pub context: Clock,
 }
 
-/// Protocol messages. `number` is a client's own count of its requests, which rises.
+/// `number` is the client's increasing request number, which the reply echoes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to server: what is the value of this key?
     Get {
-        /// The request.
         number: u64,
-        /// The key.
         key: EcoString,
     },
-    /// The answer.
+    /// The reply to `Get`.
     Values {
-        /// The request that this answers.
         number: u64,
-        /// The key.
         key: EcoString,
-        /// What the server has.
         read: Read,
     },
-    /// Client to server: store this in place of what I have read.
+    /// Stores a value, replacing those that `context` covers.
     Put {
-        /// The request.
         number: u64,
-        /// The key.
         key: EcoString,
-        /// What to store.
         written: Written,
-        /// The context that came with what was read; nothing, if nothing was read.
+        /// The context from the client's last read. Empty for a blind write.
         context: Clock,
     },
-    /// It is stored.
+    /// The reply to `Put`.
     Done {
-        /// The request that this answers.
         number: u64,
     },
-    /// Server to server: what I have of this key.
+    /// Sends a server's versions of a key to a peer.
     Replicate {
-        /// The key.
         key: EcoString,
-        /// All values, with their clocks.
         object: Object,
-        /// Whether it is sent now and then, and not because of a write.
+        /// True for periodic anti-entropy, false if triggered by a write.
         routine: bool,
     },
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Client: no answer yet.
+    /// Client: the request has timed out.
     Patience,
-    /// Server: time to tell another one what it may have missed.
+    /// Server: starts an anti-entropy round.
     Exchange,
 }
 
-/// What clients call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Read a key.
     Get(EcoString),
-    /// Write a key, in place of what this client has read of it last.
+    /// Writes a key with the context of this client's last read of it.
     Put(EcoString, EcoString),
-    /// Write a key, knowing nothing of what is there.
+    /// Writes a key with an empty context.
     Blind(EcoString, EcoString),
-    /// Read a key, and then write it in place of what was read.
+    /// Reads a key, then writes it with that read's context.
     Update(EcoString, EcoString),
 }
 
 impl Op {
-    /// The key.
     pub fn key(&self) -> &EcoString {
         match self {
             Op::Get(key) | Op::Put(key, _) | Op::Blind(key, _) | Op::Update(key, _) => key,
@@ -123,7 +105,7 @@ impl Op {
     }
 }
 
-/// Keys and values are for reading, and stand on arrows.
+/// The maximum length of a key or a value, so that it fits in an arrow label.
 const CHARS_MAX: usize = 20;
 
 impl fmt::Display for Op {
@@ -158,12 +140,10 @@ impl FromStr for Op {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// These values stand beside one another.
+    /// All siblings of the key.
     Values(Vec<EcoString>),
-    /// It is stored.
     Ok,
     /// No answer came in time: whether a write was stored is not known.
     NoAnswer,

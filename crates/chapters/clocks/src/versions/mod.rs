@@ -1,25 +1,25 @@
-//! A replicated store that keeps what was written concurrently side by side, as Dynamo does (DeCandia et al., *Dynamo:
-//! Amazon's Highly Available Key-value Store*, SOSP 2007, §4.4) and Riak: and four ways to tell what is concurrent.
+//! A replicated store that keeps concurrent writes as *siblings*, like Riak and Dynamo (DeCandia et al., *Dynamo:
+//! Amazon's Highly Available Key-value Store*, SOSP 2007, §4.4).
 //!
-//! Any server takes a write in, and tells the others. A client that reads gets the values and a **context**, which it hands
-//! back when it writes: that is how it says what it means to overwrite. What no writer has overwritten stays; several
-//! values of one key are *siblings*, and the next client that reads them puts one value in their place.
+//! Any server accepts a write and replicates it. A read returns the values and a **context**. The client passes the
+//! context with its next write, to say which values that write replaces. All other values remain as siblings.
 //!
-//! What a context is, and how it is compared, is the parameter `clock` ([`object::Rule`]):
+//! The parameter `clock` ([`object::Rule`]) selects one of four ways to detect concurrency:
 //!
-//! | clock | what counts | what goes wrong |
-//! |---|---|---|
-//! | `dvv` | each write is an event of the server that took it in, apart from its past | nothing |
-//! | `client-vv` | clients count, a vector a value | it grows with the clients; a client that writes twice after one read loses the second write |
-//! | `server-vv` | servers count, a vector a value | of two clients that write after reading the same, the second overwrites the first: a lost update |
-//! | `vnode-vv` | servers count, one vector for all values of a key | nothing is lost, but a write with an old context overwrites nothing, not even what its client had read: siblings without end |
+//! - `dvv`: dotted version vectors, which keep a write's identity separate from its causal past. This is exact.
+//! - `client-vv`: one vector per value, with an entry per client. Vectors grow with the number of clients, and a client
+//!   that writes twice after one read loses the second write.
+//! - `server-vv`: one vector per value, with an entry per server. If two clients write with the same context, the
+//!   second overwrites the first: a lost update.
+//! - `vnode-vv`: one vector per key, with an entry per server. Nothing is lost, but a write with a stale context
+//!   replaces nothing, so siblings accumulate.
 //!
-//! With `prune` a version vector keeps only so many entries, and drops those that were counted longest ago (Dynamo, §4.4:
-//! ten; Riak: 50 by default). Then a newer value can look concurrent to an older one, or even older.
+//! `prune` limits a vector's size by dropping the least recently updated entries (Dynamo, §4.4, keeps 10; Riak keeps 50
+//! by default). A newer value can then look concurrent with an older one, or even older.
 //!
-//! - [`object`]: what a server holds of a key, and the four rules;
+//! - [`object`]: a server's versions of one key, and the four rules;
 //! - [`clock`]: a version vector that can be pruned;
-//! - [`monitors`]: no lost update, no false conflict, held against causal histories.
+//! - [`monitors`]: checks for lost updates and false conflicts against exact causal histories.
 
 use ecow::EcoString;
 use lightcone_kit::params;
@@ -55,32 +55,28 @@ params! {
     }
 }
 
-/// A wait or an interval of less would leave no time for anything else.
+/// The minimum for `patience` and for a non-zero `exchange`.
 const SHORTEST: Ns = Ns::ms(1);
 
-/// The store.
 #[derive(Clone, Debug)]
 pub struct Versions {
     params: Params,
 }
 
-/// What is on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Client: how often it has started.
+    /// Clients only: the boot count.
     pub boots: u32,
-    /// Server: what it has of each key.
+    /// Servers only: each key's versions.
     pub store: Map<EcoString, Object>,
-    /// Server: of each client the last request that it has taken in, so that one that comes twice counts once.
+    /// Servers only: each client's last accepted write with its request number, to detect duplicates.
     pub taken: Map<NodeId, (u64, Written)>,
 }
 
-/// What is in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server remembers nothing that is not on its disk.
+    /// A server keeps all its state on disk.
     Server,
-    /// A client.
     Client(Client),
 }
 

@@ -1,7 +1,7 @@
 //! Invariant monitors: no lost writes and no false conflicts.
 //!
-//! The truth is the causal history of each write: the writes that its client had read, and all in their histories. What a
-//! write means to overwrite is exactly that, itself left out.
+//! The ground truth is each write's causal history: the writes that its client had read, and their histories in turn. A
+//! write should overwrite exactly those.
 
 use ecow::EcoString;
 use lightcone_kit::tree::{TreeMap, TreeSet};
@@ -13,16 +13,15 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::Written;
 use super::{Disk, Versions};
 
-/// The writes that a write's client knew of, each with all that came before it.
+/// A write's causal history, excluding the write itself.
 type Past = TreeSet<OpId>;
 
-/// Every write that ever was on a server's disk.
+/// The causal history of every write that has reached a server's disk.
 #[derive(Clone, Debug, Default)]
 struct Histories {
     writes: TreeMap<OpId, Fact>,
 }
 
-/// What is known of a write.
 #[derive(Clone, Debug)]
 struct Fact {
     value: EcoString,
@@ -31,13 +30,13 @@ struct Fact {
 }
 
 impl Histories {
-    /// Takes note of a write. What its client had read was on some disk before, so all of that is known.
+    /// Records a write and its history. The writes in `saw` were read from a disk, so they are already recorded.
     fn learn(&mut self, written: &Written, event: EventId) {
         if self.writes.contains_key(&written.id) {
             return;
         }
         let mut past = Past::new();
-        // The newest first: its past often has the others, with theirs.
+        // Start with the newest, whose history often covers the others.
         for id in written.saw.iter().rev() {
             if past.insert(*id)
                 && let Some(fact) = self.writes.get(id)
@@ -61,14 +60,14 @@ impl Histories {
     }
 }
 
-/// What each server holds of each key, with the histories of all of it.
+/// Tracks the writes that each server stores for each key, and their causal histories.
 #[derive(Clone, Debug, Default)]
 struct StoredVersions {
     histories: Histories,
     held: Map<NodeId, Map<EcoString, Set<OpId>>>,
 }
 
-/// What has changed on a server's disk: of a key the writes that were there and those that are.
+/// The writes that a server stored for a key before and after an event.
 struct Change<'a> {
     key: &'a EcoString,
     was: Set<OpId>,
@@ -76,7 +75,7 @@ struct Change<'a> {
 }
 
 impl StoredVersions {
-    /// What this event has changed.
+    /// Records the server's disk, and returns the changes since the last call.
     fn observe<'a>(&mut self, node: NodeId, disk: &'a Disk, event: EventId) -> Vec<Change<'a>> {
         let held = self.held.or_default(node);
         let mut changes = Vec::new();
@@ -96,24 +95,25 @@ impl StoredVersions {
         changes
     }
 
-    /// The disk is gone: what was there was not overwritten.
+    /// Resets a server after disk loss, so that its vanished writes do not count as overwritten.
     fn forget(&mut self, node: NodeId) {
         self.held.insert(node, Map::new());
     }
 }
 
-/// *No lost update*: a server gives up a write only for one whose client had read it, or had read one that had replaced it.
+/// *No lost update*: a server drops a write only in favour of one that has it in its causal history.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostUpdate {
     stored: StoredVersions,
-    /// Of each client the last write that each server said it had stored.
+    /// The last acknowledged write for each `(server, client)`.
     taken: Map<(NodeId, NodeId), OpId>,
-    /// What each server was found to have lost.
+    /// The lost writes already reported, by server.
     lost: Set<(NodeId, OpId)>,
 }
 
 impl NoLostUpdate {
-    /// The writes that this server had or has just acknowledged, and neither has nor has replaced.
+    /// Returns the writes that this server stored or just acknowledged, but that are neither present nor causally
+    /// overwritten. Each comes with the writes kept instead.
     fn lost(&mut self, seen: &Seen<'_, Versions>) -> Vec<(OpId, Set<OpId>)> {
         let (node, disk) = (seen.event.node, seen.stable);
         let mut lost = Vec::new();
@@ -131,7 +131,7 @@ impl NoLostUpdate {
                 continue;
             }
             histories.learn(written, seen.event);
-            // Which key it was for, its place does not say: it is somewhere, or it is lost.
+            // `taken` does not record the key, so search all keys.
             let all = || disk.store.iter().map(|(key, object)| (key, object.values()));
             let ids = |values: Vec<&Written>| values.iter().map(|written| written.id).collect::<Set<OpId>>();
             if !all().any(|(_, values)| stands(histories, written.id, &ids(values))) {
@@ -157,7 +157,7 @@ impl Monitor<Versions> for NoLostUpdate {
             self.stored.forget(node);
         }
         let lost = self.lost(&seen);
-        // A crash inside an activation can leave a disk behind that nobody vouches for.
+        // Skip crashed nodes: a crash in the middle of a handler can leave the disk in an intermediate state.
         for (id, is) in lost.into_iter().filter(|_| seen.state.is_some()) {
             if !self.lost.insert((node, id)) {
                 continue;
@@ -173,11 +173,11 @@ impl Monitor<Versions> for NoLostUpdate {
     }
 }
 
-/// *No false conflict*: of two values that stand beside one another, neither's client had read the other.
+/// *No false conflict*: no sibling is in another sibling's causal history.
 #[derive(Clone, Debug, Default)]
 pub struct NoFalseConflict {
     stored: StoredVersions,
-    /// Writes that were found beside what they had overwritten, and where.
+    /// The server and the newer write of each conflict already reported.
     found: Set<(NodeId, OpId)>,
 }
 
@@ -193,7 +193,7 @@ impl Monitor<Versions> for NoFalseConflict {
         }
         for Change { key, was, is } in self.stored.observe(node, seen.stable, seen.event) {
             let histories = &self.stored.histories;
-            // What stood beside one another before was looked at before.
+            // Pairs of old siblings were checked earlier.
             let new = is.iter().filter(|id| !was.contains(id));
             let pairs = new.flat_map(|one| is.iter().flat_map(|two| [(*one, *two), (*two, *one)]));
             let Some((old, newer)) = pairs.into_iter().find(|(one, two)| histories.is_past_of(*one, *two))

@@ -1,5 +1,4 @@
-//! A server's versions of one key, and the rule that decides which are overwritten. This is all in which the variants
-//! differ.
+//! A server's versions of one key, and the four rules that decide which versions a write replaces.
 
 use std::fmt;
 
@@ -17,25 +16,24 @@ use super::messages::{Read, Written};
 #[doc(hidden)]
 pub use crate::compat::versions_object::*;
 
-/// Whose events a clock counts, and what it is attached to.
+/// The kind of logical clock used to detect concurrent writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rule {
     /// Dotted version vectors, as a set for each key (Almeida et al. 2014; Riak since 2.0).
     #[default]
     Dvv,
-    /// A version vector for each value, with an entry for each **client**: the context with the writer's entry counted up
-    /// (Riak before 1.0).
+    /// One version vector per value, with an entry per **client**. A write takes its context and increments the
+    /// client's entry (Riak before 1.0).
     ClientVv,
-    /// A version vector for each value, with an entry for each **server**: the context with the entry of the server that
-    /// takes the write in counted up to the next number (Dynamo).
+    /// One version vector per value, with an entry per **server**. A write takes its context and the accepting server's
+    /// next counter (Dynamo).
     ServerVv,
-    /// One version vector with an entry for each server over **all values of a key** (Riak 1.x: vnode version vectors). A
-    /// write whose context does not cover it is put beside all that is there.
+    /// One version vector for **all values of a key**, with an entry per server (Riak 1.x: vnode version vectors). A
+    /// write whose context does not cover that vector becomes a sibling of all existing values.
     VnodeVv,
 }
 
-/// A value with its clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Version {
     clock: Clock,
@@ -45,45 +43,37 @@ pub struct Version {
 /// All values of a key, with their clocks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Object {
-    /// By [`Rule::Dvv`].
     Dotted(DvvSet<Written>),
-    /// By [`Rule::ClientVv`] and [`Rule::ServerVv`]: none of these is before another by its clock.
+    /// For [`Rule::ClientVv`] and [`Rule::ServerVv`]: siblings, each with its own clock.
     Versions(Vec<Version>),
-    /// By [`Rule::VnodeVv`].
+    /// For [`Rule::VnodeVv`]: all siblings share one clock.
     Whole {
-        /// Of all values.
         clock: Clock,
-        /// In the order in which they came.
+        /// In order of arrival.
         values: Vec<Written>,
     },
 }
 
-/// A write that a server takes in.
 #[derive(Clone, Copy, Debug)]
 pub struct Put<'a> {
-    /// What is written.
     pub written: &'a Written,
-    /// The context that came with it.
     pub context: &'a Clock,
-    /// The server.
     pub server: NodeId,
-    /// What its wall clock shows.
+    /// The server's wall-clock time.
     pub now: LocalNs,
-    /// How many entries a version vector may keep; 0: all.
+    /// The maximum number of entries in a version vector. 0 disables pruning.
     pub keep: u32,
 }
 
-/// What became of a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PutResult {
-    /// By its clock there is the same already, or something newer: it was not stored.
+    /// The write was discarded, because a stored version has an equal or later clock.
     pub stale: bool,
-    /// The entries that were dropped from its clock.
+    /// The nodes whose entries were pruned from the clock.
     pub dropped: Vec<NodeId>,
 }
 
 impl Object {
-    /// Nothing is written yet.
     pub fn new(rule: Rule) -> Object {
         match rule {
             Rule::Dvv => Object::Dotted(DvvSet::new()),
@@ -92,7 +82,6 @@ impl Object {
         }
     }
 
-    /// The values.
     pub fn values(&self) -> Vec<&Written> {
         match self {
             Object::Dotted(set) => set.values().map(|(_, written)| written).collect_vec(),
@@ -116,7 +105,6 @@ impl Object {
         }
     }
 
-    /// What a client gets who reads it.
     pub fn read(&self) -> Read {
         let context = match self {
             Object::Dotted(set) => set.context().into(),
@@ -129,7 +117,7 @@ impl Object {
         Read { values: self.values().into_iter().cloned().collect_vec(), context }
     }
 
-    /// How many entries its longest clock has.
+    /// Returns the number of entries in the largest clock.
     pub fn entries(&self) -> usize {
         match self {
             Object::Dotted(set) => set.context().len(),
@@ -140,7 +128,6 @@ impl Object {
         }
     }
 
-    /// A client's write comes in.
     pub fn put(&mut self, rule: Rule, put: Put<'_>) -> PutResult {
         match self {
             Object::Dotted(set) => {
@@ -149,7 +136,8 @@ impl Object {
             }
             Object::Versions(versions) => {
                 let by = if rule == Rule::ClientVv { put.written.id.client } else { put.server };
-                // A server knows how far it has counted; what a client has counted only its context says.
+                // A server's counter continues from the stored versions. A client's counter comes from its context
+                // alone.
                 let counted = versions.iter().map(|version| version.clock.vector().count(by)).max();
                 let counted = if rule == Rule::ClientVv { None } else { counted };
                 let count = put.context.vector().count(by).max(counted.unwrap_or(0)) + 1;
@@ -177,8 +165,7 @@ impl Object {
         }
     }
 
-    /// What another server has of the key comes in. One that was made by another rule, which no server of a run does, is
-    /// let be.
+    /// Merges another server's copy. Ignores a copy of a different variant, which cannot occur within one run.
     pub fn sync(&mut self, other: &Object) {
         match (self, other) {
             (Object::Dotted(set), Object::Dotted(other)) => set.sync(other),
@@ -213,10 +200,10 @@ impl Version {
     }
 }
 
-/// So many values are named.
+/// The maximum number of values listed in display text.
 const SHOWN: usize = 6;
 
-/// A few of these words, and how many more there are.
+/// Joins the first `SHOWN` words, and summarises the rest as "and N more".
 fn few(mut words: Vec<String>, between: &str) -> String {
     let more = words.len().saturating_sub(SHOWN);
     words.truncate(SHOWN);
@@ -224,7 +211,7 @@ fn few(mut words: Vec<String>, between: &str) -> String {
     if more == 0 { shown } else { format!("{shown} and {more} more") }
 }
 
-/// A few values, and how many more there are.
+/// Lists the first few values, and summarises the rest as "and N more".
 pub fn listed<'a>(values: impl IntoIterator<Item = &'a Written>) -> String {
     let shown = few(values.into_iter().map(|written| written.value.to_string()).collect_vec(), ", ");
     if shown.is_empty() { "nothing".to_owned() } else { shown }

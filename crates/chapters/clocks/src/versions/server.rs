@@ -22,8 +22,8 @@ pub(super) fn on_get(from: NodeId, number: u64, key: &EcoString, ctx: &mut Ctx<'
     ctx.send(from, Msg::Values { number, key: key.clone(), read });
 }
 
-/// A write: stored, acknowledged, and told to the others. A request that is known is acknowledged again, and one from
-/// before it, which the client has given up, does nothing any more.
+/// Stores, acknowledges and replicates a write. A duplicate of the client's last request is only acknowledged again,
+/// and older requests are ignored.
 pub(super) fn on_put(
     params: &Params,
     (from, number): (NodeId, u64),
@@ -33,7 +33,7 @@ pub(super) fn on_put(
     let me = ctx.me();
     let known = ctx.stable().taken.get(&from);
     if let Some((known, before)) = known.filter(|(known, _)| number <= *known) {
-        // A client that has lost its memory may use a number again.
+        // Compare the write too: a client that has lost its disk may reuse a number.
         let is_same = number == *known && before.id == written.id;
         ctx.note(|| format!("{me} has already handled this request, or a later one."));
         if is_same {
@@ -56,7 +56,6 @@ pub(super) fn on_put(
     }
 }
 
-/// Why what is there now is there.
 fn explanation(me: NodeId, outcome: &PutResult, before: usize, object: &Object, written: &Written) -> String {
     let value = &written.value;
     let mut text = match object.values().len() {
@@ -105,7 +104,7 @@ pub(super) fn on_replicate(
     });
 }
 
-/// Tells another server, picked at random, all that it may have missed.
+/// Anti-entropy: sends all keys to a random peer.
 pub(super) fn on_exchange(params: &Params, ctx: &mut Ctx<'_, Versions>) {
     let peers = ctx.peers().collect_vec();
     if peers.is_empty() {

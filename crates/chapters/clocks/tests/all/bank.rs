@@ -1,4 +1,4 @@
-//! The bank and its snapshots, in stories; and thousands of random runs in which the cut is checked from outside.
+//! Snapshot tests, including thousands of random runs whose cuts are checked independently from the trace.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,6 @@ fn naive(scenario: Scenario) -> Scenario {
     with(scenario, "snapshot", "naive")
 }
 
-/// The last total that A has counted.
 fn total(story: &Story) -> Option<String> {
     let until = story.session().scenario().until;
     story.field(A, until, "total").pop()
@@ -113,7 +112,7 @@ fn parameters_that_make_no_sense_are_refused() {
     assert!("count".parse::<lightcone_clocks::bank::messages::Take>().is_err());
 }
 
-/// A random run with one snapshot, begun at A: latencies, copies, pauses and clocks by chance. Nothing is lost.
+/// A scenario with one snapshot, started at A, and random latencies, duplicates and pauses. No message is lost.
 fn random(seed: u64) -> Scenario {
     let chance = Chance::new(seed ^ 0xb4_4c);
     let roll = |n: u32, bound: u64| chance.pick(NodeId::client(9), n, 0, bound);
@@ -123,7 +122,7 @@ fn random(seed: u64) -> Scenario {
     scenario.network.duplicate_ppm = roll(3, 200_000) as u32;
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     match roll(4, 3) {
-        // Each link has a latency of its own, so that nothing overtakes and nothing comes twice.
+        // A constant latency per link and no duplicates, so every message arrives in order.
         0 => {
             scenario.network.duplicate_ppm = 0;
             let pairs = nodes.iter().flat_map(|&from| nodes.iter().map(move |&to| (from, to)));
@@ -150,7 +149,8 @@ fn random(seed: u64) -> Scenario {
     with(scenario, "pause", 1_000_000 * (20 + roll(10, 180)))
 }
 
-/// For each activation, which messages it handles if each link keeps its order: an arrival handles what it completes.
+/// Returns the messages that each event handles under FIFO delivery. An early message is handled when the last of its
+/// predecessors arrives.
 fn handled(trace: &Trace) -> BTreeMap<EventId, Vec<MsgId>> {
     let mut arrivals: BTreeMap<MsgId, EventId> = BTreeMap::new();
     for (id, message) in trace.messages().filter(|(_, message)| message.fate.kind == FateKind::Delivered) {
@@ -171,17 +171,16 @@ fn handled(trace: &Trace) -> BTreeMap<EventId, Vec<MsgId>> {
     handled
 }
 
-/// What the trace says of a cut, seen from outside.
 struct Cut {
     consistent: bool,
-    /// Whether every message was handled as it arrived, so that the trace's own vector clocks could be held against ours.
+    /// Whether every message was handled on arrival, so that our vector clocks are comparable with the trace's.
     in_order: bool,
 }
 
-/// The cut at which the accounts recorded their states, by vector clocks alone: it is consistent if nothing before it, on
-/// any account, knows of anything that another did at its recording or later.
+/// Checks the snapshot's cut using only vector clocks. The cut is consistent if no account, just before recording,
+/// knows of another account's recording or any later event.
 ///
-/// Each handled message ticks. Where none came before its turn, these are the trace's own vector clocks.
+/// A clock ticks for each handled message. If no message arrived early, these clocks equal the trace's own.
 fn cut(session: &dyn Session) -> Cut {
     let trace = session.trace();
     let handled = handled(trace);
@@ -189,7 +188,7 @@ fn cut(session: &dyn Session) -> Cut {
     let place = |node: NodeId| nodes.iter().position(|&other| other == node).expect("a node of the run");
     let mut clocks = vec![vec![0_u32; nodes.len()]; nodes.len()];
     let mut sent: BTreeMap<EventId, Vec<u32>> = BTreeMap::new();
-    // What each account knew just before it recorded its state, and its own number then.
+    // Each account's vector clock just before it recorded, and its own counter at the recording.
     let mut known: BTreeMap<NodeId, (Vec<u32>, u32)> = BTreeMap::new();
     let mut in_order = true;
     for &event in trace.order() {
@@ -232,7 +231,6 @@ fn cut(session: &dyn Session) -> Cut {
     Cut { consistent, in_order }
 }
 
-/// How many runs each of the two ways of taking a snapshot is given.
 const RUNS: u64 = 2_000;
 
 #[test]
@@ -264,7 +262,7 @@ fn the_naive_cut_loses_money_or_counts_it_twice() {
         much += u64::from(total.ends_with("too much"));
         let broken = story.broken();
         assert_eq!(broken.contains(&"money is conserved"), total.contains("too"), "{seed}: {total}");
-        // What was recorded, and the vector clocks of the run, say the same of the cut.
+        // The monitor and the independent vector clock check must agree.
         let is_consistent = cut(story.session()).consistent;
         assert_eq!(
             broken.contains(&"the cut is consistent"),

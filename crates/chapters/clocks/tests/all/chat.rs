@@ -10,7 +10,7 @@ use lightcone_story::{A, B, C, Story, example, play};
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use lightcone_kit::chapter::Registered;
 
-/// Nobody writes anything unasked, and all messages take 20 ms.
+/// A scenario with no workload and a constant latency of 20 ms.
 fn quiet() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Chat::scenario(None) };
     scenario.workload.ops.clear();
@@ -56,7 +56,7 @@ fn a_copy_of_a_line_is_shown_once() {
     scenario.network.duplicate_ppm = 1_000_000;
     types(&mut scenario, Ns::ms(100), A, "it rains");
     let story = play::<Chat>(scenario);
-    // What a person types is copied as well: it is a message like others, and says it twice.
+    // The client's message is duplicated too, so A posts the text as two distinct lines.
     assert_eq!(lines(&story, C), ["A: it rains", "A: it rains"]);
     assert!(story.noted(C, "C ignores the duplicate line"));
 }

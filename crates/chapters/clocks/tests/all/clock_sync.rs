@@ -13,8 +13,7 @@ use lightcone_story::*;
 
 // Cristian's algorithm.
 
-/// A random network between a node and the time server, and a random clock of the node; the true half of each round trip
-/// is compared with how wrong the node's clock is when it is set.
+/// A scenario with the time server and one node, with random link latencies and a random clock.
 fn cristian(seed: u64, drift_ppm: u64) -> Scenario {
     let mut dice = Dice::new(seed);
     let mut scenario = quiet::<Cristian>();
@@ -29,7 +28,7 @@ fn cristian(seed: u64, drift_ppm: u64) -> Scenario {
         LinkSpec { latency: Some(latency), ..LinkSpec::usual(from, to) }
     };
     let (there, back) = (way(TIME_SERVER, B), way(B, TIME_SERVER));
-    // Every other network is as fast there as back.
+    // Make every second network symmetric.
     let back =
         if seed.is_multiple_of(2) { LinkSpec { latency: there.latency.clone(), ..back } } else { back };
     scenario.network.links = vec![there, back];
@@ -42,7 +41,7 @@ fn cristian(seed: u64, drift_ppm: u64) -> Scenario {
     scenario
 }
 
-/// How wrong a node's clock was each time that it was set, and half of the true round trip before it.
+/// Returns, for each synchronisation of B, its clock error and half the true round trip, both in ns.
 fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
     let until = scenario.until;
     let mut run = Cristian::start_run(scenario).expect("a valid scenario");
@@ -58,7 +57,7 @@ fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
             |name: &str| state.fields.iter().find(|field| field.name == name).map(|field| &field.value);
         let now: u32 = field("times set").and_then(|text| text.parse().ok()).expect("a number");
         if now > syncs {
-            // What its clock shows, from what it says of its correction, to the microsecond.
+            // Reconstruct the clock reading from the displayed correction.
             let correction = field("correction").expect("it has one");
             let ms: f64 = correction.replace('−', "-").trim_end_matches(" ms").parse().expect("a number");
             let clock = record.local as f64 / 1e6 + ms;
@@ -75,7 +74,7 @@ fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
 
 #[test]
 fn cristians_error_never_exceeds_half_the_round_trip() {
-    // What is read off the view is cut to a microsecond.
+    // Tolerance in ns: the view truncates values to microseconds.
     const READ: u64 = 1_001;
     let (mut runs, mut near, mut drifting) = (0, 0, 0);
     for seed in 0..10_000 {
@@ -104,8 +103,8 @@ fn on_symmetric_ways_cristian_is_right_and_on_asymmetric_ones_wrong_by_half_the_
     assert_eq!(story.findings(), [""; 0]);
     // B: 20 ms there and 20 back; its clock is 150 ms fast.
     assert_eq!(story.field(B, Ns::ms(300), "correction"), ["−150 ms"]);
-    // C: 20 ms there and 80 back; half the round trip is 50, so it is 30 behind. It is 100 slow, and
-    // 10 µs have drifted away.
+    // C: 20 ms out and 80 ms back. It assumes 50 ms back, so it ends up 30 ms behind. Its clock was 100 ms slow and has
+    // drifted by 10 µs.
     assert_eq!(story.field(C, Ns::ms(300), "correction"), ["+69.995 ms"]);
     assert_eq!(story.field(C, Ns::ms(300), "error at most"), ["50.005 ms"]);
 }
@@ -157,7 +156,7 @@ fn all_agree_on_the_average_of_those_near_to_one_another() {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     let story = play::<Berkeley>(scenario);
     assert_eq!(story.findings(), [""; 0]);
-    // A is right, B 60 ms fast, C 30 slow, D two seconds fast: 10 ms is the average of the first three.
+    // A is exact, B 60 ms fast, C 30 ms slow, and D 2 s fast. The first three average +10 ms.
     let corrections = [A, B, C, NodeId::server(3)].map(|node| story.field(node, Ns::ms(900), "correction"));
     assert_eq!(
         corrections,
@@ -201,7 +200,6 @@ fn a_clock_that_is_set_in_the_middle_of_a_round_is_noticed() {
 
 // Late messages.
 
-/// A message is held from one moment to another.
 fn late(message: MsgId, from: u64, until: u64) -> [(Ns, Action); 2] {
     [(Ns::ms(from), Action::Hold { message }), (Ns::ms(until), Action::Deliver { message })]
 }

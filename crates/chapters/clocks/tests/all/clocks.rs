@@ -22,7 +22,7 @@ fn op(at: u64, client: NodeId, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(at), Action::Op { client, op: op.to_owned(), node: Some(node) })
 }
 
-/// When an operation began and ended, in true time.
+/// Returns an operation's start and end, in true time.
 fn span(story: &Story, op: &OpRecord) -> Option<(Ns, Ns)> {
     let at =
         |index| story.session().trace().event(EventId { node: op.id.client, index }).map(|event| event.at());
@@ -31,7 +31,7 @@ fn span(story: &Story, op: &OpRecord) -> Option<(Ns, Ns)> {
 
 // TrueTime.
 
-/// Servers whose clocks are wrong by at most so much more than they believe.
+/// A random scenario in which clock offsets exceed their stated uncertainty by up to `lie` ns.
 fn truetime(seed: u64, lie: u64) -> Scenario {
     let mut dice = Dice::new(seed);
     let mut scenario = TrueTime::scenario(None);
@@ -102,7 +102,7 @@ fn commit_wait_is_a_bar_as_long_as_the_uncertainty() {
             to.since(from)
         };
         let (there, back) = (Ns::ms(10), Ns::ms(10));
-        // s is ε ahead of the clock; when it has passed for certain, the clock is ε beyond it.
+        // The commit wait lasts 2ε: the timestamp is ε ahead of the clock, and the clock must then pass it by ε.
         assert_eq!(bar(scenario.clone()), there + Ns::ms(2 * bound) + Ns(1) + back);
         assert_eq!(bar(with(scenario, "commit_wait", false)), there + back);
     }
@@ -152,7 +152,7 @@ fn a_smeared_leap_second_makes_no_duration_negative() {
     scenario.push(Ns::ms(500), smear);
     let story = play::<Stopwatch>(scenario);
     assert_eq!(story.findings(), [""; 0]);
-    // Half the time passes on its clock meanwhile.
+    // During the smear, the clock runs at half speed.
     let answers = story.answers();
     let took =
         |answer: &Option<String>| -> Option<f64> { answer.as_ref()?.trim_end_matches(" ms").parse().ok() };
@@ -221,8 +221,8 @@ fn a_fencing_token_lets_the_storage_refuse_who_is_too_late() {
 
 #[test]
 fn in_a_suspended_machine_the_monotonic_clock_says_nothing_either() {
-    // A pause of the process costs one write: then its holder looks at its clock and stops. In a suspended machine that
-    // clock stood still, and it writes all three.
+    // After a process pause, the holder sends one stale write, then checks its clock and stops. In a suspended VM the
+    // monotonic clock stops too, so the holder sends all three.
     let process = lease("monotonic", false, pause(false));
     assert_eq!(process.answers()[0].as_deref(), Some("lease over (token 1)"));
     let machine = lease("monotonic", false, pause(true));
@@ -233,7 +233,7 @@ fn in_a_suspended_machine_the_monotonic_clock_says_nothing_either() {
 #[test]
 fn a_wall_clock_set_back_makes_a_lease_longer_than_it_was_granted() {
     let back = || [(Ns::ms(130), Action::clock(C1, Some(-2_000_000_000), None))];
-    // The holder makes many writes, and would stop by itself.
+    // Twelve writes take longer than the lease, so the holder must notice the expiry.
     let story = |clock, script: Vec<(Ns, Action)>| {
         let scenario = with(with(quiet::<Lease>(), "clock", clock), "writes", 12);
         let ops = [op(100, C1, "write", A), op(700, C2, "write", A)];
@@ -269,7 +269,7 @@ fn the_write_of_the_fastest_clock_wins_and_a_later_one_is_lost() {
     let right = play::<LastWriteWins>(scenario(0));
     assert_eq!(answers(&right), ["ok", "ok", "2"]);
     assert_eq!(right.findings(), [""; 0]);
-    // A node that has seen the first stamps the second later.
+    // With `never_before`, B has seen the first write and gives the second a later timestamp.
     let careful = play::<LastWriteWins>(with(scenario(500_000_000), "never_before", true));
     assert_eq!(
         (answers(&careful), careful.findings().len()),

@@ -1,4 +1,4 @@
-//! Processes that come and go with interval tree clocks, in stories.
+//! Tests of interval tree clocks.
 
 use lightcone_clocks::itc::Itc;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -7,7 +7,7 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// Five homes whose processes only do as they are told; a message takes 10 ms.
+/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet() -> Scenario {
     let mut scenario = Itc::scenario(None);
     scenario.workload.ops.clear();

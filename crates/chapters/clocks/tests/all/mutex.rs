@@ -1,4 +1,4 @@
-//! Lamport's mutual exclusion, in stories.
+//! Tests of Lamport's mutual exclusion.
 
 use lightcone_clocks::mutex::Mutex;
 use lightcone_kit::chapter::Registered;
@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::*;
 use serde_json::json;
 
-/// From when to when each node was inside, in order of entering.
+/// Returns each stay in the critical section as `(node, entered, left)`, in order of entry.
 fn visits(story: &Story) -> Vec<(NodeId, Ns, Ns)> {
     let trace = story.session().trace();
     let mut visits = Vec::new();

@@ -1,4 +1,4 @@
-//! A store with siblings, in stories: what each kind of clock keeps, loses and takes for a conflict.
+//! Tests of the sibling store: lost updates and false conflicts under each kind of clock.
 
 use lightcone_clocks::versions::Versions;
 use lightcone_kit::chapter::Registered;
@@ -11,7 +11,7 @@ use lightcone_story::*;
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
-/// So many servers that only do as they are told, with clocks of this kind; a message takes 10 ms.
+/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet(servers: u16, clock: &str) -> Scenario {
     let mut scenario = with(Versions::scenario(Some(servers)), "clock", clock);
     scenario.workload.ops.clear();
@@ -23,8 +23,8 @@ fn call(scenario: &mut Scenario, at: u64, client: NodeId, op: &str) {
     scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: Some(A) });
 }
 
-/// Two clients write in turn through one server, each after it has read, but before the other's last write was there to be
-/// read. So each write overwrites all that there is but the one before it.
+/// Two clients write in turn through one server, and each reads right after its own write. Every write thus supersedes
+/// all earlier ones except the other client's latest.
 fn in_turn(clock: &str, rounds: u64) -> Story {
     let mut scenario = quiet(1, clock);
     for round in 0..rounds {
@@ -46,7 +46,7 @@ fn siblings_grow_without_bound_under_one_vector_and_stay_two_with_dotted_version
     const ROUNDS: u64 = 100;
     let (vnode, dvv) = (in_turn("vnode-vv", ROUNDS), in_turn("dvv", ROUNDS));
     for round in 1..ROUNDS {
-        // When a round is over: two writes a round, of which the last two are concurrent and have overwritten the rest.
+        // Each round adds two writes. Only the last two are truly concurrent.
         let at = Ns::ms(90 + round * 120);
         assert_eq!(siblings(&vnode, A, at), 2 * round, "nothing was ever overwritten");
         assert_eq!(siblings(&dvv, A, at), 2, "what is really concurrent");
@@ -64,7 +64,7 @@ fn the_example_explodes_under_one_vector_and_not_with_dotted_version_vectors() {
         let story = play::<Versions>(example::<Versions>(name));
         (1..=40).map(|tenth| siblings(&story, A, Ns::ms(tenth * 100))).max().unwrap_or(0)
     };
-    // Here a client is lucky at times: nobody has written since it read, so that it overwrites all there is.
+    // Siblings collapse whenever a client writes with an up-to-date context, so check the peak.
     let vnode = most("One vector for all values: sibling explosion");
     assert!(vnode >= 2 * CLIENTS, "{vnode}");
     let dvv = most("The same with dotted version vectors");
@@ -119,7 +119,7 @@ fn where_servers_count_the_second_of_two_concurrent_writes_overwrites_the_first(
     }
 }
 
-/// Two servers; A and B both have c1's a2, {c1:2}; then B is cut off, c2 writes at A, and the cut ends.
+/// A and B both store c1's value a2 with clock `{c1:2}`. Then c2 overwrites it at A while B is temporarily cut off.
 fn pruned(keep: u32) -> Scenario {
     let mut scenario = with(quiet(2, "client-vv"), "prune", keep);
     call(&mut scenario, 100, C1, "update x a1");

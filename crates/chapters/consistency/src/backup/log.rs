@@ -10,35 +10,29 @@ use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{LogItem, LogView, SharedUpTo};
 
-/// Which write a value comes from: the epoch of the primary that took it, and its place in the log, from 1.
+/// Identifies a write by its epoch and its log index, from 1.
 pub type Version = (u32, u64);
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Its copy.
     pub log: Log,
-    /// Every write that it was asked for, done or refused, so that a message that comes twice counts once.
+    /// The IDs of all writes executed, forwarded or refused here, to detect duplicates.
     pub asked: TreeSet<OpId>,
 }
 
 /// All writes of a server, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
-    /// The epoch of the primary that it last heard from, or is.
+    /// The latest epoch that this server knows.
     pub epoch: u32,
-    /// The writes.
     pub entries: List<Entry>,
 }
 
-/// A write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Entry {
-    /// The epoch of the primary that took it.
+    /// The epoch of the primary that accepted the write.
     pub epoch: u32,
-    /// What was written.
     pub key: EcoString,
-    /// Its value from then on.
     pub value: EcoString,
 }
 
@@ -49,28 +43,25 @@ impl fmt::Display for Entry {
 }
 
 impl Log {
-    /// How many writes it has.
     pub fn len(&self) -> u64 {
         self.entries.len() as u64
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// How far it has come. Of two logs the one that is further is kept.
+    /// Returns `(epoch, length)`. Of two logs, the one with the greater pair is more up to date.
     pub fn reach(&self) -> Version {
         (self.epoch, self.len())
     }
 
-    /// Whether it has this write: an epoch has one primary, and that puts one write in each place.
+    /// Whether the log contains this write. Epoch and index identify it, because each epoch has one primary.
     pub fn has(&self, (epoch, place): Version) -> bool {
         let entry = place.checked_sub(1).and_then(|place| self.entries.get(place as usize));
         entry.is_some_and(|entry| entry.epoch == epoch)
     }
 
-    /// The answer to who reads a key.
     pub fn read(&self, id: OpId, key: &EcoString) -> Answer<Version> {
         let last = self.entries.iter().rposition(|entry| entry.key == *key);
         let found = last.and_then(|place| Some((place as u64 + 1, self.entries.get(place)?)));
@@ -78,7 +69,8 @@ impl Log {
         Answer { id, ret: Ret::Value(found.map(|(_, entry)| entry.value.clone())), version }
     }
 
-    /// A stretch of it for a reader, if so much is committed.
+    /// Returns up to `count` entries for display, skipping the first `before`. Entries up to index `committed` are
+    /// marked committed.
     pub fn view(&self, committed: u64, before: u64, count: u64) -> LogView {
         let item = |(entry, index): (&Entry, u64)| LogItem {
             index,

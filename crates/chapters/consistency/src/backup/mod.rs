@@ -1,22 +1,23 @@
-//! Primary and backups (Alsberg and Day, *A Principle for Resilient Sharing of Distributed Resources*, 1976; Budhiraja,
-//! Marzullo, Schneider and Toueg, *The Primary-Backup Approach*, 1993): one server, the primary, takes all writes and copies
-//! what it has to the others.
+//! Primary-backup replication (Alsberg and Day, *A Principle for Resilient Sharing of Distributed Resources*, 1976;
+//! Budhiraja, Marzullo, Schneider and Toueg, *The Primary-Backup Approach*, 1993). The primary accepts all writes and
+//! copies its log to the backups.
 //!
-//! When it tells the client is the parameter `replication`:
+//! `replication` decides when a write is acknowledged:
 //!
-//! - *asynchronous*: at once. Writing needs nobody but the primary, and what the backups do not have yet is lost with it;
-//! - *synchronous*: when every backup has the write. Nothing acknowledged is ever lost, and nothing can be written while
-//!   a single backup does not answer. A read at the primary waits until what it would tell is everywhere, too.
+//! - *asynchronous*: at once. Writes need only the primary, but a failover loses those that the new primary lacks;
+//! - *synchronous*: when every backup has it. No acknowledged write is lost, but one silent backup blocks all writes. A
+//!   read at the primary also waits until every backup has its value.
 //!
-//! `reads` says whether backups answer reads from their own copies, which lag behind, or pass them on. A backup that has not
-//! heard from a primary for long enough takes over, the next in line first; nobody is asked whether that is right, so there
-//! may be two primaries for a while. The one of the later epoch wins, and the other throws away what only it had.
+//! `reads` decides whether backups answer reads from their possibly stale copies, or forward them.
 //!
-//! With each message goes the whole log, which is short here: so a message that is lost is made up for by the next.
+//! When the primary is silent, the backups time out in a fixed order and take over. There is no election, so two
+//! primaries can coexist for a while. The later epoch wins, and the other primary discards its unreplicated writes.
 //!
-//! - [`log`]: what is on a server's disk;
-//! - `primary`: what a primary does, and how there comes to be another;
-//! - [`monitors`]: no acknowledged write is lost.
+//! Every replication message carries the whole log, which is short here, so the next message makes up for a lost one.
+//!
+//! - [`log`]: a server's durable state;
+//! - `primary`: the primary's role, and failover;
+//! - [`monitors`]: checks that no acknowledged write is lost.
 
 use lightcone_kit::hunted;
 use lightcone_kit::list::List;
@@ -41,14 +42,13 @@ pub mod monitors;
 mod primary;
 mod scenarios;
 
-/// How often a primary tells its backups that it is there.
+/// The primary's heartbeat interval.
 const BEAT: Ns = Ns::ms(100);
-/// After so many beats without an answer a primary takes a backup to be out of reach.
+/// The number of unanswered heartbeats after which a backup counts as unreachable.
 const MISSED: u32 = 3;
-/// How long a backup that takes over only by hand waits: longer than any run that somebody looks at.
+/// The takeover timeout for manual failover: longer than any practical run.
 const BY_HAND: Ns = Ns::s(86_400);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Backup {
     params: Params,
@@ -66,60 +66,51 @@ params! {
     }
 }
 
-/// When a write is acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Replication {
-    /// When the primary has it.
+    /// A write is acknowledged once the primary has it.
     Async,
-    /// When all have it.
+    /// A write is acknowledged once every backup has it.
     Sync,
 }
 
-/// Who answers reads.
+/// The server that answers reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
     /// The server that receives the request.
     Any,
-    /// The primary.
     Primary,
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks.
     Ask(OpId, Op),
-    /// A backup passes on what it was asked.
+    /// A backup forwards a client's request to the primary.
     PassedOn(OpId, Op),
-    /// The answer, which goes to the client, whichever way the question came.
+    /// Sent directly to the client, even if the request was forwarded.
     Answer(Answer<Version>),
-    /// The primary has all this, and has just written the last of it; or it only says that it is there.
+    /// The primary's whole log. The flag is true after a write, and false for a heartbeat.
     Copy(Log, bool),
-    /// A backup has so many writes, as the primary of this epoch has them.
+    /// Acknowledges `Copy`, with the epoch and the length of the backup's log.
     Has(u32, u64),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client's patience.
+    /// The client's request timeout.
     Patience,
-    /// A primary tells that it is there.
+    /// The primary sends a heartbeat.
     Beat,
     /// A backup has not heard from a primary for long enough.
     TakeOver,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a backup, which needs none.
     Backup,
-    /// Of a primary.
     Primary(Primary),
-    /// Of a client.
     Client(Client<Version>),
 }
 
@@ -231,7 +222,8 @@ impl Protocol for Backup {
 
     fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
         let all = disk.log.len();
-        // What is acknowledged: asynchronously all that a server has, synchronously what it knows to be everywhere.
+        // With async replication, every entry counts as committed. With sync, only those that the primary knows all
+        // backups to have.
         let committed = match (self.params.replication, state) {
             (Replication::Async, _) => all,
             (Replication::Sync, Some(State::Primary(primary))) => primary.everywhere.min(all),
@@ -319,7 +311,7 @@ impl Registers for Backup {
 }
 
 impl Backup {
-    /// A backup waits for a sign of life: the next in line once as long as `failover` says, the one after it twice.
+    /// Resets the takeover timer. The n-th backup in line waits n times `failover`.
     fn watch(&self, ctx: &mut Ctx<'_, Backup>) {
         let servers = ctx.server_count().max(1);
         let primary = usize::from(primary_of(ctx.stable().log.epoch, servers).number());
@@ -331,7 +323,7 @@ impl Backup {
         ctx.set_timer_after(Timer::TakeOver, after);
     }
 
-    /// A primary has this. One of an earlier epoch is none any more, and will hear of that.
+    /// Adopts and acknowledges a primary's log, stepping down if necessary. Ignores logs of older epochs.
     fn on_copy(&self, state: &mut State, from: NodeId, log: &Log, ctx: &mut Ctx<'_, Backup>) {
         let me = ctx.me();
         let had = ctx.stable().log.reach();
@@ -354,7 +346,6 @@ impl Backup {
         ctx.send(from, Msg::Has(log.epoch, ctx.stable().log.len()));
     }
 
-    /// A backup is asked something.
     fn on_backup(&self, msg: &Msg, ctx: &mut Ctx<'_, Backup>) {
         let me = ctx.me();
         match msg {
@@ -374,7 +365,7 @@ impl Backup {
     }
 }
 
-/// A write that was asked for here is not done here again, whatever becomes of it.
+/// Records a write's ID, so that this server ignores duplicates even if it forwards or refuses the write.
 fn remember(id: OpId, op: &Op, ctx: &mut Ctx<'_, Backup>) {
     if matches!(op, Op::Put(..)) {
         ctx.persist(|disk| {

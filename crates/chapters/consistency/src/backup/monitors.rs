@@ -10,15 +10,16 @@ use lightcone_sim::sorted::Map;
 use super::log::{Log, Version};
 use super::{Backup, State};
 
-/// *No acknowledged write is lost*: who becomes primary has every write that a client was told is written, and nobody who was
-/// primary before acknowledges any more.
+/// *No acknowledged write is lost*: each new primary has every write that an earlier primary acknowledged, before or
+/// after the takeover.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostWrite {
-    /// The writes that clients know to be written, and that are not known to be lost: what, and who was told where.
+    /// The acknowledged writes not yet reported lost, each with its text and the event in which the client got the
+    /// reply.
     acknowledged: TreeMap<Version, (String, EventId)>,
-    /// Of each client the last one that was looked at, by key.
+    /// The last write checked, by client and key.
     last: Map<NodeId, Map<EcoString, Version>>,
-    /// What the primary of the latest epoch began with.
+    /// The latest primary's log at its takeover.
     latest: Log,
 }
 

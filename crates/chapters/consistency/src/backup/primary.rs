@@ -1,4 +1,4 @@
-//! The primary, and how there comes to be another one.
+//! The primary's role, and failover.
 
 use ecow::EcoString;
 use lightcone_kit::list::List;
@@ -10,24 +10,22 @@ use lightcone_sim::sorted::Map;
 use super::log::{Entry, Version};
 use super::{BEAT, Backup, MISSED, Msg, Params, Replication, Timer, refuse};
 
-/// A primary's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Primary {
-    /// Of each backup how many writes it is known to have in this epoch, and how many beats it has not answered.
+    /// For each backup: its acknowledged log length in this epoch, and its number of unanswered heartbeats.
     backups: Map<NodeId, (u64, u32)>,
-    /// How many writes every backup has.
+    /// The log length that every backup has acknowledged. `u64::MAX` if there are no backups.
     pub(super) everywhere: u64,
-    /// Answers that are given when every backup has so many.
+    /// Deferred replies, each with the log index that all backups must reach first.
     pub(super) waiting: List<(u64, Answer<Version>)>,
 }
 
-/// Each epoch has one primary: A the first, B the second.
+/// Primaries rotate by epoch: A leads epoch 1, B epoch 2, and so on.
 pub(super) fn primary_of(epoch: u32, servers: usize) -> NodeId {
     NodeId::server((epoch.saturating_sub(1) % servers.max(1) as u32) as u16)
 }
 
 impl Primary {
-    /// A primary begins, and knows of no backup what it has.
     pub(super) fn begin(ctx: &mut Ctx<'_, Backup>) -> Primary {
         let mut primary = Primary::default();
         primary.beat(ctx);
@@ -35,7 +33,7 @@ impl Primary {
         primary
     }
 
-    /// Nobody has heard from a primary: the next epoch of one's own begins, with what one has.
+    /// Takes over with the local log, in the next epoch that belongs to this server.
     pub(super) fn take_over(ctx: &mut Ctx<'_, Backup>) -> Primary {
         let (me, servers, last) = (ctx.me(), ctx.server_count(), ctx.stable().log.epoch);
         let epoch =
@@ -61,7 +59,7 @@ impl Primary {
     }
 
     pub(super) fn on_has(&mut self, from: NodeId, (epoch, count): Version, ctx: &mut Ctx<'_, Backup>) {
-        // What a backup had in another epoch it need not have now.
+        // Ignore acknowledgements from other epochs: the backup's log may have been replaced since.
         if epoch == ctx.stable().log.epoch {
             let (has, missed) = self.backups.or_default(from);
             (*has, *missed) = (count.max(*has), 0);
@@ -69,7 +67,7 @@ impl Primary {
         }
     }
 
-    /// Gives the answers that have waited for long enough.
+    /// Sends the deferred replies whose entries have reached every backup.
     fn answer(&mut self, ctx: &mut Ctx<'_, Backup>) {
         self.everywhere = self.backups.values().map(|(has, _)| *has).min().unwrap_or(u64::MAX);
         for (place, answer) in &std::mem::take(&mut self.waiting) {

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! Example scenarios.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

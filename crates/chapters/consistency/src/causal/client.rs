@@ -7,19 +7,16 @@ use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Causal, Context, Msg, Params, Timer, WriteId};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it was asked to do.
     pub calls: Calls<Op>,
-    /// What it has written last, and what it has read since: all else that it depends on, these depend on.
+    /// The client's last write and the writes that it has read since. These imply all its other dependencies.
     pub context: Context,
-    /// Whose clients it is: the replica that it asked last.
+    /// The replica that this client contacted last.
     pub home: NodeId,
 }
 
 impl Client {
-    /// Each client begins with a replica of its own: c1 with A, c2 with B.
     pub(super) fn boot(ctx: &Ctx<'_, Causal>) -> Client {
         let home = NodeId::server(ctx.me().number() % ctx.server_count().max(1) as u16);
         Client { calls: Calls::new(home), context: Context::new(), home }

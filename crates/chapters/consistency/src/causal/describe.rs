@@ -1,4 +1,4 @@
-//! Nodes and messages in words.
+//! Display text and pictures for nodes and messages.
 
 use lightcone_kit::register::{describe_answer, describe_ask};
 use lightcone_kit::words::{JoinOr, TextOr};
@@ -7,7 +7,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Context, Disk, Msg, State};
 
-/// What something depends on: `question (A:1)`.
+/// Formats dependencies, for example `question (A:1)`.
 fn listed(context: &Context) -> String {
     context.iter().map(|(id, key)| format!("{key} ({id})")).join_or(", ", "nothing")
 }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! Example scenarios.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -19,7 +19,7 @@ pub(super) fn all() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// These are asked for, each by a client and of a replica with these numbers; what A tells C takes 300 ms.
+/// Builds a scenario from `(ms, client, op, replica)` calls. Messages from A to C take 300 ms.
 fn scenario(asked: &[(u64, u16, &str, u16)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(600), ..Causal::scenario(None) };
     scenario.workload.ops.clear();

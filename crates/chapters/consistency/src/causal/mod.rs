@@ -1,28 +1,27 @@
-//! A replicated store in which nothing is seen before what it depends on (COPS: Lloyd, Freedman, Kaminsky and Andersen, *Don't
-//! Settle for Eventual: Scalable Causal Consistency for Wide-Area Storage with COPS*, SOSP 2011).
+//! A causally consistent store (COPS: Lloyd, Freedman, Kaminsky and Andersen, *Don't Settle for Eventual: Scalable
+//! Causal Consistency for Wide-Area Storage with COPS*, SOSP 2011).
 //!
-//! Every replica has all keys, answers its clients at once from what it has, and tells the others of writes later. So it is
-//! always available, and replicas lag. A client remembers its **context**: what it has read and written. With a write it hands
-//! over the **nearest dependencies**, those that no other one implies (§4.2). Another replica applies the write only when
-//! these are there (`dep_check`, §4.3); until then it keeps it back. With `dependencies = false` nobody waits, and a reply can
-//! be seen before its question.
+//! Every replica has all keys, answers its clients locally, and replicates writes asynchronously. A client tracks its
+//! reads and writes in a **context**. Each write carries its **nearest dependencies**, those not implied by others
+//! (§4.2). Other replicas buffer the write until they have applied these (`dep_check`, §4.3). With `dependencies =
+//! false` they do not, and a reply can be seen before its question.
 //!
-//! Two writes of one key of which neither knew the other are in `conflict`:
+//! `conflict` resolves concurrent writes to one key:
 //!
-//! - `latest`: the one with the later Lamport time stays, everywhere the same. Replicas that have the same writes show the
-//!   same: causal+ consistency (§3), which others call causal convergence;
-//! - `arrival`: the one that came last stays, and that can differ for ever. It is the causal memory of Ahamad, Neiger, Burns,
-//!   Kohli and Hutto (*Causal memory: definitions, implementation, and programming*, 1995).
+//! - `latest`: the later Lamport time wins, so replicas converge. This is causal+ consistency (§3), also called causal
+//!   convergence;
+//! - `arrival`: the write applied last wins, so replicas can differ for ever. This is the causal memory of Ahamad,
+//!   Neiger, Burns, Kohli and Hutto (*Causal memory: definitions, implementation, and programming*, 1995).
 //!
-//! A client stays with its replica unless it is sent to another one. With `context` it takes along what it depends on, and the
-//! other replica answers when it has that; without, it begins anew there, and may not find what it wrote itself.
+//! A client stays with one replica unless it is sent to another. With `context`, it takes its dependencies along, and
+//! the other replica answers only once it has them. Without, the client may miss its own writes.
 //!
-//! A replica that comes back without its disk would number its writes anew, and others would take them for old ones: no
-//! promise holds after that.
+//! Nothing is guaranteed if a replica loses its disk: it reuses write numbers, and the others mistake its writes for
+//! duplicates.
 //!
-//! - [`client`]: the context;
-//! - [`replica`]: what is applied, what is kept back, and what others still have to hear of;
-//! - [`monitors`]: causes first, and strong convergence.
+//! - [`client`]: tracks the context;
+//! - [`replica`]: applies, buffers and replicates writes;
+//! - [`monitors`]: checks causal order and strong convergence.
 
 use std::fmt;
 
@@ -51,20 +50,19 @@ mod examples;
 pub mod monitors;
 pub mod replica;
 
-/// The store.
 #[derive(Debug)]
 pub struct Causal {
     params: Params,
 }
 
-/// Which of two concurrent writes stays.
+/// The rule that resolves concurrent writes to one key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Conflict {
-    /// The one with the later Lamport time.
+    /// The write with the later Lamport time wins.
     #[default]
     Latest,
-    /// The one that the replica heard of last.
+    /// The write that the replica applies last wins.
     Arrival,
 }
 
@@ -80,29 +78,25 @@ params! {
     }
 }
 
-/// Which write it is: its replica's n-th.
+/// Identifies a write by its origin replica and sequence number.
 pub type WriteId = Dot<NodeId>;
 
-/// Writes on which something depends, each with its key.
+/// A set of causal dependencies: writes, each with its key.
 pub type Context = Map<WriteId, EcoString>;
 
-/// A write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Which it is.
     pub id: WriteId,
-    /// When it was made, in Lamport's time.
+    /// The Lamport timestamp.
     pub time: u64,
-    /// What is written.
     pub key: EcoString,
-    /// What it then is.
     pub value: EcoString,
-    /// Its nearest dependencies.
+    /// The nearest dependencies.
     pub after: Context,
 }
 
 impl Write {
-    /// What makes one write the later of two, everywhere.
+    /// Returns the sort key that orders writes identically on all replicas.
     pub fn version(&self) -> (u64, WriteId) {
         (self.time, self.id)
     }
@@ -114,29 +108,26 @@ impl fmt::Display for Write {
     }
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks, and depends on this.
+    /// A client's request, with its dependencies.
     Ask(OpId, Op, Context),
-    /// It is answered; with the write that was read or made.
+    /// The reply, with the ID of the write that was read or made.
     Answer(OpId, Ret, Option<WriteId>),
-    /// Replicas: this was written.
     Replicate(Write),
-    /// I have heard of it.
+    /// Acknowledges `Replicate`.
     Heard(WriteId),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client has heard nothing.
+    /// The client's request timeout.
     Patience,
-    /// Somebody may not have heard.
+    /// A replica retransmits unacknowledged writes.
     Resend,
 }
 
-/// Which writes a replica has applied: the first so many of each replica, and some beyond.
+/// The writes that a replica has applied: a gapless prefix per origin in `all`, and the rest in `beyond`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Applied {
     all: VersionVector,
@@ -144,12 +135,11 @@ pub struct Applied {
 }
 
 impl Applied {
-    /// Whether it has this one.
     pub fn has(&self, id: WriteId) -> bool {
         self.all.knows(id) || self.beyond.contains(&id)
     }
 
-    /// The first of these that it does not have.
+    /// Returns the first write in `context` that has not been applied.
     pub fn lacks<'a>(&self, context: &'a Context) -> Option<(&'a WriteId, &'a EcoString)> {
         context.iter().find(|(id, _)| !self.has(**id))
     }
@@ -162,29 +152,25 @@ impl Applied {
     }
 }
 
-/// What is on a replica's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// The latest Lamport time that it knows of.
+    /// The replica's Lamport clock.
     pub time: u64,
-    /// What it shows.
+    /// The visible write of each key.
     pub store: Map<EcoString, Write>,
-    /// What it has applied.
     pub applied: Applied,
-    /// What it has heard of and keeps back.
+    /// Writes buffered until their dependencies are applied.
     pub waiting: Map<WriteId, Write>,
-    /// Its own writes, with those who may not have heard.
+    /// This replica's own writes, with the peers that have not acknowledged them.
     pub unheard: Map<WriteId, (Write, Set<NodeId>)>,
-    /// The writes that clients asked for, so that a request that comes twice counts once.
+    /// The client writes already accepted, to detect duplicates.
     pub taken: TreeSet<OpId>,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a replica: requests that wait for what they depend on.
+    /// Holds the client requests that wait for their dependencies.
     Replica(Vec<WaitingRequest>),
-    /// Of a client.
     Client(Client),
 }
 
@@ -214,7 +200,7 @@ impl Protocol for Causal {
         Ok(Causal { params })
     }
 
-    /// Half of all messages are quick, and some are late: so that there is something to wait for.
+    /// Uses long-tailed latency, so that writes sometimes overtake their dependencies.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.network.latency = Latency::LogNormal { median: Ns::ms(15), p99: Ns::ms(250) };

@@ -10,9 +10,9 @@ use super::{Applied, Causal, Write, WriteId};
 /// *Causes first*: a replica shows no write before those that it depends on.
 #[derive(Clone, Debug, Default)]
 pub struct CausesFirst {
-    /// What each replica shows of each key.
+    /// The write of each key that was last checked at each replica.
     shown: Map<NodeId, Map<EcoString, WriteId>>,
-    /// Where each write was made.
+    /// The event that created each write.
     made: Map<WriteId, EventId>,
 }
 
@@ -46,14 +46,14 @@ impl Monitor<Causal> for CausesFirst {
     }
 }
 
-/// *Strong convergence*: replicas that have applied the same writes show the same (Shapiro, Preguiça, Baquero and Zawirski,
-/// *Conflict-free Replicated Data Types*, 2011).
+/// *Strong convergence*: replicas that have applied the same writes have the same values (Shapiro, Preguiça, Baquero
+/// and Zawirski, *Conflict-free Replicated Data Types*, 2011).
 #[derive(Clone, Debug, Default)]
 pub struct StrongConvergence {
     replicas: Map<NodeId, ReplicaView>,
 }
 
-/// What a replica has applied, what it shows, and since which event.
+/// A replica's applied writes and visible values, as of the event `since`.
 #[derive(Clone, Debug)]
 struct ReplicaView {
     applied: Applied,

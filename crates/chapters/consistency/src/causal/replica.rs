@@ -10,13 +10,13 @@ use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId}
 
 pub use crate::compat::causal_replica::*;
 
-/// A client's request that waits for what it depends on.
+/// A client's request, delayed until the replica has its dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct WaitingRequest {
     client: NodeId,
     id: OpId,
     op: Op,
-    /// What the client has seen elsewhere, and is to find here.
+    /// The writes that the replica must apply before it answers.
     pub context: Context,
 }
 
@@ -76,7 +76,7 @@ pub(super) fn on(
     }
 }
 
-/// Answers from what is here. A write is applied here at once, and told to the others.
+/// Executes a request locally. A write is then replicated to all peers.
 fn answer(
     params: &Params,
     WaitingRequest { client, id, op, context }: WaitingRequest,
@@ -114,7 +114,8 @@ fn answer(
     }
 }
 
-/// Another replica's write: it is applied, with all that waited for it, or waits itself (`put_after` and `dep_check`, §4.3).
+/// Applies a replicated write and any that it unblocks, or buffers it if a dependency is missing (`put_after` and
+/// `dep_check`, §4.3).
 fn hear(params: &Params, write: &Write, ctx: &mut Ctx<'_, Causal>) {
     let me = ctx.me();
     let disk = ctx.stable();
@@ -161,7 +162,7 @@ fn heard(peer: NodeId, id: WriteId, ctx: &mut Ctx<'_, Causal>) {
 }
 
 impl Disk {
-    /// A write that was kept back and need not be any more.
+    /// Returns a buffered write whose dependencies have all been applied.
     fn ready(&self) -> Option<Write> {
         self.waiting.values().find(|write| self.applied.lacks(&write.after).is_none()).cloned()
     }

@@ -17,37 +17,34 @@ pub fn ring(key: &str, servers: usize) -> impl Iterator<Item = NodeId> {
     (place..place + servers).map(move |place| NodeId::server((place % servers) as u16))
 }
 
-/// What a server remembers as a coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {
-    /// The requests under way.
     pub requests: Map<OpId, Request>,
-    /// Who did not answer, and until when it is done without, by the monotonic clock. Nobody else is asked about that (§4.8.3).
+    /// The servers that timed out, each with the monotonic time until which it is avoided. Failure detection is purely
+    /// local (§4.8.3).
     pub silent: Map<NodeId, Ns>,
 }
 
-/// A request under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
     client: NodeId,
     key: EcoString,
-    /// What is written; `None`: it is a read.
+    /// The value to write, or `None` for a read.
     written: Option<Written>,
-    /// Who was asked, and whose copy it is about.
+    /// Maps each contacted server to the replica that it acts for: itself, unless it is a stand-in.
     asked: Map<NodeId, NodeId>,
-    /// Who has answered; of a read, with what it had.
+    /// The servers that have replied, with their values if this is a read.
     answers: Map<NodeId, Option<Written>>,
-    /// Whether the client has its answer.
+    /// Whether the reply has been sent to the client.
     is_told: bool,
 }
 
 impl Request {
-    /// Of how many servers it needs an answer.
     fn quorum(&self, params: &Params) -> usize {
         usize::from(if self.written.is_some() { params.w } else { params.r })
     }
 
-    /// The answers that have come, against R or W of N.
+    /// Draws the progress towards the quorum.
     pub(super) fn picture(&self, params: &Params) -> Picture {
         let n = usize::from(params.n);
         let (have, need) = (self.answers.len().min(n), self.quorum(params));
@@ -58,7 +55,6 @@ impl Request {
         Picture::count("quorum", have, need, n)
     }
 
-    /// The newest version that it knows of.
     fn newest(&self) -> Option<&Written> {
         self.answers.values().flatten().max().max(self.written.as_ref())
     }
@@ -68,7 +64,7 @@ impl Request {
         ctx.send(self.client, Msg::Answer(Answer { id, ret, version }));
     }
 
-    /// The copies that nobody has answered for, each with who was asked last.
+    /// Maps each replica that still lacks a reply to a server that was contacted for it.
     fn missing(&self) -> Map<NodeId, NodeId> {
         let homes = |answered| {
             let asked =
@@ -102,7 +98,6 @@ impl Coordinator {
         self.silent.remove(&node);
     }
 
-    /// A client asks: this server coordinates.
     pub(super) fn on_ask(
         &mut self,
         params: &Params,
@@ -132,8 +127,8 @@ impl Coordinator {
         self.look(params, id, ctx);
     }
 
-    /// Whom to ask first, each with the server whose copy it is about: the preference list, or with a sloppy quorum the first
-    /// n that are healthy as far as one knows.
+    /// Returns the first servers to contact, each with the replica that it acts for. These are the preference list or,
+    /// with a sloppy quorum, the first n servers believed healthy.
     fn targets(&self, params: &Params, key: &str, ctx: &Ctx<'_, Dynamo>) -> Vec<(NodeId, NodeId)> {
         let n = usize::from(params.n);
         let is_away = |node: &NodeId| {
@@ -141,7 +136,7 @@ impl Coordinator {
         };
         let list = ring(key, ctx.server_count()).take(n).collect_vec();
         let healthy = ring(key, ctx.server_count()).filter(|node| !is_away(node));
-        // Where there are not enough, those who were silent are asked all the same.
+        // Fall back on unresponsive servers if too few are healthy.
         let rest = ring(key, ctx.server_count()).filter(is_away);
         let targets = healthy.chain(rest).take(n).collect_vec();
         let mut absent = list.iter().filter(|node| !targets.contains(node));
@@ -151,7 +146,7 @@ impl Coordinator {
         targets.iter().copied().zip(targets.iter().copied().map(home)).collect_vec()
     }
 
-    /// A server has stored it, or said what it has.
+    /// Records a replica's reply to a read or a write.
     pub(super) fn on_answer(
         &mut self,
         params: &Params,
@@ -166,7 +161,7 @@ impl Coordinator {
         }
     }
 
-    /// Whether there are enough answers for the client, or all.
+    /// Answers the client once there is a quorum, and finishes the request once all replicas have replied.
     fn look(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
         let me = ctx.me();
         let Some(request) = self.requests.get_mut(&id) else { return };
@@ -192,8 +187,8 @@ impl Coordinator {
         }
     }
 
-    /// Some have not answered for too long. With a sloppy quorum the next of the ring stand in for them; without, or when
-    /// nobody is left, it must do with the answers that there are.
+    /// Handles a timeout. With a sloppy quorum, contacts the next servers on the ring as stand-ins. Otherwise, or if
+    /// none is left, finishes the request.
     pub(super) fn on_silence(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
         let me = ctx.me();
         let Some(request) = self.requests.get_mut(&id) else { return };
@@ -216,7 +211,7 @@ impl Coordinator {
         self.look(params, id, ctx);
     }
 
-    /// Nobody else will answer. Who was behind is told, and a client that still waits learns that there were too few.
+    /// Ends a request: reports failure to the client if there was no quorum, and performs read repair.
     fn finish(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
         let me = ctx.me();
         let Some(mut request) = self.requests.remove(&id) else { return };
@@ -224,7 +219,7 @@ impl Coordinator {
             let (come, quorum) = (request.answers.len(), request.quorum(params));
             ctx.note(|| format!("{me} has no quorum: it needs {quorum} answers and has {come}."));
             let ret = match request.written {
-                // One of them may have it, and others get it later.
+                // The outcome is unknown: a replica may have stored the write and may spread it later.
                 Some(_) => Ret::NoAnswer,
                 None => Ret::Refused(format!("{come} of {quorum} answered").into()),
             };

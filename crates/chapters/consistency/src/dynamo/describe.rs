@@ -1,4 +1,4 @@
-//! Nodes and messages in words.
+//! Display text and pictures for nodes and messages.
 
 use lightcone_kit::readings::ms;
 use lightcone_kit::register::{describe_answer, describe_ask};

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! Example scenarios.
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -20,7 +20,7 @@ pub(super) fn all() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// Nobody asks for anything but by hand, and each message takes 10 ms.
+/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet(until: Ns) -> Scenario {
     let mut scenario = Scenario { until, ..Dynamo::scenario(None) };
     scenario.workload.ops.clear();
@@ -33,7 +33,7 @@ fn ask(scenario: &mut Scenario, at: Ns, client: NodeId, op: &str, node: u16) {
     scenario.push(at, Action::Op { client, op: op.to_owned(), node });
 }
 
-/// A keeps x and is down: D takes its copy, and hands it over.
+/// A, a replica of x, is down. D stores the write for it and hands it over later.
 fn stand_in() -> Scenario {
     let mut scenario = quiet(Ns::ms(1_200));
     scenario.push(Ns::ms(50), Action::Crash { node: A });
@@ -56,7 +56,7 @@ fn sloppy() -> Scenario {
     scenario
 }
 
-/// The write has come to A alone when it is acknowledged, and C is the first to answer the read.
+/// Only A has the write when it is acknowledged, and a stale replica answers the read first.
 fn overtaken() -> Scenario {
     let mut scenario = quiet(Ns::ms(400));
     for (name, value) in [("r", 1), ("w", 1)] {

@@ -1,10 +1,10 @@
-//! Merkle trees: two servers find the keys in which they differ, and send no others (§4.7).
+//! Merkle trees, which let two servers find their differences without sending all data (§4.7).
 //!
-//! Each range of keys has a tree of its own. A leaf has the hash of its keys with their versions, and every other place the hash
-//! of its children. Two servers compare the roots of the ranges that both keep. Below a place with equal hashes all is equal, so
-//! they go down only where the hashes differ.
+//! Each key range has its own tree. A leaf hashes its keys and versions, and an inner node hashes its children. Two
+//! servers compare the roots of the ranges that they share, and descend only where the hashes differ.
 //!
-//! A server builds its trees when it compares them. Dynamo keeps them up to date instead, which changes its work but no message.
+//! A server rebuilds its trees for each comparison. Dynamo maintains them incrementally, which saves work but sends the
+//! same messages.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -15,19 +15,19 @@ use lightcone_sim::sorted::Map;
 use super::coordinator::ring;
 use super::{Stamp, Written};
 
-/// How many children a place has that is no leaf.
+/// The number of children of an inner node.
 const CHILDREN: u64 = 8;
-/// How many levels there are below a root: 64 leaves.
+/// The number of levels below the root, giving 64 leaves.
 const DEPTH: u8 = 2;
 
-/// A place in the tree of a range.
+/// Identifies a node in a key range's Merkle tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Place {
     /// The first server of the range's preference list.
     pub range: NodeId,
-    /// How far it is below the root.
+    /// The root has depth 0.
     pub depth: u8,
-    /// Which one of this depth it is.
+    /// The index among the nodes at this depth.
     pub number: u64,
 }
 
@@ -38,7 +38,6 @@ impl Place {
         Place { range, depth: DEPTH, number: Digest::default().text(key).0 % CHILDREN.pow(DEPTH.into()) }
     }
 
-    /// Whether keys stand here, and no children.
     pub fn is_leaf(self) -> bool {
         self.depth == DEPTH
     }
@@ -53,12 +52,11 @@ impl Place {
     }
 }
 
-/// The trees of a server.
+/// A server's Merkle trees, one per key range.
 #[derive(Debug)]
 pub struct Trees(Map<Place, Digest>);
 
 impl Trees {
-    /// The trees of all keys in a store.
     pub fn of(store: &Map<EcoString, Written>, servers: usize) -> Trees {
         let mut hashes: Map<Place, Digest> = Map::new();
         for (key, Written { stamp: Stamp(time, _), value }) in store {
@@ -79,7 +77,7 @@ impl Trees {
         Trees(hashes)
     }
 
-    /// The hash of a place; 0 if there is nothing below it.
+    /// Returns a node's hash, or 0 for an empty subtree.
     pub fn hash(&self, place: Place) -> Digest {
         self.0.get(&place).copied().unwrap_or_default()
     }
@@ -93,7 +91,8 @@ impl Trees {
         common.map(root).map(|place| (place, self.hash(place))).collect_vec()
     }
 
-    /// Where these hashes of another server differ: the places one level further down, with the hashes here; and the leaves.
+    /// Compares another server's hashes with ours. Returns our hashes for the children of the differing inner nodes,
+    /// and the differing leaves.
     pub fn differences(&self, theirs: &[(Place, Digest)]) -> (Vec<(Place, Digest)>, Vec<Place>) {
         let differ =
             theirs.iter().filter(|(place, hash)| self.hash(*place) != *hash).map(|(place, _)| *place);
@@ -119,7 +118,7 @@ mod tests {
         (0..count).map(key).collect()
     }
 
-    /// The leaves in which two stores differ, found as two servers find them, and how many hashes they compared.
+    /// Runs the comparison protocol. Returns the differing leaves and the number of hashes compared.
     fn compare(one: &Trees, other: &Trees) -> (Vec<Place>, usize) {
         let (mut leaves, mut compared) = (Vec::new(), 0);
         let mut hashes: Vec<_> = (0..SERVERS as u16)

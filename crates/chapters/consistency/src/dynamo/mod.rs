@@ -1,29 +1,27 @@
-//! N, R and W: a store whose reads and writes each wait for so many servers only (DeCandia et al., *Dynamo: Amazon's Highly
-//! Available Key-value Store*, SOSP 2007).
+//! A store with tunable quorums N, R and W (DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store*, SOSP
+//! 2007).
 //!
-//! The servers form a ring. A key has a place on it, and its **preference list** are the `n` servers from there on (§4.3).
-//! The server that receives a client's request **coordinates** (§4.5): it sends a write to those n and is content when `w`
-//! of them have stored it; it asks all n for a value, and the first `r` answers decide. If r + w > n, the two sets have a
-//! server in common, and a read finds the last write. Of two versions the one with the later timestamp stays (§6,
-//! *timestamp based reconciliation*); how to keep both is the subject of [`versions`](lightcone_clocks::versions).
+//! The servers form a ring. A key's **preference list** is the `n` servers from its position onwards (§4.3). The server
+//! that receives a request **coordinates** it (§4.5): it contacts those n servers, and waits for `w` replies to a write
+//! or `r` replies to a read. If r + w > n, the quorums intersect and a read finds the last acknowledged write. The
+//! later timestamp wins a conflict (§6, *timestamp based reconciliation*); `lightcone_clocks::versions` shows how to
+//! keep both values.
 //!
-//! What happens while servers are down or cut off is a matter of parameters:
+//! Parameters control the handling of failures:
 //!
-//! - with `sloppy`, a server that does not answer is replaced by the next server of the ring, so that a quorum is n
-//!   *healthy*
-//!   servers and not always the same ones (§4.6). Its stand-in keeps the write apart with a **hint** whose it is, and hands it
-//!   over later. This keeps the store available, and breaks the promise of r + w > n;
-//! - with `read_repair`, a coordinator waits for the answers beyond the first r, and tells those who were behind (§5);
-//! - with `exchange`, servers now and then tell one another what they have. With `merkle` they compare hashes first, and send only
-//!   the keys in which they differ (§4.7).
+//! - `sloppy`: the next server on the ring stands in for a silent one (§4.6). It stores the write with a **hint** that
+//!   names the owner, and hands it over later. This keeps the store available, but quorums may not intersect;
+//! - `read_repair`: the coordinator waits for the remaining replies and updates stale replicas (§5);
+//! - `exchange`: servers run periodic anti-entropy. With `merkle`, they compare hashes first and send only the parts
+//!   that differ (§4.7).
 //!
-//! Here each server has one place on the ring, where Dynamo gives it many, and a key's place is the sum of its bytes, which can
-//! be told by hand: with five servers x belongs to A, B and C, y to B, C and D.
+//! Unlike in Dynamo, each server has only one position on the ring. A key's position is the sum of its bytes, which is
+//! easy to work out by hand: with five servers, x belongs to A, B and C, and y to B, C and D.
 //!
-//! - [`coordinator`]: requests under way, and whom they ask;
-//! - [`replica`]: what a server keeps, for itself and for others;
-//! - [`merkle`]: how two servers find the keys in which they differ;
-//! - [`monitors`]: what one would wish for beside no stale read.
+//! - [`coordinator`]: picks replicas and waits for quorums;
+//! - [`replica`]: stores values and hints;
+//! - [`merkle`]: finds the keys in which two servers differ;
+//! - [`monitors`]: checks that no acknowledged write is lost.
 
 use ecow::EcoString;
 use lightcone_kit::digest::Digest;
@@ -50,7 +48,6 @@ pub mod merkle;
 pub mod monitors;
 pub mod replica;
 
-/// The store.
 #[derive(Debug)]
 pub struct Dynamo {
     params: Params,
@@ -74,97 +71,77 @@ params! {
     }
 }
 
-/// What tells a newer version from an older one: when its coordinator took it in, by that one's clock; and for two at one
-/// instant, which call it was.
+/// Orders versions: the coordinator's wall-clock time, with the call's ID as tie-breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Stamp(pub LocalNs, pub OpId);
 
-/// A value with its version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Written {
-    /// The version.
     pub stamp: Stamp,
-    /// The value.
     pub value: EcoString,
 }
 
-/// What nodes say. A copy belongs to a server on the preference list: the receiver, or the server that the receiver stands
-/// in for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks.
     Ask(OpId, Op),
-    /// It is answered.
     Answer(Answer<Stamp>),
-    /// A coordinator: store this.
     Write {
-        /// The client's call.
         id: OpId,
-        /// The key.
         key: EcoString,
-        /// Its new value.
         written: Written,
-        /// Whose copy it is.
+        /// The replica that this copy belongs to. If that is not the receiver, the receiver stores a hint.
         home: NodeId,
     },
-    /// It is stored.
+    /// Acknowledges `Write`.
     Stored(OpId),
-    /// A coordinator: what do you have of this key?
     Read(OpId, EcoString),
-    /// This, or nothing.
+    /// The reply to `Read`.
     Value(OpId, Option<Written>),
-    /// A coordinator: you are behind.
+    /// Read repair: sends the newest version to a stale replica.
     Repair {
-        /// The key.
         key: EcoString,
-        /// What others have of it.
         written: Written,
-        /// Whose copy it is.
+        /// The replica that this copy belongs to. If that is not the receiver, the receiver stores a hint.
         home: NodeId,
     },
-    /// A stand-in: this is yours, I have kept it for you.
+    /// Hinted handoff: a stand-in delivers a write to its owner.
     HandOver(EcoString, Written),
-    /// I have it now.
+    /// Acknowledges `HandOver`.
     Taken(EcoString, Stamp),
-    /// This is what I have, as far as it concerns you.
+    /// Anti-entropy: the sender's versions of keys that the receiver also replicates.
     Exchange(Map<EcoString, Written>),
-    /// My Merkle trees have these hashes at these places.
+    /// Nodes of the sender's Merkle trees, for the receiver to compare.
     Hashes(Vec<(Place, Digest)>),
-    /// We differ at these leaves, and this is what I have there. What do you have?
+    /// The Merkle leaves that differ, and the sender's data in them. The receiver replies with any newer data.
     Differ(Vec<Place>, Map<EcoString, Written>),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client has heard nothing.
+    /// The client's request timeout.
     Patience,
-    /// A coordinator has waited long enough for those who are silent.
+    /// The coordinator's timeout for replies to this request.
     Silent(OpId),
-    /// Time to hand over what was kept for others.
+    /// Attempts hinted handoff.
     HandOver,
-    /// Time to tell another one what one has.
+    /// Starts an anti-entropy round.
     Exchange,
 }
 
-/// What is on a server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// What it keeps because it is on the key's preference list.
+    /// The keys whose preference list includes this server.
     pub store: Map<EcoString, Written>,
-    /// What it keeps for others, by whose it is.
+    /// Writes held for other servers, by owner and key.
     pub hints: Map<(NodeId, EcoString), Written>,
-    /// The writes that it has coordinated. One that the network brings twice would come back with a later timestamp than what
-    /// was written in between.
+    /// The writes that this server has coordinated. An undetected duplicate would get a fresh timestamp and overwrite
+    /// later writes.
     pub taken: TreeSet<OpId>,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a server: the requests that it coordinates.
     Server(Coordinator),
-    /// Of a client.
     Client(Client<Stamp>),
 }
 
@@ -283,7 +260,7 @@ impl Protocol for Dynamo {
     }
 
     fn promises(&self) -> Promises {
-        // The later timestamp wins, so a write needs a true clock.
+        // The later timestamp wins, so the invariants need accurate clocks.
         let true_clocks = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
         // Even with r + w > n, a read can miss what an earlier read saw of a write that is unfinished or has failed.
         Promises::invariants(true_clocks)

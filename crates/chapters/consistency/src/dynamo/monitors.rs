@@ -7,17 +7,17 @@ use lightcone_sim::sorted::Map;
 
 use super::{Disk, Dynamo, Stamp, State};
 
-/// *Nothing acknowledged is lost*: some disk has what any client has heard of, or something newer. It takes the loss of w disks
-/// to break that, or of fewer soon after the write (§6: with a low `w`, a window for durability).
+/// *Nothing acknowledged is lost*: every version that a client has seen, or a newer one, is on some disk. Losing disks
+/// can violate this, most easily soon after a write with a low `w` (the durability window of §6).
 #[derive(Clone, Debug, Default)]
 pub struct NothingLost {
-    /// The newest version of each key that a client has heard of, and where.
+    /// For each key, the newest version that a client has seen: stamp, value and event.
     heard: Map<EcoString, (Stamp, EcoString, EventId)>,
     disks: Map<NodeId, Disk>,
 }
 
 impl Disk {
-    /// Whether it has this version of a key, or a newer one.
+    /// Whether the store or the hints hold this version of `key`, or a newer one.
     fn has(&self, key: &EcoString, stamp: Stamp) -> bool {
         let hints = self.hints.iter().filter(|((_, kept), _)| kept == key).map(|(_, written)| written);
         hints.chain(self.store.get(key)).any(|written| written.stamp >= stamp)

@@ -1,4 +1,4 @@
-//! A server's side as one that keeps values: its own, and those of others until they are back.
+//! The replica role: storage, hinted handoff and anti-entropy.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -76,20 +76,20 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
     }
 }
 
-/// What this server has at these leaves.
+/// Returns the stored keys and values that fall into `leaves`.
 fn at_leaves(leaves: &[Place], ctx: &Ctx<'_, Dynamo>) -> Map<EcoString, Written> {
     let servers = ctx.server_count();
     let there = ctx.stable().store.iter().filter(|(key, _)| leaves.contains(&Place::of(key, servers)));
     there.map(|(key, written)| (key.clone(), written.clone())).collect()
 }
 
-/// What this server has of a key, on whosever behalf.
+/// Returns the newest version of `key` in the store or the hints.
 pub(super) fn newest(key: &EcoString, ctx: &Ctx<'_, Dynamo>) -> Option<Written> {
     let kept = ctx.stable().hints.iter().filter(|((_, kept), _)| kept == key).map(|(_, written)| written);
     kept.chain(ctx.stable().store.get(key)).max().cloned()
 }
 
-/// Keeps a version, if it is newer than what is there: in the store, or apart with a hint whose it is.
+/// Stores a version if it is newer: in the store if `home` is this server, otherwise as a hint.
 pub(super) fn keep(
     params: &Params,
     key: &EcoString,

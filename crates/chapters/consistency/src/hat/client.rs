@@ -1,4 +1,4 @@
-//! A client: does one transaction after another, each at one server. One that is silent is left for the next.
+//! The client runs one transaction at a time against one server, and moves to the next server on timeout.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -13,37 +13,36 @@ use lightcone_sim::sorted::Map;
 
 use super::{Guarantee, Hat, Msg, Params, Stamp, Timer, Version, Write};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
     running: Option<Running>,
-    /// What its last transaction has read, for those who are to see it again, and for monitors.
+    /// The latest transaction's reads, cached for cut isolation and for the monitor.
     seen: Vec<(Items, Vec<Write>)>,
-    /// Later than all stamps that it has seen or given.
+    /// The Lamport clock that timestamps this client's transactions.
     clock: u64,
-    /// Of each item, the latest that it has read in any transaction.
+    /// The latest version of each key read in any transaction.
     read: Map<Key, Version>,
-    /// What it wrote last.
+    /// With monotonic writes: this client's last write.
     written: Option<(Key, Version)>,
-    /// What no server has acknowledged, and what comes after it cannot be shown without.
+    /// With monotonic writes: writes that no server acknowledged. They are resent with the next writes, which depend on
+    /// them.
     unsure: Map<Version, Write>,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Running {
-    /// How many steps are done or being done.
+    /// The number of steps started.
     steps: usize,
-    /// How many questions it has asked.
+    /// The number of the latest read request, to detect stale replies.
     asked: u16,
-    /// How many servers have been silent.
+    /// The number of servers that have timed out.
     silent: usize,
-    /// What it waits for: what it asked last, or acknowledgements of these writes.
+    /// The read reply or the write acknowledgements that the client is waiting for.
     waits: Waits,
-    /// Its time, once it has handed over a write.
+    /// Assigned when the first write is sent.
     stamp: Option<Stamp>,
-    /// What it has written and not yet sent.
+    /// Buffered writes that have not been sent.
     kept: Vec<Write>,
     did: Vec<(Items, ActionResult)>,
 }
@@ -57,7 +56,6 @@ enum Waits {
 }
 
 impl Client {
-    /// A client that begins with the server of its own number: c1 with A, c2 with B.
     pub(super) fn new(ctx: &Ctx<'_, Hat>) -> Client {
         let servers = ctx.server_count().max(1) as u16;
         let server = lightcone_sim::ids::NodeId::server(ctx.me().number() % servers);
@@ -80,7 +78,7 @@ impl Client {
             }
             Event::Timer(Timer::Think) => self.proceed(params, ctx),
             Event::Timer(_) => self.next_server(params, ctx),
-            // One that was silent and answers after all may not know what the others do.
+            // Ignore late replies from a previous server, whose data may be inconsistent with the current one's.
             Event::Message { from, msg: Msg::Found(id, place, found) } if from == self.calls.server() => {
                 self.found(params, (*id, *place), found, ctx)
             }
@@ -98,7 +96,7 @@ impl Client {
         }
     }
 
-    /// Takes the next step. Behind the last one it hands over what it has written.
+    /// Runs steps until one has to wait. After the last step, sends the buffered writes.
     fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
         let me = ctx.me();
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
@@ -119,7 +117,7 @@ impl Client {
                 },
                 Step::Write(key, value) => {
                     running.did.push((Items::One(key.clone()), ActionResult::Write(value.clone())));
-                    // Its time follows when it is handed over: until then others' writes are read.
+                    // `install` fills in the timestamp, because later reads can still advance the clock.
                     let version = ((0, call.id), running.steps as u16);
                     let follows = params.guarantee == Guarantee::WritesFollowReads;
                     let after = if follows { self.read.clone() } else { Map::new() };
@@ -140,7 +138,7 @@ impl Client {
         self.install(params.guarantee, ctx);
     }
 
-    /// Hands over what was written.
+    /// Timestamps the buffered writes and sends them to the server.
     fn install(&mut self, guarantee: Guarantee, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let stamp = *running.stamp.get_or_insert((self.clock, call.id));
@@ -158,7 +156,6 @@ impl Client {
         self.ask(ctx);
     }
 
-    /// Asks its server for what it waits for, or asks it again.
     fn ask(&mut self, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &self.running) else { return };
         match &running.waits {
@@ -177,7 +174,7 @@ impl Client {
         ctx.set_timer_after(Timer::Patience, PATIENCE);
     }
 
-    /// Its server is silent. Any other one will do.
+    /// Handles a timeout by moving to the next server. Gives up once all have timed out.
     fn next_server(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
         let me = ctx.me();
         let Some(running) = &mut self.running else { return };
@@ -194,7 +191,7 @@ impl Client {
             self.finish(Ret::NoAnswer, ctx);
             self.start_next(params, ctx);
         } else if params.guarantee == Guarantee::MonotonicAtomicView && is_reading && !self.seen.is_empty() {
-            // What this one shows need not fit to what the other one did: it reads all of it here.
+            // Restart the transaction: reads from two servers might not form an atomic view.
             let Running { silent, asked, .. } = *running;
             self.seen.clear();
             self.running = Some(Running { silent, asked, ..Running::default() });
@@ -220,7 +217,7 @@ impl Client {
         }
         let keeps = params.guarantee == Guarantee::PredicateCutIsolation;
         let found = if keeps { as_before(&self.seen, &items, found) } else { found.to_vec() };
-        // A transaction sees what it has written, wherever that is.
+        // A transaction reads its own buffered writes.
         let own = running.kept.iter().filter(|write| items.has(&write.key));
         let seen = found.iter().chain(own).map(|write| (write.key.clone(), write.value.clone())).collect();
         running.did.push((items.clone(), ActionResult::Read(seen)));
@@ -236,7 +233,8 @@ impl Client {
         }
     }
 
-    /// What it waited for is written, or there is nothing to write: it goes on, or is at its end.
+    /// Called when all writes are acknowledged, or there are none. Continues with the remaining steps, or completes the
+    /// transaction.
     fn done(&mut self, params: &Params, has_written: bool, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         running.waits = Waits::Nothing;
@@ -255,7 +253,8 @@ impl Client {
         }
     }
 
-    /// Something that it has seen of a transaction, and something older than that one's that it saw later (for the monitor).
+    /// Detects a fractured read. Returns a write read earlier in this transaction, and a value from the latest read
+    /// that misses another write of the same writer.
     pub(super) fn fractured(&self) -> Option<(String, String)> {
         let (latest, before) = self.seen.split_last()?;
         let earlier = before.iter().flat_map(|(_, writes)| writes);
@@ -269,7 +268,6 @@ impl Client {
         })
     }
 
-    /// Its memory for the inspector.
     pub(super) fn view(&self) -> View {
         let call = self.calls.current().map(|call| &call.op).text_or("none");
         let view = View::default()
@@ -282,7 +280,8 @@ impl Client {
 }
 
 impl Running {
-    /// What a transaction is to see again of items, if it has read them before.
+    /// Answers a read locally, from the transaction's own writes or, with cut isolation, its earlier reads. Returns
+    /// `None` if a server must be asked.
     fn known(
         &self,
         guarantee: Guarantee,
@@ -307,7 +306,8 @@ impl Running {
     }
 }
 
-/// What one who keeps to what it has read sees of items: where it has looked before, what was there then.
+/// Predicate cut isolation: keeps the earlier result for every key that an earlier read covered, and takes the other
+/// keys from `found`.
 fn as_before(seen: &[(Items, Vec<Write>)], items: &Items, found: &[Write]) -> Vec<Write> {
     let is_new = |write: &&Write| !seen.iter().any(|(before, _)| before.has(&write.key));
     let before = seen.iter().flat_map(|(_, writes)| writes).filter(|write| items.has(&write.key));

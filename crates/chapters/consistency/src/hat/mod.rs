@@ -1,25 +1,22 @@
-//! Transactions that are answered in every partition (Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica, *Highly Available
-//! Transactions: Virtues and Limitations*, VLDB 2014).
+//! Transactions that stay available during partitions (Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica,
+//! *Highly Available Transactions: Virtues and Limitations*, VLDB 2014).
 //!
-//! Every server has all items, answers from what it has, and asks nobody first; it tells the others later, and the write
-//! with the later time stamp stays. So a client that reaches any server can make progress. How much can be promised all the
-//! same is the paper's question (§5), and each [`Guarantee`] that can be had is a small rule here:
+//! Every server has all items, answers locally, and replicates asynchronously. The write with the later timestamp wins.
+//! A client that can reach any server thus makes progress. The paper asks which guarantees are still possible (§5).
+//! Each [`Guarantee`] takes one small rule:
 //!
-//! - **read uncommitted**: all writes of a transaction have one time stamp, so that every server puts transactions in one order;
-//! - **read committed**: a client keeps its writes to itself until it commits;
-//! - **monotonic atomic view**: a server shows nothing of a transaction before it has all of it;
-//! - **item and predicate cut isolation**: a client remembers what it has read, and reads it from there again;
-//! - **writes follow reads, monotonic writes**: a write says what its client had read or written before it, and a server shows it
-//!   after that;
-//! - **monotonic reads**: a server shows what all servers have, and so what any of them can show again.
+//! - **read uncommitted**: a transaction's writes share one timestamp, so all servers order transactions alike;
+//! - **read committed**: a client buffers its writes until it commits;
+//! - **monotonic atomic view**: a server reveals a transaction only once it has all its writes;
+//! - **item and predicate cut isolation**: a client caches its reads for the rest of the transaction;
+//! - **writes follow reads, monotonic writes**: a write lists its client's earlier reads or writes, and a server
+//!   reveals it only after those;
+//! - **monotonic reads**: a server reveals a write only once all servers have it.
 //!
-//! The others of the paper's table are elsewhere: those for which clients must stay with their server in
-//! [`session`](crate::session) and [`causal`](crate::causal), and those that cannot be had in a partition in
-//! [`transactions`](lightcone_transactions) and [`abd`](crate::abd).
+//! The paper's guarantees that need sticky clients are in [`session`](crate::session) and [`causal`](crate::causal).
+//! Those that are unavailable during partitions are in `lightcone_transactions` and [`abd`](crate::abd).
 //!
-//! - [`language`]: what clients ask for;
-//! - [`client`]: a transaction, step by step;
-//! - [`replica`]: what a server has, and what it shows.
+//! [`client`] runs transactions, and [`replica`] stores writes and decides when they become visible.
 
 use std::fmt;
 
@@ -47,13 +44,11 @@ pub use crate::compat::hat::*;
 pub mod client;
 pub mod replica;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Hat {
     params: Params,
 }
 
-/// What is promised.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Guarantee {
@@ -78,63 +73,55 @@ params! {
     }
 }
 
-/// A transaction's time stamp: later than all that its client had seen, and no other transaction's.
+/// A transaction's timestamp: unique, and later than any that its client has seen.
 pub type Stamp = (u64, OpId);
 
-/// Which write it is: its transaction, and which of that one's writes.
+/// Identifies a write by its transaction's timestamp and its step number.
 pub type Version = (Stamp, u16);
 
-/// A write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Which.
     pub version: Version,
-    /// Of what.
     pub key: Key,
-    /// What it then is.
     pub value: EcoString,
-    /// All that its transaction writes, as far as its client could tell.
+    /// The keys that the transaction sent in the same batch, including this one.
     pub beside: Vec<Key>,
-    /// What must be shown before it, or something later of the same item.
+    /// Dependencies: these versions, or later ones of the same keys, must be visible first.
     pub after: Map<Key, Version>,
 }
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client: what is there? With the number of its question, and what it has read before.
+    /// A client's read: the call, the request number, the items, and the versions of them that it has read before.
     Read(OpId, u16, Items, Map<Key, Version>),
-    /// This.
+    /// The reply to `Read`.
     Found(OpId, u16, Vec<Write>),
-    /// A client: keep this.
+    /// A client submits a write.
     Install(Write),
-    /// I have it.
+    /// Acknowledges `Install`.
     Installed(Version),
-    /// Servers: so do you.
+    /// A server replicates a write to a peer.
     Tell(Write),
-    /// I have it, too.
+    /// Acknowledges `Tell`.
     Heard(Version),
-    /// Everybody has it.
+    /// Announces that all servers have this write.
     Everywhere(Version),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client has thought.
+    /// Ends a transaction's `wait` step.
     Think,
-    /// A client's patience.
+    /// The client's request timeout.
     Patience,
-    /// A server tells those again that have not heard.
+    /// A server retransmits unacknowledged writes.
     Resend,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server remembers nothing that is not on its disk.
+    /// A server keeps all its state on disk.
     Server,
-    /// Of a client.
     Client(Box<Client>),
 }
 
@@ -292,7 +279,7 @@ impl fmt::Display for Write {
     }
 }
 
-/// A server hears of one half of a transaction, and misses the other for a while.
+/// B receives one of a transaction's two writes, and the other is lost until it is resent.
 fn half() -> Scenario {
     let mut half = Scenario { until: Ns::s(1), ..Hat::scenario(None) };
     half.params.insert("guarantee".to_owned(), "read-committed".into());

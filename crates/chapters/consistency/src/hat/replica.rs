@@ -9,16 +9,16 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
 
-/// What a server has, on its disk.
+/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Of each item, the latest write that is shown to everybody.
+    /// The latest visible write of each key.
     shown: Map<Key, Write>,
-    /// What is here and not shown yet.
+    /// Writes that have arrived but are not yet visible.
     hidden: Map<Version, Write>,
-    /// Every write that has ever come, so that one that comes twice counts once.
+    /// All writes ever received, to detect duplicates.
     had: Set<Version>,
-    /// Its own clients' writes, and which servers have not said that they have them.
+    /// The writes that clients submitted here, with the peers that have not acknowledged them.
     unheard: Map<Version, (Write, Set<NodeId>)>,
 }
 
@@ -90,7 +90,7 @@ fn heard(params: &Params, peer: NodeId, version: Version, ctx: &mut Ctx<'_, Hat>
     }
 }
 
-/// Once all servers have a write, nobody has to be told of it again, and all can show it.
+/// Once all peers have acknowledged a write, stops resending it. With monotonic reads, also makes it visible.
 fn settle(params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
     if ctx.stable().unheard.get(&version).is_none_or(|(_, peers)| !peers.is_empty()) {
         return;
@@ -109,10 +109,12 @@ fn settle(params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
 }
 
 impl Replica {
-    /// What there is of items for one who has read this before.
+    /// Returns the latest visible write of each key in `items`. `before` holds the versions that the client has already
+    /// read.
     fn find(&self, guarantee: Guarantee, items: &Items, before: &Map<Key, Version>) -> Vec<Write> {
         let mut found: Map<Key, Write> = Map::new();
-        // What somebody has seen elsewhere is everywhere, if only that is shown: this server has not heard of it yet.
+        // With monotonic reads, a version that the client has read must be on all servers. Return it even if
+        // `Everywhere` has not arrived here.
         let is_everywhere = |write: &&Write| {
             guarantee == Guarantee::MonotonicReads && before.get(&write.key) == Some(&write.version)
         };
@@ -126,12 +128,12 @@ impl Replica {
         found.values().cloned().collect_vec()
     }
 
-    /// Takes a write, and shows it and what waited for it as soon as the guarantee allows.
+    /// Stores a write, then makes visible all hidden writes that the guarantee allows.
     fn take(&mut self, guarantee: Guarantee, write: Write) {
         self.had.insert(write.version);
         self.hidden.insert(write.version, write);
         while let Some(version) = self.next_to_show(guarantee) {
-            // A transaction is shown as a whole.
+            // Monotonic atomic view reveals all writes of a transaction together.
             let of_one: Vec<Version> = match guarantee {
                 Guarantee::MonotonicAtomicView => {
                     self.hidden.keys().filter(|other| other.0 == version.0).copied().collect_vec()
@@ -168,13 +170,11 @@ impl Replica {
         }
     }
 
-    /// What it shows, and after that what it hides.
     pub(super) fn picture(&self) -> Picture {
         let hidden = self.hidden.values().map(|write| Item::new(write).standing(Standing::Tentative));
         Picture::set("store", self.shown.values().map(Item::new).chain(hidden))
     }
 
-    /// What it has, for the inspector.
     pub(super) fn view(&self) -> View {
         let view = self.shown.values().fold(View::default(), |view, write| view.durable("shows", write));
         let view = self.hidden.values().fold(view, |view, write| view.durable("does not show yet", write));

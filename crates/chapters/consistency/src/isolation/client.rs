@@ -1,4 +1,4 @@
-//! A client: does one transaction after another, and each step by step.
+//! The client runs one transaction at a time, step by step.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::items::Seen;
@@ -11,37 +11,29 @@ use lightcone_sim::protocol::Ctx;
 use super::messages::{Answer, Body, Msg, Timer};
 use super::{Params, STORE, TxnStore};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// Who it is.
     pub me: NodeId,
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    /// The one under way.
     pub running: Option<Running>,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Running {
-    /// How far it is.
     pub progress: Progress,
-    /// How many requests it has sent.
+    /// The number of requests sent in this transaction.
     requests: u32,
-    /// In which life of the store it began.
+    /// The store's boot count from its last reply, or 0 before the first reply.
     life: u32,
-    /// What it waits for.
+    /// The request in flight.
     asked: Option<Request>,
 }
 
 impl Client {
-    /// A client that was asked for nothing.
     pub(super) fn new(me: NodeId) -> Client {
         Client { me, calls: Calls::new(STORE), running: None }
     }
 
-    /// A transaction is asked for.
     pub(super) fn submit(
         &mut self,
         params: &Params,
@@ -61,13 +53,13 @@ impl Client {
         }
     }
 
-    /// Its number is on disk before it is used: after a crash none is used twice.
+    /// Persists the transaction number before using it, so that it is not reused after a crash.
     fn begin(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         ctx.persist(|disk| disk.started += 1);
         self.proceed(params, ctx);
     }
 
-    /// Takes the next step. Behind the last one it commits.
+    /// Runs the next step, or commits after the last.
     fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let request = match running.progress.next(&call.op, ctx) {
@@ -82,7 +74,7 @@ impl Client {
         running.ask(params, self.calls.server(), ctx);
     }
 
-    /// An answer; one that comes late or twice is about nothing that is waited for.
+    /// Handles the store's reply, ignoring stale and duplicate ones.
     pub(super) fn on_answer(
         &mut self,
         params: &Params,
@@ -120,7 +112,6 @@ impl Client {
         self.start_next(params, ctx);
     }
 
-    /// It has thought, or has waited long enough for an answer.
     pub(super) fn on_timer(&mut self, params: &Params, timer: Timer, ctx: &mut Ctx<'_, TxnStore>) {
         match (timer, &self.running) {
             (Timer::Think, _) => self.proceed(params, ctx),
@@ -134,7 +125,6 @@ impl Client {
 }
 
 impl Running {
-    /// Asks the store, by a server, or asks it again.
     fn ask(&self, params: &Params, server: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let Some(request) = self.asked.clone() else { return };
         let txn = Txn { client: ctx.me(), number: ctx.stable().started };

@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text and pictures for nodes and messages.
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::{Items, Key, Value};
@@ -14,7 +14,7 @@ use super::levels::Mode;
 use super::messages::{Answer, Body, Msg, Timer};
 use super::store::{OpenTxn, Store};
 
-/// A client has one transaction at a time: its colour is its client's.
+/// Returns the epoch that colours this client's transactions.
 fn epoch(client: NodeId) -> u64 {
     u64::from(client.number()) + 1
 }
@@ -102,7 +102,7 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     vec![Picture::set("store", values), Picture::set("locks", locks), Picture::set("older versions", older)]
 }
 
-/// A request as it is written in a transaction.
+/// Formats a request in the transaction language.
 fn label(request: &Request) -> String {
     match request {
         Request::Read(how, items) => format!("{} {items}", how.verb()),

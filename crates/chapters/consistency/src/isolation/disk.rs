@@ -5,44 +5,42 @@ use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
-/// A node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A client: how many transactions it has begun.
+    /// Clients only: the number of transactions started.
     pub started: u32,
-    /// The store: how often it has started.
+    /// Store only: the boot count.
     pub life: u32,
-    /// The store: how many transactions have committed a write. It is the time by which versions are told apart.
+    /// Store only: the number of commits that wrote something. Serves as the timestamp of versions.
     pub commits: u32,
-    /// The store: what was committed of each item, oldest first. Older versions are kept as long as a snapshot needs them.
+    /// Store only: each key's committed versions, oldest first. Old versions are kept while a snapshot needs them.
     pub items: Map<Key, Vec<Version>>,
-    /// The store: each client's last transaction that is over, and how it ended.
+    /// Store only: the number and outcome of each client's last finished transaction.
     pub ended: Map<NodeId, (u32, TxnOutcome)>,
 }
 
-/// What an item was from one commit to the next that wrote it.
+/// A committed value of a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Version {
-    /// Which commit wrote it.
+    /// The number of the commit that wrote the value.
     pub commit: u32,
-    /// Whose.
+    /// The client that wrote the value.
     pub by: NodeId,
-    /// What it wrote.
     pub value: Value,
 }
 
 impl Disk {
-    /// An item as it was after so many commits.
+    /// Returns the version of `key` that was current after commit number `commits`.
     pub fn as_of(&self, key: &Key, commits: u32) -> Option<&Version> {
         self.items.get(key)?.iter().rfind(|version| version.commit <= commits)
     }
 
-    /// All that is committed, as it is now.
+    /// Returns the latest committed value of each key.
     pub fn now(&self) -> impl Iterator<Item = (&Key, &Value)> {
         self.items.iter().filter_map(|(key, versions)| Some((key, &versions.last()?.value)))
     }
 
-    /// A transaction's writes become versions. Nobody needs what was overwritten before the commit `oldest`.
+    /// Stores `writes` as versions, and drops the versions that no snapshot from commit `oldest` onwards can read.
     pub(super) fn commit(&mut self, by: NodeId, writes: Vec<(Key, Value)>, oldest: u32) {
         self.commits += u32::from(!writes.is_empty());
         let commit = self.commits;

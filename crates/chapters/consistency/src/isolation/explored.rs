@@ -9,7 +9,6 @@ use lightcone_sim::single_step::Local;
 use super::monitors::CONSTRAINT;
 use super::{STORE, State, TxnStore};
 
-/// Some schedule commits a transaction.
 const COMMITTED: &str = "a transaction commits";
 
 impl Explored for TxnStore {
@@ -19,7 +18,7 @@ impl Explored for TxnStore {
 
     fn always(&self, world: &World<'_, TxnStore>) -> Result<(), Broken> {
         let store = world.nodes.iter().find(|(node, _)| *node == STORE);
-        // Before anything was committed, there is nothing to speak of.
+        // The constraint applies only from the first commit on.
         let disk = store.map(|(_, local)| &local.stable).filter(|disk| disk.commits > 0);
         match disk.and_then(|disk| self.broken(disk)) {
             Some(text) => Err(Broken { property: CONSTRAINT, text }),

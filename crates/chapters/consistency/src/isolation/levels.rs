@@ -1,4 +1,4 @@
-//! What each isolation level locks, and for how long: Table 2 of Berenson et al.
+//! The scope and duration of locks at each isolation level: Table 2 of Berenson et al.
 
 use lightcone_kit::txn::items::Items;
 use lightcone_kit::txn::language::ReadMode;
@@ -8,31 +8,30 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use crate::compat::isolation_levels::*;
 
-/// An isolation level, by its mechanism.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
-    /// Degree 0 of Gray et al.: a write is one step, and that is all.
+    /// Degree 0 of Gray et al.: no read locks, and only short write locks.
     #[serde(rename = "degree-0")]
     Degree0,
-    /// Degree 1.
+    /// Degree 1: no read locks, and long write locks.
     ReadUncommitted,
-    /// Degree 2.
+    /// Degree 2: short read locks, and long write locks.
     ReadCommitted,
-    /// Degree 2, and the item under the cursor is held.
+    /// Degree 2, plus a read lock on the item under the cursor.
     CursorStability,
-    /// Items that were read are held, predicates are not.
+    /// Long read locks on items, but short ones on predicates.
     RepeatableRead,
-    /// Versions instead of locks: each transaction reads what was committed when it began, and of two that write the same the
-    /// first committer wins (§4.2).
+    /// Versions instead of locks: a transaction reads the data committed when it began, and the first committer wins a
+    /// write conflict (§4.2).
     SnapshotIsolation,
-    /// Degree 3: strict two-phase locking, of predicates, too.
+    /// Degree 3: strict two-phase locking, including predicate locks.
     #[default]
     Serializable,
 }
 
 impl Level {
-    /// All of them, the weakest first.
+    /// All levels, weakest first.
     pub const ALL: [Level; 7] = [
         Level::Degree0,
         Level::ReadUncommitted,
@@ -44,43 +43,37 @@ impl Level {
     ];
 }
 
-/// How a lock lets others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Mode {
-    /// Others may read, too.
+    /// A shared lock.
     Read,
-    /// Nobody else may do either.
+    /// An exclusive lock.
     Write,
 }
 
-/// For how long something is locked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duration {
-    /// Not at all: others' locks do not matter.
+    /// No lock is taken, and other transactions' locks are ignored.
     None,
-    /// Until the step is done. As a step takes no time here, all that is left of it is to wait for others.
+    /// Held for one step. Steps take no time here, so this only means waiting for conflicting locks.
     Short,
-    /// Until the cursor moves on.
+    /// Held until the cursor moves.
     Cursor,
-    /// Until the transaction ends.
+    /// Held until the transaction ends.
     Long,
-    /// Nobody waits for it, and it is looked at when the transaction commits.
+    /// Never blocks. Conflicts are checked at commit.
     Validated,
 }
 
-/// What a step has to lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LockRequest {
-    /// What.
     pub items: Items,
-    /// In which way.
     pub mode: Mode,
-    /// For how long.
     pub duration: Duration,
 }
 
 impl Level {
-    /// What a step has to lock; `None`: it touches nothing.
+    /// Returns the lock that a request needs, or `None` for commit and abort.
     pub fn needs(self, request: &Request) -> Option<LockRequest> {
         let (items, mode, duration) = match request {
             Request::Read(ReadMode::LookingBack, items) => (items.clone(), Mode::Read, Duration::None),
@@ -95,7 +88,7 @@ impl Level {
         Some(LockRequest { items, mode, duration })
     }
 
-    /// Read locks on items.
+    /// The duration of read locks on items.
     pub fn reads(self, how: ReadMode) -> Duration {
         match self {
             Level::Degree0 | Level::ReadUncommitted | Level::SnapshotIsolation => Duration::None,
@@ -105,7 +98,7 @@ impl Level {
         }
     }
 
-    /// Read locks on predicates.
+    /// The duration of read locks on predicates.
     pub fn predicates(self) -> Duration {
         match self {
             Level::Degree0 | Level::ReadUncommitted | Level::SnapshotIsolation => Duration::None,
@@ -114,7 +107,7 @@ impl Level {
         }
     }
 
-    /// Write locks.
+    /// The duration of write locks.
     pub fn writes(self) -> Duration {
         match self {
             Level::Degree0 => Duration::Short,

@@ -6,46 +6,37 @@ use lightcone_sim::ids::NodeId;
 
 pub use crate::compat::isolation_messages::*;
 
-/// What the store answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// This is what there is.
     Read(Seen),
-    /// It is written, for the time being.
+    /// The write is recorded, but not yet committed.
     Written,
-    /// The transaction is over.
     Ended(TxnOutcome),
 }
 
-/// A message. Requests are numbered, too: what is asked twice is done once.
+/// A request or its reply. Requests are numbered, so that a duplicate is executed only once.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Msg {
-    /// The transaction that it is about.
     pub txn: Txn,
-    /// Which of its requests, from 1.
+    /// The request's number within the transaction, from 1.
     pub place: u32,
-    /// Which life of the store it is about, counted from its crashes; 0: the transaction has not begun.
+    /// The store's boot count, which reveals a crash during the transaction. 0 in a transaction's first request.
     pub life: u32,
-    /// The message's content.
     pub body: Body,
 }
 
-/// A message's content.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// By a client.
     Ask(Request),
-    /// By the store.
     Answer(Answer),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client has thought.
+    /// Ends a transaction's `wait` step.
     Think,
-    /// No answer came: the client asks again.
+    /// The client retries its request.
     Again,
-    /// The store has heard nothing of this client's transaction for long.
+    /// The store's idle timeout for this client's transaction.
     Silence(NodeId),
 }

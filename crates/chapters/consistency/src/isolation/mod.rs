@@ -1,25 +1,26 @@
-//! A store of several items with transactions, whose isolation level can be chosen: Berenson, Bernstein, Gray, Melton, O'Neil
-//! and O'Neil, *A Critique of ANSI SQL Isolation Levels* (SIGMOD 1995).
+//! A transactional store with a configurable isolation level: Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil, *A
+//! Critique of ANSI SQL Isolation Levels* (SIGMOD 1995).
 //!
-//! A client sends one step of its transaction after another (see [`language`]), so that others come between them. Which others
-//! may, is what isolation levels differ in. Here each is what its mechanism makes of it:
+//! A client sends its transaction one step at a time (see `lightcone_kit::txn::language`), so transactions interleave.
+//! Each isolation level is defined by the mechanism that restricts the interleaving:
 //!
-//! - **Locks** (Table 2; Gray, Lorie, Putzolu and Traiger, *Granularity of Locks and Degrees of Consistency in a Shared Data
-//!   Base*, 1976). A step waits until no other transaction's lock is in its way. Levels differ in what is locked for reading,
-//!   and for how long ([`levels`]). A deadlock is broken: the transaction that would close it is aborted.
-//! - **Versions** for snapshot isolation (§4.2). Nobody waits: a transaction reads what was committed when it began, and is
-//!   aborted at its end if another has meanwhile committed a write of something that it wrote, too: the first committer wins.
-//! - **Versions for those who only read** (`behind`), beside locks for all others: Bernstein, Hadzilacos and Goodman, *Concurrency
-//!   Control and Recovery in Database Systems* (1987), §5.5. What they read may be old, and the whole stays serializable.
+//! - **Locks** (Table 2; Gray, Lorie, Putzolu and Traiger, *Granularity of Locks and Degrees of Consistency in a Shared
+//!   Data Base*, 1976). A step waits while another transaction holds a conflicting lock. Levels differ in the scope and
+//!   duration of locks ([`levels`]). A transaction that would complete a deadlock is aborted.
+//! - **Snapshot isolation** (§4.2). A transaction never waits, and reads the data committed when it began. It aborts at
+//!   commit if a concurrent transaction has committed a write to a key that it also wrote: the first committer wins.
+//! - **Versions for read-only transactions** (`behind`), with locks for all others: Bernstein, Hadzilacos and Goodman,
+//!   *Concurrency Control and Recovery in Database Systems* (1987), §5.5. Their reads may be stale, but the history
+//!   stays serializable.
 //!
-//! An application has its own rule about its data (`constraint`), which each of its transactions keeps if it is alone. A monitor
-//! says when all of them together do not.
+//! `constraint` is an application invariant that each transaction preserves when it runs alone. A monitor reports when
+//! the committed data violates it.
 //!
-//! **What is assumed.** There is one store, A, with one disk, on which a transaction's writes are committed together.
-//! Messages may be late, lost and doubled: requests are numbered, and repeated until they are answered. A crash of the
-//! store aborts what is open; a client that is silent for long loses its transaction. Until then it keeps its locks,
-//! so a client can wait for `idle` once for each client that has crashed. A free lock goes to the first requester, so many
-//! readers can keep a writer waiting for a long time. Other servers, if there are any, pass on what they are asked.
+//! **Assumptions.** There is one store, A, which commits a transaction in one disk write. Other servers only forward
+//! requests. Messages may be delayed, lost or duplicated, so requests are numbered and retried. A crash of the store
+//! aborts all open transactions. A silent client keeps its locks until its transaction is aborted after `idle`, so
+//! another client may wait that long for each crashed client. Locks are granted whenever they do not conflict with a
+//! held lock, so readers can starve a writer.
 
 use lightcone_kit::hunted;
 use lightcone_kit::params;
@@ -54,10 +55,8 @@ pub use levels::Level;
 
 pub use crate::compat::isolation::*;
 
-/// The store.
 pub const STORE: NodeId = NodeId::server(0);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct TxnStore {
     params: Params,
@@ -80,19 +79,16 @@ params! {
     }
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of the store.
     Store(Store),
-    /// Of a server that has nothing, and passes on what it is asked.
+    /// A server that only forwards requests to the store.
     Gateway,
-    /// Of a client.
     Client(Client),
 }
 
 impl TxnStore {
-    /// How the committed data break the constraint, in a sentence.
+    /// Returns a description of the violation if the committed data breaks the constraint.
     fn broken(&self, disk: &Disk) -> Option<String> {
         let constraint = self.constraint.as_ref().filter(|constraint| !constraint.holds(disk.now()))?;
         Some(format!(
@@ -153,7 +149,7 @@ impl Protocol for TxnStore {
         match (state, event) {
             (State::Store(store), Event::Message { msg, .. }) => {
                 if let Body::Ask(request) = &msg.body {
-                    // Whichever way a question has come, its answer goes to the client.
+                    // Reply directly to the client, even if a gateway forwarded the request.
                     store.on_ask(&self.params, msg.txn.client, msg, request, ctx);
                 }
             }
@@ -178,7 +174,7 @@ impl Protocol for TxnStore {
         describe::status(state)
     }
 
-    /// A transaction has the colour of its client, which has one at a time.
+    /// Empty, because the epoch only gives each client's transactions a colour.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }

@@ -24,7 +24,6 @@ impl Searched for TxnStore {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let level: usize = context.number("level")?;
     let levels = Level::ALL;
@@ -32,7 +31,7 @@ fn ask(context: Context<'_>) -> Result<Query, String> {
     let read = if context.number::<u64>("lock")? == 0 { "r" } else { "lock" };
     let between = if context.number::<u64>("scope")? == 0 { "" } else { "commit, " };
     let clients: u16 = context.number("clients")?;
-    // Messages are not lost unless that is asked for, and then a client asks again.
+    // Clients need retries only if the search may drop messages.
     let patience = if context.number::<u64>("drops")? == 0 { Ns::ZERO } else { Ns::s(1) };
     let params =
         Params { level, constraint: "card + paid* = 100".to_owned(), behind: 0, patience, idle: Ns::ZERO };

@@ -1,4 +1,4 @@
-//! Invariant monitors: the application's own rule about its data.
+//! The monitor for the application's constraint.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -8,15 +8,15 @@ use super::{STORE, TxnStore};
 #[doc(hidden)]
 pub use crate::compat::isolation_monitors::*;
 
-/// Committed data satisfies the application's constraint. Each transaction alone sees to that; whether all together do is a
-/// matter of isolation.
+/// Committed data satisfies the application's constraint. Weak isolation can violate this even if each transaction
+/// alone preserves it.
 pub const CONSTRAINT: &str = "constraint";
 
 /// Watches [`CONSTRAINT`], and reports once until it holds again.
 #[derive(Clone, Debug, Default)]
 pub struct ConstraintHolds {
     commits: u32,
-    /// The commit before the last one.
+    /// The event of the last commit observed, cited as evidence if the next one breaks the constraint.
     before: Option<EventId>,
     is_broken: bool,
 }

@@ -1,7 +1,7 @@
-//! Scenarios worth opening: each phenomenon of the literature as two transactions that meet.
+//! Example scenarios: each anomaly from the literature, as two interleaved transactions.
 //!
-//! Every message takes 10 ms, so that a step takes 20. c1 begins at 100 ms and thinks for 100 ms in the middle; c2 begins at
-//! 150 ms and is done by then, unless it has to wait.
+//! Every message takes 10 ms, so that a step takes 20. c1 begins at 100 ms and thinks for 100 ms in the middle; c2
+//! begins at 150 ms and is done by then, unless it has to wait.
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 
 use super::{Level, TxnStore};
 
-/// Three clients read one of two items and write the other, each time another value, so that a checker can tell who saw what.
+/// Three clients read and write two items. Written values are unique, so that a checker can match reads to writes.
 pub(super) fn default(nodes: Option<u16>) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(TxnStore::NAME, nodes.unwrap_or(1)) };
     scenario.workload.clients = 3;
@@ -22,14 +22,13 @@ pub(super) fn default(nodes: Option<u16>) -> Scenario {
     scenario
 }
 
-/// A phenomenon, and where to see it.
 struct Phenomenon {
     title: &'static str,
     level: Level,
     constraint: &'static str,
-    /// What is there before; empty: nothing.
+    /// A transaction that sets up the initial data. Empty for none.
     before: &'static str,
-    /// What c1 does, and meanwhile c2.
+    /// The concurrent transactions of c1 and c2.
     both: [&'static str; 2],
 }
 

@@ -1,4 +1,4 @@
-//! The store: locks or versions, whichever the isolation level is made of.
+//! The store, which isolates transactions by locks or by versions, depending on the level.
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
@@ -15,37 +15,34 @@ use super::{Params, TxnStore};
 #[doc(hidden)]
 pub use crate::compat::isolation_store::*;
 
-/// The store's memory. A crash ends all transactions that are open.
+/// The store's volatile state. A crash aborts all open transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Store {
     /// Each client's open transaction.
     pub open: Map<NodeId, OpenTxn>,
-    /// Who waits for locks, and what for, in the order in which they came.
+    /// The requests waiting for locks, with their clients, in order of arrival.
     pub waiting: Vec<(NodeId, Request)>,
-    /// What open transactions have written, by item and in the order of their writes. Where write locks are held until the
-    /// end there is one such write of an item at most; snapshots have one each.
+    /// The uncommitted writes of each key, oldest first. There is at most one per transaction, and with long write
+    /// locks at most one in total.
     pub written: Map<Key, Vec<(NodeId, Value)>>,
 }
 
-/// An open transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct OpenTxn {
-    /// Which of its client's.
+    /// The client's transaction number.
     pub txn: u32,
-    /// How many of its requests were answered.
+    /// The number of requests answered.
     done: u32,
-    /// The last answer, should it be lost.
+    /// The last reply, kept for retransmission.
     answer: Option<Answer>,
-    /// How many transactions had committed a write when it began.
+    /// The value of `Disk::commits` when the transaction began.
     snapshot: u32,
-    /// What it has locked.
     pub locks: Map<Items, Mode>,
-    /// Where its cursor is.
     cursor: Option<Items>,
 }
 
 impl Store {
-    /// A client asks. Whatever comes twice or late does nothing new.
+    /// Handles a client's request. Duplicate and stale requests are not executed again.
     pub(super) fn on_ask(
         &mut self,
         params: &Params,
@@ -57,7 +54,8 @@ impl Store {
         let me = ctx.me();
         let (life, txn) = (ctx.stable().life, msg.txn.number);
         if let Some((ended, outcome)) = ctx.stable().ended.get(&client).filter(|(ended, _)| txn <= *ended) {
-            // What committed had its last request: another one is of a client that has lost its memory, and counts anew.
+            // Only a repeated `Commit` may be told "committed". Any other request may come from a client that lost its
+            // disk and reuses the number.
             let is_other = *outcome == TxnOutcome::Committed && *request != Request::Commit;
             let is_known = txn == *ended && !is_other;
             let outcome =
@@ -76,7 +74,7 @@ impl Store {
                 }
             }
             _ if msg.life > 0 => {
-                // What it has read is not locked any more, and what it has written is gone.
+                // The crash lost the transaction's locks and writes.
                 ctx.note(|| format!("{me} aborts {client}'s transaction: {me} has crashed since it began."));
                 let done = msg.place.saturating_sub(1);
                 self.open.insert(client, OpenTxn { txn, done, ..OpenTxn::default() });
@@ -96,7 +94,7 @@ impl Store {
         }
     }
 
-    /// Does what a transaction asks for, unless it has to wait.
+    /// Executes a request, or queues it behind conflicting locks.
     fn serve(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         match request {
             Request::Commit => return self.commit(params, client, ctx),
@@ -114,7 +112,7 @@ impl Store {
         }
     }
 
-    /// A cursor that moves on lets go of where it was. Tells whether it did.
+    /// Moves the cursor for a cursor read. Returns whether this released the previous item's read lock.
     fn move_cursor(&mut self, level: Level, client: NodeId, request: &Request) -> bool {
         let Request::Read(ReadMode::ByCursor, items) = request else { return false };
         let Some(open) = self.open.get_mut(&client) else { return false };
@@ -126,7 +124,7 @@ impl Store {
         open.locks.get(&before) == Some(&Mode::Read) && open.locks.remove(&before).is_some()
     }
 
-    /// Whose locks are in the way of a request.
+    /// Returns the clients whose locks conflict with the request.
     fn in_the_way(
         &self,
         level: Level,
@@ -142,7 +140,7 @@ impl Store {
             .map(|(other, _)| *other)
     }
 
-    /// A request waits for others' locks; but if one of those waits for this very transaction, they would wait for ever.
+    /// Queues a request behind conflicting locks, or aborts its transaction if waiting would deadlock.
     fn wait(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         let others = self.in_the_way(params.level, client, &request).collect_vec();
         ctx.note(|| format!("{client} has to wait: {} holds a lock.", others.iter().join(" and ")));
@@ -153,7 +151,7 @@ impl Store {
         }
     }
 
-    /// Whether one transaction waits for another, perhaps by way of others.
+    /// Whether `one` waits for `other`, directly or transitively.
     fn waits_for(&self, level: Level, one: NodeId, other: NodeId) -> bool {
         let (mut met, mut next) = (vec![one], 0);
         while let Some(&client) = met.get(next) {
@@ -172,7 +170,7 @@ impl Store {
         false
     }
 
-    /// Locks were released: resume, in arrival order, the transactions that waited for no other locks.
+    /// Executes the waiting requests that have become unblocked, in order of arrival.
     fn wake(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let mut place = 0;
         while let Some((client, request)) = self.waiting.get(place).cloned() {
@@ -185,7 +183,7 @@ impl Store {
         }
     }
 
-    /// Nobody is in the way: locks what is to be locked, and reads or writes.
+    /// Executes an unblocked read or write, takes its locks, and replies.
     fn perform(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         let need = params.level.needs(&request);
         let answer = match request {
@@ -203,7 +201,6 @@ impl Store {
         self.answer(params, client, answer, ctx);
     }
 
-    /// What a transaction sees of some items.
     fn read(
         &self,
         params: &Params,
@@ -216,8 +213,8 @@ impl Store {
         keys.filter_map(|key| Some((key.clone(), self.visible(params, client, how, key, ctx)?))).collect()
     }
 
-    /// What a transaction sees of an item: its own write; else by its snapshot, or else whatever was written last. Where that
-    /// must be committed, a lock has seen to it.
+    /// Returns the value of `key` that a transaction sees. With a snapshot, this is its own write or else the
+    /// snapshot's version. Without, it is the latest write, committed or not: only locks prevent dirty reads.
     fn visible(
         &self,
         params: &Params,
@@ -245,7 +242,7 @@ impl Store {
         Answer::Written
     }
 
-    /// A transaction ends well: what it wrote becomes what there is, in one write to the disk.
+    /// Commits a transaction in one disk write, unless the first-committer-wins rule aborts it.
     fn commit(&mut self, params: &Params, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let is_snapshot = params.level == Level::SnapshotIsolation;
         if let Some(key) = self.open.get(&client).filter(|_| is_snapshot).and_then(|open| open.is_late(ctx)) {
@@ -259,7 +256,8 @@ impl Store {
             let Some(place) = written.iter().position(|(by, _)| *by == client) else { continue };
             writes.push((key.clone(), written.remove(place).1));
             if !is_snapshot {
-                // What others wrote before it was overwritten (and that happens only without write locks).
+                // Drop other transactions' earlier uncommitted writes, which this one overwrote. They exist only at
+                // degree 0.
                 written.drain(..place);
             }
         }
@@ -275,7 +273,7 @@ impl Store {
         self.end(params, client, &open, Some(TxnOutcome::Committed), ctx);
     }
 
-    /// A transaction ends, and what it wrote is gone. Its client is told if it waits for an answer.
+    /// Aborts a transaction and discards its writes. Notifies the client if `tells` is set.
     fn abort(
         &mut self,
         params: &Params,
@@ -296,7 +294,8 @@ impl Store {
         self.end(params, client, &open, Some(outcome).filter(|_| tells), ctx);
     }
 
-    /// Tells a client how its transaction ended, and lets go of all that it had locked.
+    /// Cleans up after a commit or abort: sends the outcome, if given, and wakes the requests that waited for its
+    /// locks.
     fn end(
         &mut self,
         params: &Params,
@@ -332,7 +331,6 @@ impl Store {
         }
     }
 
-    /// Says the last answer, perhaps again.
     fn say_again(&self, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let Some(open) = self.open.get(&client) else { return };
         if let Some(answer) = &open.answer {
@@ -342,7 +340,7 @@ impl Store {
         }
     }
 
-    /// Nothing was heard of a client's transaction for long. One that waits for a lock is not silent.
+    /// Aborts an idle transaction, unless it is waiting for a lock.
     pub(super) fn on_silence(&mut self, params: &Params, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let me = ctx.me();
         if self.waiting.iter().any(|(waiting, _)| *waiting == client) {
@@ -354,13 +352,14 @@ impl Store {
 }
 
 impl OpenTxn {
-    /// Whether one of its locks keeps others from what they need.
+    /// Whether any of this transaction's locks conflicts with `need`.
     fn holds_off(&self, need: &LockRequest) -> bool {
         let is_shared = |mode: Mode| mode == Mode::Read && need.mode == Mode::Read;
         self.locks.iter().any(|(items, mode)| !is_shared(*mode) && items.meet(&need.items))
     }
 
-    /// Keeps the locks that are kept; and, of what was read by a predicate, those of the items.
+    /// Records the locks that outlast the step. After a short predicate lock, the items found are locked as for a plain
+    /// read.
     fn lock(&mut self, need: Option<LockRequest>, level: Level, answer: &Answer) {
         let Some(need) = need else { return };
         let mut keep = |items: Items, mode: Mode, duration: Duration| {
@@ -377,7 +376,7 @@ impl OpenTxn {
         keep(need.items, need.mode, need.duration);
     }
 
-    /// What it wrote and another has committed since it began.
+    /// Returns a key in this transaction's write set that another transaction has committed since its snapshot.
     fn is_late(&self, ctx: &Ctx<'_, TxnStore>) -> Option<Key> {
         let items = &ctx.stable().items;
         let since = items

@@ -1,4 +1,4 @@
-//! A client's session: what it has read and written, and whom it asks.
+//! A client's session: its read and write sets, and its choice of server.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::register::{Op, PATIENCE, Ret};
@@ -14,36 +14,32 @@ use super::{Msg, Params, RequestId, Session, Timer};
 #[doc(hidden)]
 pub use crate::compat::session_client::*;
 
-/// When no server was far enough, a client waits so long before it asks them again.
+/// The delay before retrying when all servers were behind.
 const PAUSE: Ns = Ns::ms(50);
 
-/// A client's memory: its session, which ends with it.
+/// A session. Its state is volatile, so a crash ends it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
-    /// How many questions it has asked for the call under way, and whether the last one is open.
+    /// The number of attempts for the current call, and whether the last one is in flight.
     asked: (u32, bool),
-    /// What it has read.
+    /// The session's read set.
     pub(super) read: Vector,
-    /// What it has written.
+    /// The session's write set.
     pub(super) written: Vector,
-    /// How many of its operations are done, and the last one. Only monitors look at that.
+    /// The number of completed operations, and the last one. Only the monitors use this.
     pub(super) done: (u32, Option<CompletedOp>),
 }
 
-/// An operation that was done.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CompletedOp {
-    /// What.
     pub op: Op,
-    /// Who did it.
     pub server: NodeId,
-    /// What that one had before.
+    /// The server's version vector before the operation.
     pub had: Vector,
 }
 
 impl Client {
-    /// A new session. It begins with the server of its client's number: c1 with A, c2 with B.
     pub(super) fn boot(ctx: &Ctx<'_, Session>) -> Client {
         let own = NodeId::server(ctx.me().number() % ctx.server_count().max(1) as u16);
         let (read, written) = (Map::new(), Map::new());
@@ -134,7 +130,6 @@ impl Client {
         self.next(params, ctx);
     }
 
-    /// Its memory for the inspector.
     pub(super) fn view(&self) -> View {
         View::default()
             .field("asks", self.calls.server())

@@ -12,15 +12,14 @@ use lightcone_sim::sorted::Map;
 
 use super::{Msg, RequestId, Session};
 
-/// Which writes somebody has: of those that each server has accepted, the first so many.
+/// A version vector. An entry `(server, n)` stands for the first n writes that `server` accepted.
 pub type Vector = Map<NodeId, u32>;
 
-/// Whether a vector has all that another has.
 fn has_all(vector: &Vector, other: &Vector) -> bool {
     other.iter().all(|(server, count)| vector.get(server).is_some_and(|has| has >= count))
 }
 
-/// What either of two vectors has.
+/// Sets `vector` to the element-wise maximum of the two.
 pub(super) fn join(vector: &mut Vector, other: &Vector) {
     for (&server, &count) in other {
         let has = vector.or_default(server);
@@ -28,31 +27,30 @@ pub(super) fn join(vector: &mut Vector, other: &Vector) {
     }
 }
 
-/// A write's identity (*WID*), in the order in which all servers see writes.
+/// A write's ID (the paper's *WID*). The derived ordering is the write order on all servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Wid {
-    /// Its server's logical clock.
+    /// The accepting server's Lamport time.
     pub clock: u64,
-    /// Who accepted it.
+    /// The server that accepted the write.
     pub server: NodeId,
-    /// As which of its own, from 1.
+    /// The accepting server's sequence number, from 1.
     pub number: u32,
 }
 
-/// What a server has, on its disk.
+/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Database {
     clock: u64,
-    /// Which writes are in it.
+    /// The writes that this database reflects.
     pub(super) has: Vector,
-    /// What they come to: of each key the last.
+    /// The latest write of each key.
     registers: Map<EcoString, (Wid, EcoString)>,
-    /// The questions that led to a write or were turned down, so that a message that comes twice counts once.
+    /// The write requests already executed or refused, to detect duplicates.
     settled: TreeSet<RequestId>,
 }
 
 impl Database {
-    /// Each key's value, with the number and the server of its write.
     pub(super) fn picture(&self) -> Picture {
         let register = |(key, (wid, value)): (&EcoString, &(Wid, EcoString))| {
             Item::new(format!("{key}={value}")).version(format!("{}.{}", wid.clock, wid.server))
@@ -60,7 +58,6 @@ impl Database {
         Picture::set("store", self.registers.iter().map(register))
     }
 
-    /// Its content for the inspector.
     pub(super) fn view(&self) -> View {
         let view = View::default().durable("has", in_words(&self.has));
         let register = |view: View, (key, (wid, value)): (&EcoString, &(Wid, EcoString))| {
@@ -70,18 +67,18 @@ impl Database {
     }
 }
 
-/// A vector for a picture: `A:3`, `B:1`.
+/// Returns a vector's entries as picture items such as `A:3`.
 pub(super) fn dots(vector: &Vector) -> impl Iterator<Item = Item> {
     vector.iter().map(|(server, count)| Item::new(format!("{server}:{count}")))
 }
 
-/// A vector in words: `A's first 3, B's first 1`.
+/// Formats a vector as `A's first 3, B's first 1`.
 pub(super) fn in_words(vector: &Vector) -> String {
     let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
     counts.join_or(", ", "nothing")
 }
 
-/// A server does at once what it is asked, if it has what it must have.
+/// Executes a request if the server has all writes in `needs`. Otherwise replies `Behind`.
 pub(super) fn serve(from: NodeId, which: RequestId, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
     let me = ctx.me();
     let is_write = matches!(op, Op::Put(..));
@@ -130,7 +127,7 @@ pub(super) fn gossip(ctx: &mut Ctx<'_, Session>) {
     }
 }
 
-/// Another server's writes come in, all at once, each in its place.
+/// Merges another server's database atomically, keeping the latest write of each key.
 pub(super) fn merge(theirs: &Database, ctx: &mut Ctx<'_, Session>) {
     if has_all(&ctx.stable().has, &theirs.has) {
         return;

@@ -1,24 +1,20 @@
 //! Session guarantees (Terry, Demers, Petersen, Spreitzer, Theimer and Welch, *Session Guarantees for Weakly Consistent
-//! Replicated Data*, 1994): servers take any read and any write at once and tell one another later, and a client makes sure
-//! that what it sees fits together, whichever of them it asks.
+//! Replicated Data*, 1994). Servers execute reads and writes locally and replicate asynchronously. Each client keeps
+//! its own view consistent as it moves between them.
 //!
-//! Each server counts the writes that it has accepted, and knows by a version vector which ones it has, of itself and of the
-//! others. A client keeps two such vectors for its session, of what it has read and of what it has written, and hands in with
-//! each operation what the server must have, as in the paper:
+//! A server tracks the writes that it has in a version vector. A client keeps two such vectors: its session's read set
+//! and write set. With each operation, it says which writes the server must have:
 //!
-//! | guarantee | at | what the server must have |
-//! |---|---|---|
-//! | read your writes | reads | what the session has written |
-//! | monotonic reads | reads | what the session has read |
-//! | writes follow reads | writes | what the session has read |
-//! | monotonic writes | writes | what the session has written |
+//! - read your writes: a read requires the write set;
+//! - monotonic reads: a read requires the read set;
+//! - writes follow reads: a write requires the read set;
+//! - monotonic writes: a write requires the write set.
 //!
-//! A server that is behind says so, and the client goes on to the next. Servers keep to the paper's two rules: a write is
-//! ordered after all that its server had when it accepted it, by a logical clock; and who gets a write gets all before it.
+//! A server that is behind refuses, and the client tries the next. Servers follow the paper's two rules: a logical
+//! clock orders each write after all writes that its server had, and a write propagates together with those writes.
 //!
-//! - [`database`]: what a server has, and how it comes to have more;
-//! - [`client`]: a session;
-//! - [`monitors`]: the four guarantees, watched whether or not somebody makes sure of them.
+//! [`database`] is the server side and [`client`] the session. [`monitors`] checks all four guarantees, whether or not
+//! they are enabled.
 
 use lightcone_kit::hunted;
 use lightcone_kit::params;
@@ -41,7 +37,6 @@ pub mod client;
 pub mod database;
 pub mod monitors;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Session {
     params: Params,
@@ -60,39 +55,35 @@ params! {
     }
 }
 
-/// Which operation, and as which question that a client asks for it.
+/// Identifies a request by its operation and attempt number.
 pub type RequestId = (OpId, u32);
 
-/// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks a server that has all this.
+    /// A client's request, with the writes that the server must have to serve it.
     Ask(RequestId, Op, Vector),
-    /// It is done: the answer, the write that was made or read, and what the server had before.
+    /// The reply: the result, the write that was made or read, and the server's vector before the operation.
     Done(RequestId, Ret, Option<Wid>, Vector),
-    /// I do not have all that.
+    /// The server lacks some of the required writes.
     Behind(RequestId),
-    /// Servers: this is all that I have. (What was asked of its sender is nobody else's matter and left out.)
+    /// Anti-entropy: the sender's database, without its `settled` set.
     All(Database),
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client's patience.
+    /// The client's timeout for a whole operation.
     Patience,
-    /// No server was far enough: a client asks them again.
+    /// The client retries after all servers were behind.
     Again,
-    /// A server tells another what it has.
+    /// A server starts an anti-entropy round.
     Exchange,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server remembers nothing that is not on its disk.
+    /// A server keeps all its state on disk.
     Server,
-    /// Of a client.
     Client(Box<Client>),
 }
 

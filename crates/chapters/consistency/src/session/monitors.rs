@@ -1,4 +1,4 @@
-//! The four guarantees, watched from outside: are they kept, whether or not somebody makes sure of it?
+//! Monitors for the four session guarantees. They run whether or not the guarantees are enabled.
 
 use itertools::Itertools;
 use lightcone_kit::register::Op;
@@ -9,18 +9,18 @@ use lightcone_sim::sorted::Map;
 use super::client::CompletedOp;
 use super::{Session, State};
 
-/// All four.
 pub(super) fn all() -> Vec<Box<dyn Monitor<Session>>> {
     let monitor =
         |guarantee| Box::new(GuaranteeHolds { guarantee, sessions: Map::new() }) as Box<dyn Monitor<Session>>;
     GUARANTEES.iter().map(monitor).collect_vec()
 }
 
-/// One of the four: a later operation of a session is done where the earlier ones' writes are.
+/// A session guarantee: the server of a `later` operation must have the writes that the session's `earlier` operations
+/// read or made.
 #[derive(Debug)]
 struct Guarantee {
     name: &'static str,
-    /// The earlier operation and the later one, whether they are reads, and in a word.
+    /// Whether the operation is a read, and its verb in reports. Likewise for `later`.
     earlier: (bool, &'static str),
     later: (bool, &'static str),
 }
@@ -32,15 +32,16 @@ const GUARANTEES: &[Guarantee] = &[
     Guarantee { name: "monotonic writes", earlier: (false, "written"), later: (false, "writes") },
 ];
 
-/// Whether a guarantee is kept, whether or not anybody makes sure of it.
+/// Checks one session guarantee.
 #[derive(Clone, Debug)]
 struct GuaranteeHolds {
     guarantee: &'static Guarantee,
-    /// Of each client how many of its operations were looked at, and what it knows of.
+    /// For each client: the number of operations checked, and the writes that its next server must have.
     sessions: Map<NodeId, (u32, LatestWrites)>,
 }
 
-/// Of each server's writes the last one that a client has read or written, and where it did.
+/// For each server: the number of its latest write that the client has read or made, and the event in which the client
+/// did so.
 type LatestWrites = Map<NodeId, (u32, EventId)>;
 
 impl Monitor<Session> for GuaranteeHolds {

@@ -1,4 +1,4 @@
-//! All stories of this chapter, in one program.
+//! This chapter's integration tests, in one binary.
 
 #![allow(clippy::unwrap_used)]
 

@@ -16,10 +16,9 @@ use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
-/// No seeds.
 const NONE: [u64; 0] = [];
 
-/// Clients that read and write two keys without pause, in trouble of all kinds; disks survive.
+/// Three busy clients read and write two keys under random faults. No disk is lost.
 fn troubled<P: Protocol>(seed: u64) -> Scenario {
     let mut usual = P::scenario(None);
     usual.workload.clients = 3;
@@ -29,7 +28,7 @@ fn troubled<P: Protocol>(seed: u64) -> Scenario {
     trouble(seed, usual, Ns::s(5))
 }
 
-/// Of so many runs those that are not as a model allows, by their seeds. Nearly all must be judged.
+/// Returns the seeds whose runs violate `model`. Panics if the checker cannot decide more than 5% of the runs.
 fn violated(seeds: u64, model: Model, run: impl Fn(u64) -> Story) -> Vec<u64> {
     let verdicts: Vec<Option<bool>> = (0..seeds).map(|seed| is(&run(seed), model)).collect();
     let unknown = verdicts.iter().filter(|verdict| verdict.is_none()).count() as u64;
@@ -102,7 +101,7 @@ fn reads_at_backups_that_lag_are_stale() {
     let story = play::<Backup>(example::<Backup>("Backups that lag behind answer reads"));
     assert_eq!(story.broken(), ["no stale read"]);
     assert_eq!(is(&story, Model::Linearizable), Some(false));
-    // What one client alone does at one backup can still be put in an order.
+    // Stale reads by one client at one backup are still sequentially consistent.
     let script = [op(100, C1, "put x 1", A), op(125, C2, "get x", B), op(500, C2, "get x", B)];
     let mut scenario = with(with_script(quiet::<Backup>(), script), "reads", "any");
     scenario.network.links = example::<Backup>("Backups that lag behind answer reads").network.links;
@@ -128,7 +127,7 @@ fn without_write_back_chance_finds_it_as_well() {
     let run = |seed| play::<Abd>(with(troubled::<Abd>(seed), "write_back", false));
     let found = violated(200, Model::Linearizable, run);
     assert!(!found.is_empty());
-    // The invariant sees versions, which clients do not: whatever it finds is found by what they were told.
+    // The monitor, which sees versions, must flag the same runs as the checker, which sees only the clients' history.
     let seen: Vec<u64> = (0..200).filter(|&seed| !run(seed).broken().is_empty()).collect();
     assert_eq!(found, seen);
 }
@@ -163,8 +162,8 @@ fn an_old_question_that_comes_once_more_disturbs_nothing() {
 
 // Session guarantees.
 
-/// Each guarantee, a model that does not hold without it, and models that do. (Whether writes are in order shows only to who
-/// reads in order; and to read one's own writes takes that these are in order, too.)
+/// For each guarantee: a model that fails without it, and models that still hold. Some models combine guarantees: write
+/// order is observable only with monotonic reads, and reading one's own writes requires monotonic writes.
 const GUARANTEES: [(&str, Model, &[Model]); 4] = [
     ("monotonic_reads", Model::MonotonicReads, &[Model::ReadYourWrites]),
     ("read_your_writes", Model::ReadYourWrites, &[Model::MrMw, Model::MrWfr]),
@@ -172,7 +171,7 @@ const GUARANTEES: [(&str, Model, &[Model]); 4] = [
     ("writes_follow_reads", Model::MrWfr, &[Model::MrMwRyw]),
 ];
 
-/// All guarantees but this one.
+/// Plays a run with every guarantee enabled except `guarantee`.
 fn without(guarantee: &str, seed: u64) -> Story {
     let on = GUARANTEES.iter().filter(|(name, ..)| *name != guarantee);
     play::<Session>(on.fold(troubled::<Session>(seed), |scenario, (name, ..)| with(scenario, name, true)))

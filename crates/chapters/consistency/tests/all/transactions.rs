@@ -21,19 +21,18 @@ use serde_json::json;
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
-/// A meeting of two transactions, and whether what came of it is what must not be.
+/// An example of two interleaved transactions, and a predicate that detects its anomaly.
 struct AnomalyCase {
     example: &'static str,
-    /// Whether both read through their cursors.
+    /// Whether both transactions read through cursors.
     by_cursor: bool,
     happened: fn(&End) -> bool,
 }
 
-/// How two transactions ended.
 struct End {
-    /// What c1 and c2 were told.
+    /// The replies to c1 and c2.
     told: [String; 2],
-    /// What is there in the end.
+    /// The final committed data.
     committed: BTreeMap<String, i64>,
 }
 
@@ -42,12 +41,12 @@ impl End {
         !self.told.iter().any(|told| told.starts_with("aborted"))
     }
 
-    /// What one of them read, in order.
+    /// Returns the client's reads, in order.
     fn read(&self, client: usize) -> Vec<&str> {
         self.told[client].split(", ").filter_map(|did| did.strip_prefix("r ")).collect()
     }
 
-    /// The sum of what one of them read.
+    /// Returns the sum of the values that the client read.
     fn seen(&self, client: usize) -> i64 {
         let numbers =
             self.read(client).into_iter().filter_map(|read| read.split(' ').next_back()?.parse::<i64>().ok());
@@ -82,7 +81,7 @@ const TWO_PHANTOMS: &str = "P3, G2: two phantoms";
 const READ_SKEW: &str = "A5A, G-single: read skew";
 const WRITE_SKEW: &str = "A5B, G2-item: write skew";
 
-/// The columns of Berenson et al.'s Table 4, each with the runs that show whether it can be.
+/// The columns of Berenson et al.'s Table 4, each with the cases that test for its anomaly.
 fn critique() -> [(&'static str, Vec<AnomalyCase>); 8] {
     let both = |example, happened| vec![plainly(example, happened), by_cursor(example, happened)];
     [
@@ -121,7 +120,6 @@ fn at(level: Level, mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// The scenario of a meeting at a level.
 fn scenario(meeting: &AnomalyCase, level: Level) -> Scenario {
     let mut scenario = at(level, example::<TxnStore>(meeting.example));
     for entry in scenario.script.iter_mut().filter(|_| meeting.by_cursor) {
@@ -150,7 +148,7 @@ fn end(meeting: &AnomalyCase, level: Level) -> End {
     End { told: [first.clone(), second.clone()], committed: committed(&story, Ns::ms(600)) }
 }
 
-/// Whether a phenomenon can be at a level: in all runs, in none, or in some.
+/// Returns a table cell: whether the anomaly occurs at `level` in all, none or some of its cases.
 fn cell(meetings: &[AnomalyCase], level: Level) -> &'static str {
     let happened = meetings.iter().filter(|meeting| (meeting.happened)(&end(meeting, level))).count();
     match happened {
@@ -177,7 +175,7 @@ fn every_phenomenon_at_every_level_is_as_in_table_4_of_the_critique() {
         let row = critique().map(|(_, meetings)| cell(&meetings, level));
         assert_eq!(row, expected, "{name}");
     }
-    // Where write locks are short, as in no row of that table, there are dirty writes: the first column could be otherwise.
+    // Degree 0, which the table omits, allows every anomaly. This shows that the test can detect dirty writes.
     assert_eq!(critique().map(|(_, meetings)| cell(&meetings, Level::Degree0)), ["yes"; 8]);
 }
 
@@ -191,7 +189,7 @@ const PROSCRIBED: [(Level, &str, &[&str]); 6] = [
     (Level::Serializable, "PL-3", &["G1", "G2"]),
 ];
 
-/// What is proscribed with a phenomenon, because it is a case of it. (Of G-single, the cases on items are cases of G2-item.)
+/// Returns the phenomena that proscribing `proscribed` rules out. G-single on items is a special case of G2-item.
 fn cases(proscribed: &str) -> &'static [&'static str] {
     match proscribed {
         "G0" => &["G0"],
@@ -214,7 +212,7 @@ fn every_phenomenon_of_adya_happens_where_it_is_not_proscribed() {
     }
 }
 
-/// A store at a level, and what two clients are asked for, in ms.
+/// Builds a scenario from `(ms, client, transaction)` calls.
 fn store_at(level: Level, ops: &[(u64, NodeId, &str)]) -> Scenario {
     let mut scenario = at(level, quiet::<TxnStore>());
     scenario = with(scenario, "constraint", "");
@@ -267,7 +265,7 @@ fn of_two_that_write_the_same_from_snapshots_the_first_to_commit_wins() {
     let both = [(0, C1, "txn r x, wait 100ms, w x 1"), (10, C2, "txn r x, w x 2")];
     let story = play::<TxnStore>(store_at(Level::SnapshotIsolation, &both));
     assert_eq!(answers(&story), ["aborted: another wrote x and committed first", "r x nil, w x 2"]);
-    // What is read in order to be written counts as written.
+    // A read for update counts as a write.
     let both = [(0, C1, "txn lock x, wait 100ms, w y 1"), (10, C2, "txn lock y, w x 2")];
     let story = play::<TxnStore>(store_at(Level::SnapshotIsolation, &both));
     assert_eq!(answers(&story), ["aborted: another wrote x and committed first", "r y nil, w x 2"]);
@@ -309,7 +307,7 @@ fn the_checker_finds_a_phenomenon_wherever_there_is_one_and_nowhere_else() {
     for meeting in critique().into_iter().chain(adya()).flat_map(|(_, meetings)| meetings) {
         for level in Level::ALL {
             let happened = (meeting.happened)(&end(&meeting, level));
-            // A last look: what nobody reads is nothing that clients saw.
+            // Read everything at the end, since the checker sees only what clients observed.
             let mut scenario = scenario(&meeting, level);
             let op = "txn r x, r y, r t*".to_owned();
             scenario.push(Ns::ms(500), Action::Op { client: C1, op, node: None });
@@ -321,11 +319,12 @@ fn the_checker_finds_a_phenomenon_wherever_there_is_one_and_nowhere_else() {
             }
         }
     }
-    // No information flows in a circle there: each reads what was before the other, which is write skew.
+    // Under snapshot isolation, this example shows write skew instead of G1c: each transaction misses the other's
+    // write.
     assert_eq!(others, [("G1c: circular information flow", Level::SnapshotIsolation)]);
 }
 
-/// Transactions on lists and on registers, in which every written value is another.
+/// List-append transactions. Appended values are unique per key.
 const LISTS: [&str; 5] = [
     "txn fetch x, append x {c}{n}",
     "txn fetch y, append y {c}{n}, r x",
@@ -336,7 +335,7 @@ const LISTS: [&str; 5] = [
 const REGISTERS: [&str; 3] = ["txn r x, w y {c}{n}", "txn r y, w x {c}{n}", "txn r x, r y"];
 const PREDICATES: [&str; 2] = ["txn r t*, append t{c}{n} 1", "txn r t*"];
 
-/// Four clients without pause on a bad network, and with a store that crashes, pauses and is cut off.
+/// Plays four clients that run transactions back to back. Even seeds add random faults.
 fn busy(level: Level, ops: &[&str], seed: u64, until: Ns) -> Story {
     let mut usual = at(level, quiet::<TxnStore>());
     usual = with(usual, "constraint", "");
@@ -349,7 +348,7 @@ fn busy(level: Level, ops: &[&str], seed: u64, until: Ns) -> Story {
     play::<TxnStore>(scenario)
 }
 
-/// Holds what clients saw to what their level promises, always, and to what it does not, which must show in some run.
+/// Asserts that `promised` holds in every run, and that `not_promised` fails in at least one.
 fn promises(level: Level, ops: &[&str], data: Data, promised: Model, not_promised: Option<Model>) {
     let (until, seeds) = if data == Data::RwRegister { (Ns::ms(400), 0..20) } else { (Ns::ms(1_500), 0..20) };
     let stories: Vec<Story> = seeds.map(|seed| busy(level, ops, seed, until)).collect();
@@ -405,7 +404,7 @@ fn money_is_moved_once_whatever_is_lost_doubled_or_down_and_the_store_comes_back
     for seed in 0..30 {
         let story = play::<TxnStore>(trouble(seed, usual.clone(), Ns::s(8)));
         assert!(story.broken().is_empty(), "seed {seed}: {:?}", story.findings());
-        // Transactions that began when all trouble was over, and ended.
+        // Select the completed transactions that began after the faults ended.
         let (session, now) = (story.session(), CALM + Ns::s(1));
         let ended = session.trace().ops().filter(|op| {
             let invoked = session.trace().event(EventId { node: op.id.client, index: op.invoked });
@@ -444,7 +443,7 @@ fn who_only_reads_may_look_back_and_the_whole_stays_serializable() {
     assert_eq!(answers(&story)[2], "r x 1");
     assert_eq!(holds(&story, Data::RwRegister, Model::Serializable), Some(true));
     assert_eq!(holds(&story, Data::RwRegister, Model::StrictSerializable), Some(false));
-    // To have looked takes nothing away from those who look next.
+    // Committing a read-only transaction must not drop old versions that the next reader needs.
     let ops = [
         (0, C1, "txn w x 1, w y 1"),
         (100, C1, "txn w x 2"),
@@ -484,7 +483,7 @@ fn a_history_tells_what_was_computed_and_what_a_predicate_did_not_find() {
         told[1].told,
         json!([["r", "x", "100"], ["w", "x", "70"], ["r", "t1", "1"], ["r", "t2", null]])
     );
-    // Nobody was told what c2 wrote; but somebody read it.
+    // c2 got no reply, but the history must include its writes, because another transaction read one.
     assert_eq!(told[2].asked, json!([["r", "x", null], ["w", "x", "75"], ["w", "t2", "1"]]));
     assert_eq!(told[3].told, json!([["r", "x", "75"]]));
 }

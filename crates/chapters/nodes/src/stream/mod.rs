@@ -1,10 +1,10 @@
-//! Deposits: what a connection promises, and what it does not (Saltzer, Reed and Clark, *End-to-End Arguments in System
+//! Deposits: the guarantees of a connection, and their limits (Saltzer, Reed and Clark, *End-to-End Arguments in System
 //! Design*, 1984, "Duplicate message suppression" and "Guaranteeing FIFO message delivery").
 //!
-//! Clients send deposits to a server, which adds them to an account on its disk and says so. Each is numbered by its
-//! client. Over a connection they come in order and once; but when a connection breaks, its client cannot know which of
-//! those unacknowledged have come, and one that sends them again on the next connection may have them applied twice. A
-//! server that looks at the clients' own numbers (`numbers`) sees that, whatever carries them.
+//! Clients send numbered deposits to a server, which adds them to an account on disk and acknowledges them. Within a
+//! connection they arrive once and in order. When a connection breaks, the client cannot know which unacknowledged
+//! deposits arrived, so resending them may apply them twice. A server that checks the clients' sequence numbers
+//! (`numbers`) detects duplicates over any transport.
 
 mod monitors;
 
@@ -25,10 +25,8 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-/// Deposits, over connections or datagrams.
 pub type Stream = Connected<Deposits>;
 
-/// The application, whatever carries its messages.
 #[derive(Debug)]
 pub struct Deposits {
     params: Params,
@@ -41,7 +39,6 @@ params! {
     }
 }
 
-/// `deposit 10`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Deposit(pub u64);
 
@@ -61,52 +58,39 @@ impl FromStr for Deposit {
     }
 }
 
-/// What client and server say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Add so much.
     Deposit {
-        /// The client's own number for it.
         number: u32,
-        /// How much.
         amount: u64,
     },
-    /// It is in the account, on disk.
+    /// Acknowledges that a deposit is on disk.
     Done {
-        /// The client's number for it.
         number: u32,
     },
 }
 
-/// A deposit that was applied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Applied {
-    /// Who sent it.
     pub from: NodeId,
-    /// Its client's number for it.
     pub number: u32,
-    /// How much.
     pub amount: u64,
 }
 
-/// What is on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A client: how many deposits it has numbered.
+    /// On a client: the last sequence number used.
     numbered: u32,
-    /// A server: what is in the account.
     balance: u64,
-    /// A server: what was applied, in order.
     applied: List<Applied>,
 }
 
 impl Disk {
-    /// What was applied, in order.
     pub fn applied(&self) -> &List<Applied> {
         &self.applied
     }
 
-    /// The number of this client's last deposit that was applied.
+    /// Returns the number of the client's last applied deposit, or 0.
     fn last(&self, from: NodeId) -> u32 {
         self.applied.iter().rev().find(|applied| applied.from == from).map_or(0, |applied| applied.number)
     }
@@ -116,12 +100,10 @@ impl Disk {
     }
 }
 
-/// What is in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A client: which of its deposits are unanswered, by number.
+    /// A client, with its unacknowledged deposits by sequence number.
     Sender(Map<u32, OpId>),
-    /// A server.
     Receiver,
 }
 
@@ -172,7 +154,7 @@ impl Protocol for Deposits {
         scenario.workload.count = Some(20);
         scenario.workload.ops = vec![WeightedOp { op: "deposit 10".to_owned(), weight: 1 }];
         scenario.network.loss_ppm = 50_000;
-        // Deposit 6 has come by then, and that it has come is cut off.
+        // The partition starts after deposit 6 arrives, and cuts off its acknowledgement.
         let groups = vec![vec![NodeId::server(0)], vec![NodeId::client(0)]];
         let action = Action::Partition { groups, until: Some(Ns::ms(2_400)), one_way: false };
         scenario.push(Ns::ms(770), action);
@@ -256,7 +238,7 @@ impl Protocol for Deposits {
     }
 }
 
-/// A stretch of what was applied, as entries of a log.
+/// Returns up to `count` applied deposits as log items, skipping the first `before`.
 fn log(disk: &Disk, before: u64, count: u64) -> Vec<LogItem> {
     let items = disk.applied.iter().zip(1_u64..);
     let wanted = items.skip(before as usize).take(usize::try_from(count).unwrap_or(usize::MAX));

@@ -11,12 +11,12 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Deposits>>> {
     vec![Box::new(AppliedOnce::default()), Box::new(Order::default()), Box::new(NoLostDeposit::default())]
 }
 
-/// What servers have applied so far, by how much of it has been looked at.
+/// The number of applied deposits that a monitor has already seen, per server.
 #[derive(Clone, Default)]
 struct AppliedCursor(Map<NodeId, usize>);
 
 impl AppliedCursor {
-    /// What a server has applied at this event, and whether it has lost its disk, and begins anew.
+    /// Returns whether the server has lost its disk, and the deposits it has applied since the last call.
     fn at<'a>(
         &mut self,
         server: NodeId,
@@ -60,7 +60,7 @@ impl Monitor<Deposits> for AppliedOnce {
     }
 }
 
-/// The deposits of a client are applied in its order.
+/// Each client's deposits are applied in sequence order.
 #[derive(Clone, Default)]
 struct Order {
     looked: AppliedCursor,
@@ -96,11 +96,10 @@ impl Monitor<Deposits> for Order {
 /// Every deposit acknowledged to a client is in the account.
 #[derive(Clone, Default)]
 struct NoLostDeposit {
-    /// What each client waits for.
+    /// The numbers of each client's unacknowledged deposits.
     unanswered: Map<NodeId, Set<u32>>,
-    /// Who was told of what.
+    /// The event that received each acknowledgement, by client and deposit number.
     answered: TreeMap<(NodeId, u32), EventId>,
-    /// What each server has applied.
     applied: Map<NodeId, usize>,
     cursor: AppliedCursor,
     /// Server, client and number of every deposit that has been on a disk.
@@ -140,7 +139,7 @@ impl Monitor<Deposits> for NoLostDeposit {
 }
 
 impl NoLostDeposit {
-    /// A disk holds less than before: is something missing that was promised?
+    /// Reports acknowledged deposits that are missing from the server's disk.
     fn look_for(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let server = seen.event.node;
         for (&(client, number), &told) in &self.answered {

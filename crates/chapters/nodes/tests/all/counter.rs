@@ -1,4 +1,4 @@
-//! A node that counts, in stories.
+//! Tests of the counter.
 
 use lightcone_nodes::counter::Counter;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
@@ -57,7 +57,7 @@ fn state_changes_in_activations_alone_and_sends_are_their_outboxes() {
         let sends = trace.sends(event).count();
         sent += sends;
         assert_eq!(explained.effects.len(), sends, "{event}: nothing but messages goes out of this machine");
-        // At each event but the first: as the one before had left it, until it came.
+        // The state does not change between events.
         if event.index > 1 {
             let (now, then) =
                 (trace.event(event).expect("it is there"), trace.event(before(event)).expect("so"));

@@ -1,5 +1,5 @@
-//! FloodMin tests: in rounds it withstands every placement of f crashes after f + 1 rounds, and not after f; without
-//! rounds it withstands less.
+//! FloodMin tests: f + 1 synchronous rounds tolerate any f crashes, and f rounds do not. Without synchrony, agreement
+//! can fail even without a crash.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,6 @@ use lightcone_story::*;
 
 const NODES: u16 = 4;
 
-/// Nobody crashes.
 fn calm(rounds: u32) -> Scenario {
     let mut scenario = with(FloodMin::scenario(Some(NODES)), "rounds", rounds);
     scenario.until = Ns::ms(100 * u64::from(rounds) + 50);
@@ -21,7 +20,7 @@ fn calm(rounds: u32) -> Scenario {
     scenario
 }
 
-/// The activations in which a process tells the others, one for each round.
+/// Returns the events in which `node` broadcasts, one per round.
 fn floods(story: &Story, node: NodeId) -> Vec<EventId> {
     let trace = story.session().trace();
     let events = &trace.lane(node).expect("it is there").events;
@@ -34,15 +33,15 @@ fn floods(story: &Story, node: NodeId) -> Vec<EventId> {
     .collect()
 }
 
-/// After how many effects of a flood a process may crash: none of them, …, all. The first flood begins with a write to the
-/// disk, which no other process sees.
+/// Returns the crash points within a broadcast, as numbers of completed effects. The first broadcast starts with a disk
+/// write, which is skipped because no other process sees it.
 fn places(event: EventId) -> std::ops::RangeInclusive<u32> {
     let writes = u32::from(event.index == 1);
     writes..=writes + u32::from(NODES) - 1
 }
 
-/// Plays every placement of at most `crashes` more crashes, those after `from` in the order of (round, node): each
-/// process, each round, after every number of sends.
+/// Runs every placement of up to `crashes` more crashes: each process, in each round, after each number of sends. Only
+/// places after `from`, in (round, node) order, are tried.
 fn every_placement(
     scenario: &Scenario,
     crashes: u32,
@@ -68,7 +67,7 @@ fn every_placement(
     }
 }
 
-/// How many placements of at most so many crashes there are, and in how many the processes disagree.
+/// Returns the number of placements of up to `crashes` crashes, and how many of them break agreement.
 fn survey(crashes: u32, rounds: u32) -> (u32, u32) {
     let (mut all, mut wrong) = (0, 0);
     let mut crashed = BTreeSet::new();
@@ -95,9 +94,9 @@ fn survey(crashes: u32, rounds: u32) -> (u32, u32) {
 
 #[test]
 fn in_rounds_f_plus_one_of_them_withstand_every_placement_of_f_crashes() {
-    // With one: nobody, or one of 4 processes in one of 2 rounds after 0 to 3 sends.
+    // No crash, or one of 4 processes crashes in one of 2 rounds after 0 to 3 sends.
     assert_eq!(survey(1, 2), (1 + 4 * 2 * 4, 0));
-    // With two: each pair of processes (6), each in one of 3 rounds after 0 to 3 sends.
+    // Two crashes add 6 pairs of processes, each crashing in one of 3 rounds after 0 to 3 sends.
     assert_eq!(survey(2, 3), (1 + 4 * 3 * 4 + 6 * (3 * 4) * (3 * 4), 0));
 }
 
@@ -118,7 +117,7 @@ fn without_rounds_they_disagree_though_nobody_crashes() {
         play::<FloodMin>(scenario.clone()).broken().is_empty(),
         "a link that happens to be fast enough will do"
     );
-    // Most messages are about as fast, some take much longer.
+    // Add a long latency tail.
     scenario.until = Ns::s(1);
     scenario.network.latency = Latency::LogNormal { median: Ns::ms(80), p99: Ns::s(1) };
     let disagrees =

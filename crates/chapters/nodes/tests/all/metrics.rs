@@ -1,4 +1,4 @@
-//! A metric by way of a switch with a bounded queue, in stories.
+//! Tests of metrics sent through a switch with a bounded queue.
 
 use lightcone_nodes::metrics::Metrics;
 use lightcone_sim::ids::NodeId;
@@ -9,7 +9,6 @@ use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);
 
-/// One client that counts once so.
 fn counting(op: &str) -> Scenario {
     let mut scenario = Metrics::scenario(None);
     scenario.network.loss_ppm = 0;

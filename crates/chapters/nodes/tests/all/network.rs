@@ -1,4 +1,4 @@
-//! Tests the network with pings: narrow links, held back messages, rounds, bounds, slow nodes.
+//! Tests the network model with pings: limited bandwidth, reordering, rounds, delay bounds and slow nodes.
 
 use lightcone_nodes::ping::Ping;
 use lightcone_sim::ids::{EntryId, NodeId};
@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
 use lightcone_story::*;
 
-/// A asks B, over a link that takes ten milliseconds each way.
 fn calm() -> Scenario {
     let mut scenario = Ping::scenario(Some(2));
     scenario.network.links.clear();
@@ -24,7 +23,6 @@ fn trips(story: &Story) -> String {
     story.field(A, Ns::s(10), "round trips").join("; ")
 }
 
-/// When a node's activations of one kind happened.
 fn times(story: &Story, node: NodeId, kind: EventKind) -> Vec<Ns> {
     let events = &story.session().trace().lane(node).expect("it is there").events;
     events.iter().filter(|event| event.kind == kind).map(|event| event.at()).collect()
@@ -35,7 +33,7 @@ fn a_narrow_link_lets_messages_out_one_after_another() {
     let mut scenario = with(with(with(calm(), "burst", 3), "times", 1), "bytes", 500);
     scenario.network.links = vec![LinkSpec { bandwidth: Some(100_000), ..LinkSpec::usual(A, B) }];
     let story = play::<Ping>(scenario);
-    // 500 bytes at 100 kB a second are 5 ms on the wire; then comes the latency.
+    // Transmitting 500 bytes at 100 kB/s takes 5 ms, on top of the latency.
     assert_eq!(times(&story, B, EventKind::Message), [Ns::ms(65), Ns::ms(70), Ns::ms(75)]);
     assert_eq!(trips(&story), "B: 3 of 3 came back, p50 30 ms, p99 35 ms");
 }
@@ -46,7 +44,7 @@ fn what_finds_no_room_in_the_queue_is_lost_at_once_and_can_be_told_from_chance()
     scenario.network.links =
         vec![LinkSpec { bandwidth: Some(100_000), queue: Some(2), ..LinkSpec::usual(A, B) }];
     let story = play::<Ping>(scenario.clone());
-    // One leaves, two wait.
+    // One ping is transmitted, two are queued, and the rest overflow.
     let overflowed: Vec<bool> = sent(&story, A).iter().map(MessageRecord::never_left).collect();
     assert_eq!(overflowed, [false, false, false, true, true]);
     assert!(sent(&story, A)[3..].iter().all(|m| m.fate.kind == FateKind::Dropped && m.fate.lost == m.sent));
@@ -115,7 +113,7 @@ fn a_slow_node_handles_what_waits_in_order_a_step_apart() {
     assert_eq!(times(&story, B, EventKind::Message), [Ns::ms(60), Ns::ms(90), Ns::ms(120), Ns::ms(150)]);
     let echoes: Vec<String> = story.labels_of("echo").into_iter().map(|(_, label)| label).collect();
     assert_eq!(echoes, ["echo 1", "echo 2", "echo 3", "echo 4"]);
-    // Quick again in the middle of a step: that one ends as it began, and what waits then takes no time.
+    // Restore full speed mid-step: the current step stays slow, then the queued messages are handled at once.
     scenario.push(Ns::ms(70), Action::Slow { node: B, step: Ns::ZERO });
     let story = play::<Ping>(scenario);
     let quick = [Ns::ms(60), Ns::ms(90), Ns(90_000_001), Ns(90_000_002)];
@@ -150,7 +148,8 @@ fn pings_are_counted_on_lossy_doubling_links_and_measured_on_the_own_clock() {
     assert!(trips(&story).contains("p50 40 ms, p99 40 ms"), "{}", trips(&story));
 }
 
-/// The measured quantiles are those of the model: the way back takes nothing, so that a round trip is one draw.
+/// The measured quantiles match the latency distribution. The return link takes only 1 ns, so each round trip is one
+/// sample.
 #[test]
 fn what_is_measured_is_what_the_model_says() {
     let mut scenario = with(calm(), "every", 10_000_000);
@@ -166,7 +165,8 @@ fn what_is_measured_is_what_the_model_says() {
         let rest = text.split(name).nth(1).expect("it is told");
         rest.split(" ms").next().and_then(|number| number.trim().parse().ok()).expect("a number")
     };
-    // Of 10,000 draws, those below the median are half, give or take 5·√(¼/10000): from the 47.5 % to the 52.5 % quantile.
+    // With 10,000 samples, five standard errors (5·√(¼/10000)) put the measured median between the 47.5 % and 52.5 %
+    // quantiles.
     let (p50, p99) = (ms("p50 "), ms("p99 "));
     assert!((38.3..41.8).contains(&p50), "{text}");
     // From the 98.5 % to the 99.5 % quantile.

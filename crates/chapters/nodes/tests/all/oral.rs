@@ -1,4 +1,4 @@
-//! The Byzantine generals, in stories: every traitor, every lie.
+//! Tests of the Byzantine generals, with every traitor and every kind of lie.
 
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::oral::Oral;
@@ -22,14 +22,15 @@ fn traitor(node: NodeId, how: How, to: Option<NodeId>, value: Option<i64>) -> Ac
     Action::Byzantine { node, how, to, field, value, until: None }
 }
 
-/// All that one general among n could do wrong, for one traitor: lies to all or to some, two stories, silence, old words.
+/// Lists the behaviours of a single traitor among `n` generals: lying to any subset, equivocating, staying silent and
+/// replaying.
 fn treasons(n: u16) -> Vec<Vec<Action>> {
     let mut treasons = Vec::new();
     for node in (0..n).map(NodeId::server) {
         treasons.push(vec![traitor(node, How::Equivocate, None, None)]);
         treasons.push(vec![traitor(node, How::Silent, None, None)]);
         treasons.push(vec![traitor(node, How::Replay, None, None)]);
-        // Every set of peers lied to, with either value; and every set kept from hearing.
+        // For every subset of peers: lie to it with either value, or send it nothing.
         let peers: Vec<NodeId> = (0..n).map(NodeId::server).filter(|&peer| peer != node).collect();
         for set in 1..1 << peers.len() {
             let some = || peers.iter().enumerate().filter(move |(place, _)| set >> place & 1 == 1);
@@ -43,7 +44,8 @@ fn treasons(n: u16) -> Vec<Vec<Action>> {
     treasons
 }
 
-/// What breaks under some treason of one general, over all of them and both orders.
+/// Tries every single-traitor behaviour with both orders. Returns those that break invariants, with the invariants'
+/// names.
 fn broken(n: u16, m: u8) -> Vec<(Vec<Action>, Vec<&'static str>)> {
     let mut broken = Vec::new();
     for order in ["attack", "retreat"] {
@@ -81,7 +83,7 @@ fn a_commander_who_equivocates_splits_those_who_do_not_compare() {
     assert_eq!(story.field(B, END, "order heard"), ["attack"]);
     assert_eq!(story.field(D, END, "order heard"), ["retreat"]);
     assert_eq!(story.broken(), ["IC1"]);
-    // He himself did all as he should: his own record says what he meant.
+    // The commander's own code ran correctly, so his lane records the unaltered orders.
     assert_eq!(story.labels_of("order").iter().filter(|(_, label)| label == "attack!").count(), 3);
 }
 
@@ -96,7 +98,7 @@ fn three_generals_do_not_and_no_telling_on_helps() {
         let broken = broken(3, m);
         assert!(!broken.is_empty(), "OM({m})");
         if m > 0 {
-            // The paper's figures: a lieutenant says that he was told the other order, and a loyal one cannot know better.
+            // As in the paper's figures: C relays the wrong order, and loyal B cannot tell who is lying.
             let lie = vec![traitor(C, How::Lie, Some(B), Some(0))];
             assert!(broken.contains(&(lie, vec!["IC2"])), "OM({m}): {broken:?}");
         }
@@ -144,7 +146,7 @@ fn who_is_honest_again_says_what_it_means_and_has_been_a_traitor_all_the_same() 
         let kinds: Vec<_> = lane.events.iter().map(|event| (event.kind.name(), event.at())).collect();
         assert_eq!(kinds[1..3], [("byzantine", Ns::ms(10)), ("honest", Ns::ms(end))]);
     }
-    // One who is honest already is left alone: the entry finds nothing to do.
+    // Making an honest node honest has no effect.
     let mut scenario = generals(4, 0, "attack");
     let entry = scenario.push(Ns::ms(10), again());
     assert!(!play::<Oral>(scenario).session().trace().has_acted(entry));
@@ -156,7 +158,6 @@ fn what_comes_from_nobody_who_should_say_it_is_ignored_and_bad_settings_are_refu
         let scenario = generals(n, m, "attack");
         assert!(Oral::start_run(scenario).is_err(), "{n} generals, m = {m}");
     }
-    // A word that comes twice counts once.
     let mut scenario = generals(4, 1, "attack");
     scenario.network.duplicate_ppm = 1_000_000;
     assert!(play::<Oral>(scenario).broken().is_empty());

@@ -56,7 +56,8 @@ fn a_wrong_instruction_is_named() {
     assert!(error.contains("`send B` in `programs` is no instruction"), "{error}");
 }
 
-/// What befalls the programs, and the roles of A and B with B's variables in the end. None of these is a deadlock of senders.
+/// Each case has a fault script, and the expected final roles of A and B followed by B's variables. No case is a
+/// deadlock of senders.
 #[test]
 fn late_and_lost_messages_and_restarts() {
     let (two, circle) = ("send B a, send B b; receive x, receive y", "send B a; work 50ms, send A b");
@@ -67,7 +68,7 @@ fn late_and_lost_messages_and_restarts() {
         ("mailbox", two, late(value), "done done x=b y=a"),
         ("rendezvous", two, late(value), "done done x=a y=b"),
         ("rendezvous", two, vec![(25, Action::Drop { message: taken })], "sends receives x=a"),
-        // The answer to the first send does not end the second.
+        // A duplicate acknowledgement of the first send does not complete the second.
         (
             "rendezvous",
             "send B a, send B b; receive x",

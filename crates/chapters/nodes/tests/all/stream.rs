@@ -1,4 +1,4 @@
-//! Tests the guarantees of connections: order and no duplicates within one, and nothing beyond.
+//! Tests that messages arrive once and in order within a connection, but not across connections.
 
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::stream::Stream;
@@ -10,7 +10,6 @@ use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);
 
-/// Twenty deposits and no cut.
 fn calm() -> Scenario {
     let mut scenario = Stream::scenario(None);
     scenario.script.clear();
@@ -18,7 +17,7 @@ fn calm() -> Scenario {
     scenario
 }
 
-/// The same over a network that loses and duplicates one in five.
+/// Twenty deposits over a network with 20 % loss and 20 % duplication.
 fn rough() -> Scenario {
     let mut scenario = with(with(with(calm(), "numbers", false), "retries", 20), "rto", Ns::ms(100).0);
     scenario.workload.every = Ns::ms(10);
@@ -83,7 +82,7 @@ fn a_lost_message_is_sent_again_and_those_behind_it_wait_for_it() {
 #[test]
 fn the_ends_learn_of_a_cut_only_by_their_own_time_outs() {
     let story = play::<Stream>(Stream::scenario(None));
-    // Cut off since 770 ms: one waits for an acknowledgement, the other for that of its answer.
+    // The partition starts at 770 ms, when both ends are waiting for an acknowledgement.
     let at = |ms, node| story.field(node, Ns::ms(ms), "connection").join("; ");
     for node in [A, CLIENT] {
         assert!(at(1_500, node).contains("ESTABLISHED"), "{}", at(1_500, node));
@@ -160,7 +159,6 @@ fn two_who_ask_at_once_share_one_connection() {
     use lightcone_nodes::two_generals::TwoGenerals;
     use lightcone_sim::run::Run;
     use lightcone_sim::session::Progress;
-    // Whether by one or by both, all that is sent arrives, and the generals act together.
     for seed in 1..=40 {
         let mut scenario = Scenario { seed, ..TwoGenerals::scenario(None) };
         scenario.network.loss_ppm = 300_000;

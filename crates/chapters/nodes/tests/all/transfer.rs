@@ -1,4 +1,4 @@
-//! Bank transfers over a network that rewrites, in stories.
+//! Tests of bank transfers over a network that alters messages.
 
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::transfer::Transfer;
@@ -11,7 +11,7 @@ use lightcone_story::*;
 const C1: NodeId = NodeId::client(0);
 const END: Ns = Ns::s(3);
 
-/// One order, which sets out at 100 ms, over a network that does nothing of itself.
+/// One order, sent at 100 ms over a network without random faults.
 fn one_order(guard: &str) -> Scenario {
     let mut scenario = with(Transfer::scenario(None), "guard", guard);
     scenario.network.corrupt_ppm = 0;
@@ -46,7 +46,7 @@ fn without_a_guard_the_bank_believes_what_it_reads() {
     scenario.push(Ns::ms(105), rewrite(1, "amount", 900));
     let story = play::<Transfer>(scenario);
     assert_eq!((paid(&story), story.broken()), (vec!["900".to_owned()], vec!["integrity"]));
-    // The client's record says what it really sent; what arrived is the form that entry 2 made.
+    // Copy 1 is the message as sent. Copy 4 is the forgery made by script entry 2.
     let label = |copy| story.session().message(MsgId { node: C1, seq: 1, copy }).map(|told| told.label);
     assert_eq!((label(1), label(4)), (Some("10 to 7".to_owned()), Some("900 to 7".to_owned())));
 }
@@ -74,7 +74,7 @@ fn a_forged_form_goes_the_rest_of_the_way_and_can_be_held_lost_and_forged_again(
     assert_eq!((held.0, held.1), (Ns::ms(108), "in-flight"));
     scenario.push(Ns::ms(207), Action::Release { message: MsgId { copy: 6, ..message } });
     assert_eq!(fate(&scenario, 6), Some((Ns::ms(108), "delivered", arrival + Ns::ms(100))));
-    // What has arrived, or is not there to be rewritten, is left alone.
+    // A rewrite has no effect on a delivered message, an unknown field or an unknown copy.
     for (at, deed) in
         [(300, rewrite(1, "amount", 1)), (106, rewrite(1, "colour", 1)), (106, rewrite(9, "amount", 1))]
     {
@@ -102,7 +102,6 @@ fn a_signature_fits_one_content_alone() {
     for (field, value) in [("amount", 11), ("account", 8), ("serial", 2), ("signature", 1)] {
         let mut scenario = one_order("signature");
         scenario.push(Ns::ms(105), rewrite(1, field, value));
-        // Another order's signature fits no better.
         let story = play::<Transfer>(scenario);
         assert_eq!((paid(&story), story.broken()), (vec!["10".to_owned()], vec![]), "{field}");
         assert!(story.noted(A, "the signature is not c1's"), "{field}");
@@ -131,7 +130,7 @@ fn a_message_without_numbers_is_spoilt_by_corruption() {
     let mut scenario = one_order("checksum");
     scenario.network.corrupt_ppm = 1_000_000;
     let story = play::<Transfer>(scenario);
-    // Every order is altered and refused, and every refusal spoilt: the client hears nothing.
+    // Every order is altered and refused. Every refusal is corrupted and discarded, so the client gets no reply.
     assert_eq!((paid(&story), story.answers()), (vec!["0".to_owned()], vec![None]));
     assert!(story.noted(C1, "has no answer") && !story.noted(C1, "The bank refused"));
 }

@@ -1,4 +1,4 @@
-//! How a client makes an id.
+//! Id generation on the client.
 
 use lightcone_sim::protocol::Ctx;
 use serde::{Deserialize, Serialize};
@@ -13,20 +13,17 @@ const MS_MAX: i64 = (1 << 41) - 1;
 const SEQUENCE_MAX: u64 = (1 << SEQUENCE_BITS) - 1;
 pub(super) const WORKERS_MAX: u32 = 1 << WORKER_BITS;
 
-/// Where ids come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Scheme {
-    /// From one counter.
     Sequential,
-    /// From chance.
     Random,
-    /// From the clock, the client's number and a sequence.
+    /// A timestamp, the client's number and a sequence number.
     Flake,
 }
 
 impl Ids {
-    /// The next id, or `None` if the client must first ask the counter, or why it has none.
+    /// Returns the next id, or `None` if the client must first fetch a block from the counter.
     pub(super) fn generate(
         &self,
         state: &mut State,
@@ -61,7 +58,7 @@ impl Ids {
         }
     }
 
-    /// An id for a reader. A flake id shows its parts: `120.c1.0`.
+    /// Formats an id. A flake id shows its parts: `120.c1.0`.
     pub(super) fn text(&self, id: u64) -> String {
         if self.params.scheme != Scheme::Flake {
             return id.to_string();

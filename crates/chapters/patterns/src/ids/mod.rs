@@ -1,8 +1,8 @@
 //! Ids for rows: sequential, random, or flake ids as in Twitter's Snowflake.
 //!
-//! Clients make the ids. Server A is the counter for sequential ones, and the other servers are shards. `new N` makes a row for
-//! user N. `find` looks for the client's last row by its id alone. If rows are placed by user, that takes a question to every
-//! shard, unless the id names its shard.
+//! Clients make the ids. Server A is the counter for sequential ones, and the other servers are shards. `new N` makes a
+//! row for user N. `find` looks for the client's last row by its id alone. If rows are placed by user, it must query
+//! every shard, unless the id names its shard.
 
 mod generator;
 
@@ -30,7 +30,6 @@ use self::generator::{Scheme, WORKERS_MAX};
 use crate::calls::{Calls, NO_ANSWER, Op, Timer, Verb};
 use crate::parts::{self, A, counted, message, role, within};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Ids {
     params: Params,
@@ -49,15 +48,13 @@ params! {
     }
 }
 
-/// Which shard gets a row.
+/// The rule that assigns a row to a shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Placement {
-    /// By the id's hash.
     Hash,
     /// Each shard has an equal range of all possible ids.
     Range,
-    /// By the user.
     User,
     /// By the user, and the id names the shard.
     Named,
@@ -70,17 +67,13 @@ variants! {
         NoGuard,
         /// A client forgets its last id in a crash. Only the invariant reads it from the disk.
         GuardInMemory,
-        /// The counter is not on disk.
         CounterInMemory,
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Makes a row for a user.
     New,
-    /// Looks for the client's last row.
     Find,
 }
 
@@ -88,24 +81,20 @@ impl Verb for Action {
     const FORMS: &'static [(Action, &'static str)] = &[(Action::New, "new N"), (Action::Find, "find")];
 }
 
-/// An id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Id {
     number: u64,
     shard: Option<NodeId>,
 }
 
-/// How far a call is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Call {
     /// This user's row needs an id.
     NeedsId(u32),
     Inserting(Id),
-    /// These shards have not answered.
     Finding(BTreeSet<NodeId>),
 }
 
-/// A node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// The last id that the counter gave out, or that a client made.
@@ -113,7 +102,6 @@ pub struct Disk {
     rows: TreeSet<Id>,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
@@ -122,24 +110,17 @@ pub struct State {
     /// A client's unused ids from the counter.
     block: Range<u64>,
     last_row: Option<Id>,
-    /// For the invariant: the first id that was not above the one before, after that one.
+    /// For the invariant: the first pair (previous id, next id) that did not ascend.
     step_back: Option<(u64, u64)>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Asks the counter for a block of ids.
     Next(OpId),
-    /// The block.
     Block(OpId, Range<u64>),
-    /// Stores a row.
     Insert(OpId, Id),
-    /// The row is stored.
     Inserted(OpId, Id),
-    /// Looks for a row.
     Find(OpId, Id),
-    /// Whether the shard has it.
     Found(OpId, bool),
 }
 
@@ -148,7 +129,7 @@ impl Ids {
         NodeId::server(1 + (number % u64::from(self.shards)) as u16)
     }
 
-    /// The shard of a row, if its id says so.
+    /// Returns the row's shard, if the id alone determines it.
     fn shard_of(&self, id: Id) -> Option<NodeId> {
         let bits = if self.params.scheme == Scheme::Random { self.params.bits } else { 63 };
         match self.params.placement {
@@ -164,7 +145,6 @@ impl Ids {
         self.text(id.number) + &id.shard.map(|shard| format!("@{}", shard.number())).text_or("")
     }
 
-    /// Gives a waiting call an id and stores its row, or asks the counter.
     fn insert(&self, state: &mut State, call: OpId, ctx: &mut Ctx<'_, Self>) {
         let Some(&Call::NeedsId(user)) = state.calls.0.get(&call) else { return };
         match self.generate(state, ctx) {
@@ -200,10 +180,11 @@ impl Ids {
                 }
                 ctx.send(from, Msg::Block(call, first..state.last + 1));
             }
-            // Kept for a later call, such a block would give that call an id below those of earlier rows.
+            // Drop a block whose call does not need it. Saving it could give a later call an id below those of earlier
+            // rows.
             Msg::Block(call, _) if !matches!(state.calls.0.get(&call), Some(Call::NeedsId(_))) => {}
             Msg::Block(call, ref block) => {
-                // An overtaken block is of no use: a client's ids go up.
+                // Ignore an out-of-order block: a client's ids must ascend.
                 if state.block.is_empty() && block.start > state.last {
                     state.block = block.clone();
                 }
@@ -379,7 +360,6 @@ impl Explored for Ids {
     }
 }
 
-/// Two clients make a row each.
 impl Modelled for Ids {
     const SETTINGS: &'static [Setting] = &[
         ("scheme", "where ids come from: 0 sequential, 1 random, 2 flake", 0),

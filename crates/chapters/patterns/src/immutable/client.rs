@@ -1,4 +1,4 @@
-//! A client: it reads the pointer and walks down the tree. To write, it copies that path and swaps the pointer.
+//! The client reads the root pointer and walks down the tree. To write, it copies that path and swaps the pointer.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,10 +14,9 @@ use super::{Action, Block, Immutable, Msg, Name, Root, Slot, Variant};
 use crate::calls::{NO_ANSWER, Op, Timer};
 use crate::parts::A;
 
-/// How many blocks a client caches.
 const CACHE_MAX: usize = 256;
 
-/// A client's memory. It makes one call at a time.
+/// A client runs one call at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Client {
     calls: Calls<Op<Action>>,
@@ -29,7 +28,6 @@ pub(super) struct Client {
     pub dangling: Option<Name>,
 }
 
-/// How far the call under way is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Walk {
     root: Option<Root>,
@@ -52,7 +50,7 @@ impl Client {
         self.walk.root
     }
 
-    /// Any store will do, so the client leaves one that may be down. A is not a store.
+    /// Fails over to the next store. Skips A, which holds only the pointer.
     fn try_next_store(&mut self, servers: usize) {
         self.calls.try_next_server(servers);
         if self.calls.server() == A {
@@ -124,7 +122,7 @@ impl Immutable {
                     self.remember(&mut client.cache, *name, block.clone());
                     self.descend(client, call, ctx);
                 } else if lacking.insert(from) {
-                    // A missing block is never mistaken for an old one, so the client can simply ask the next store.
+                    // A lagging store can lack a block but never has a stale one, so just try the next store.
                     if let Some(next) = ctx.servers().skip(1).find(|store| !lacking.contains(store)) {
                         return ctx.send(next, Msg::Fetch(call.id, *name));
                     }
@@ -154,12 +152,12 @@ impl Immutable {
         }
     }
 
-    /// The place, within its level, of the block that leads to a key. The root is level 0.
+    /// Returns the index, within `level`, of the block on the path to `key`. The root is level 0.
     fn prefix(&self, key: u32, level: u32) -> u64 {
         u64::from(key - 1) / u64::from(self.params.fanout).pow(self.depth - level)
     }
 
-    /// The slot that leads to a key in its block at this level.
+    /// Returns the slot to follow towards `key` in the block at `level`.
     fn slot(&self, key: u32, level: u32) -> u64 {
         self.prefix(key, level + 1) % u64::from(self.params.fanout)
     }
@@ -193,7 +191,7 @@ impl Immutable {
         }
         self.copy_path(walk, call.op.numbers, ctx);
         ctx.send(client.calls.server(), Msg::Store(Some(call.id), walk.copy.clone()));
-        // The rule: the pointer moves only once a store has the blocks.
+        // The correct protocol swaps only after a store has acknowledged the blocks.
         if self.params.variant == Variant::SwapFirst {
             Self::swap(walk, call.id, ctx);
         }
@@ -204,7 +202,7 @@ impl Immutable {
         for (level, (_, block)) in walk.path.iter().enumerate().rev() {
             let level = level as u32;
             number += 1;
-            // The rule: no name is used twice.
+            // The correct protocol never reuses a name.
             let name = match self.params.variant {
                 Variant::Overwrite => Name::Place(level, self.prefix(key, level)),
                 _ => Name::Fresh(number, ctx.me().number()),

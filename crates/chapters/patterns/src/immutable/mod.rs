@@ -1,11 +1,13 @@
 //! Immutable values under one mutable pointer, as in Datomic's storage.
 //!
-//! The data is a tree of blocks. A block has a name that is never used for other contents. The servers from B on store blocks
-//! with weak guarantees: one store acknowledges a write, and passes it on once. Server A keeps only the pointer to the root, and
-//! changes it by compare-and-set. Reads and writes are linearizable all the same, and caches need no invalidation.
+//! The data is a tree of blocks. A block has a name that is never used for other contents. The servers from B on store
+//! blocks with weak guarantees: one store acknowledges a write, and passes it on once. Server A keeps only the pointer
+//! to the root, and changes it by compare-and-set. Reads and writes are linearizable all the same, and caches need no
+//! invalidation.
 //!
-//! A write copies one path of the tree. With `grace`, A has the replaced blocks deleted that long after the swap. The blocks of
-//! a write that lost its swap are not collected. Nor is a block whose `Delete` is lost, or arrives before the block.
+//! A write copies one path of the tree. If `grace` is set, A tells the stores to delete the replaced blocks that long
+//! after the swap. The blocks of a write that lost its swap are not collected. Nor is a block whose `Delete` is lost,
+//! or arrives before the block.
 
 mod client;
 
@@ -31,11 +33,10 @@ use self::client::Client;
 use crate::calls::{Op, Timer, Verb, after};
 use crate::parts::{self, A, counted, message, role, within};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Immutable {
     params: Params,
-    /// How many blocks a path has.
+    /// The number of blocks on a path from the root to a leaf.
     depth: u32,
 }
 
@@ -56,17 +57,13 @@ variants! {
         Correct,
         /// A writer swaps the pointer without waiting for a store.
         SwapFirst,
-        /// A block is named after its place in the tree, so a write replaces it.
         Overwrite,
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Reads a key.
     Get,
-    /// Writes a key.
     Put,
 }
 
@@ -74,10 +71,9 @@ impl Verb for Action {
     const FORMS: &'static [(Action, &'static str)] = &[(Action::Get, "get N"), (Action::Put, "put N N")];
 }
 
-/// A block's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Name {
-    /// A number that a client has not used before, and that client.
+    /// A client's sequence number, and the client.
     Fresh(u64, u16),
     /// A level of the tree, and a place in that level.
     Place(u32, u64),
@@ -93,65 +89,52 @@ impl fmt::Display for Name {
     }
 }
 
-/// What a block has in one of its places.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Slot {
-    /// The block below.
     Child(Name),
-    /// In a leaf, a key's value.
     Value(u32),
 }
 
-/// A node of the tree, with those slots that are in use.
+/// A node of the tree. Only occupied slots are stored.
 pub type Block = Arc<BTreeMap<u64, Slot>>;
 
-/// The pointer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Root {
     version: u64,
     name: Option<Name>,
 }
 
-/// A node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     root: Root,
-    /// At A: each client's last call that swapped the pointer, so that a doubled request gets the same answer.
+    /// At A: each client's last successful swap, so that a duplicate request gets the same answer.
     swaps: BTreeMap<NodeId, OpId>,
     /// At A: the blocks that each version replaced, until they are deleted.
     garbage: TreeMap<u64, Vec<Name>>,
     blocks: TreeMap<Name, Block>,
-    /// At a client.
+    /// At a client: the counter for fresh block names.
     names_used: u64,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
     client: Option<Client>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Asks for the pointer.
     ReadRoot(OpId),
-    /// The pointer.
     Root(OpId, Root),
-    /// Asks for a block.
     Fetch(OpId, Name),
-    /// The block, if the store has it.
     Block(OpId, Name, Option<Block>),
     /// Blocks to store, from a client's call or from another store.
     Store(Option<OpId>, Vec<(Name, Block)>),
-    /// One store has them.
+    /// Acknowledges that one store has the blocks.
     Stored(OpId),
-    /// Sets the pointer, if it has the version before. These blocks are garbage then.
+    /// Sets the pointer if the given version is the next one. On success, the listed blocks become garbage.
     Swap(OpId, Root, Vec<Name>),
-    /// Whether the pointer was set.
     Swapped(OpId, bool),
-    /// Deletes blocks.
     Delete(Vec<Name>),
 }
 
@@ -285,7 +268,6 @@ impl Protocol for Immutable {
         }
     }
 
-    /// A store's blocks or a client's cache, and the pointer or a client's copy of it.
     fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
         let (blocks, root, standing) = match state.and_then(|state| state.client.as_ref()) {
             Some(client) => (&client.cache, client.root().unwrap_or_default(), Standing::Tentative),
@@ -387,7 +369,6 @@ impl Explored for Immutable {
     }
 }
 
-/// One client writes twice, and another reads.
 impl Modelled for Immutable {
     const SETTINGS: &'static [Setting] = &[
         ("variant", "the rule that is left out: 0 none, 1 swap-first", 0),

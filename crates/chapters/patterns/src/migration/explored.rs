@@ -13,8 +13,8 @@ impl Explored for Migration {
     const PROPERTIES: &'static [&'static str] = &[AGREE];
     const LOOKS_AT_ALL: bool = true;
 
-    /// A key that no writer is working on has the same value in both stores, once it has been written or all are copied.
-    /// After a hard cut, the new store may be ahead.
+    /// Both stores agree on every key that has no write in flight. An unwritten key may be missing from the new store
+    /// until the copy ends. After a hard cut, the new store may be ahead.
     fn always(&self, world: &World<'_, Self>) -> Result<(), Broken> {
         let (Some(old), Some(new)) = (disk_of(world, A), disk_of(world, B)) else { return Ok(()) };
         let is_switched = disk_of(world, C).is_some_and(|disk| disk.phase == Phase::Switched);
@@ -25,7 +25,7 @@ impl Explored for Migration {
         for key in old.rows.keys().chain(new.rows.keys()) {
             let rows = [old, new].map(|disk| disk.rows.get(key));
             let differs = match (self.params.strategy, rows) {
-                // A row that is missing has no version, which is less than any.
+                // A missing row is `None`, which sorts below every version.
                 (Strategy::HardCut, [row, copy]) => {
                     is_switched && copy.map(|copy| copy.version) < row.map(|row| row.version)
                 }
@@ -43,7 +43,6 @@ impl Explored for Migration {
     }
 }
 
-/// Two clients write one key.
 impl Modelled for Migration {
     const SETTINGS: &'static [Setting] = &[
         ("strategy", "what happens to writes: 0 saga, 1 dual-write, 2 compare-and-set, 3 hard-cut", 0),

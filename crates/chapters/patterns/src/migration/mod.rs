@@ -30,7 +30,6 @@ use self::writer::Write;
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, B, C, RESEND, counted, message, role, within};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Migration {
     params: Params,
@@ -54,15 +53,14 @@ params! {
     }
 }
 
-/// What happens to writes during the migration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Strategy {
     /// The old store stops while its rows are copied.
     HardCut,
-    /// Each write goes to one store and then to the other, once.
+    /// Each write goes to one store and then to the other, without retries.
     DualWrite,
-    /// The new store takes a write only after the one that preceded it in the old store. The writer retries.
+    /// The new store accepts writes only in the old store's order. The writer retries.
     CompareAndSet,
     /// The wrapper queues each write on its disk, and retries until both stores have it.
     Saga,
@@ -73,21 +71,16 @@ variants! {
         Correct,
         /// A copied row replaces a newer one.
         BlindCopy,
-        /// The saga's queue is not on disk.
         QueueInMemory,
         /// The old store takes writes during a hard cut.
         CopyWhileOpen,
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Reads a key.
     Get,
-    /// Writes a key.
     Put,
-    /// Begins the copy.
     Migrate,
 }
 
@@ -104,59 +97,49 @@ enum Phase {
     Switched,
 }
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     rows: TreeMap<String, Row>,
-    /// The version that a store gave each call's write, so that a retry is not a second write.
+    /// The version assigned to each call's write, which makes retries idempotent.
     versions_given: TreeMap<OpId, u64>,
     is_stopped: bool,
-    /// At the wrapper: how far the migration is.
     phase: Phase,
     /// At the wrapper: the saga's writes.
     queue: Vec<Write>,
     handled: Handled,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
     calls: Calls,
     writes: Vec<Write>,
-    /// While the wrapper copies: the last key that it has copied, at first an empty one.
+    /// During a copy: the last key copied, initially the empty string.
     cursor: Option<String>,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call.
     Request(OpId, Op<Action>),
-    /// Its answer.
     Answer(OpId, String),
-    /// Stores a key and a value.
     Write(OpId, String, u32, Guard),
     /// The store has the write, or a later one, with this version.
     Written(OpId, u64),
     /// Compare-and-set has failed: the store has only this version.
     Mismatch(OpId, u64),
-    /// Asks for the rows after this key.
     Scan(String),
-    /// The rows after this key.
     Rows(String, Vec<(String, Row)>),
     /// The rows after this key, for the new store.
     Copy(String, Vec<(String, Row)>),
-    /// The new store has the rows after the first key, up to the second.
+    /// Acknowledges a batch: the cursor before it, and its last key.
     Copied(String, String),
 }
 
-/// The timers of writers and of the wrapper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wait {
-    /// A store has not taken this write.
+    /// The timeout for a store to acknowledge this write.
     Write(OpId),
-    /// The copy begins, or has stalled.
+    /// Starts the copy, or retries a stalled batch.
     Copy,
 }
 
@@ -218,7 +201,7 @@ impl Migration {
             Msg::Written(id, version) => self.written(state, *id, from, *version, ctx),
             Msg::Mismatch(id, _) => {
                 ctx.note(|| "The write before this one is missing: try again later.".to_owned());
-                // With any other patience, the write has a timer already.
+                // If `patience` is nonzero, the write already has a retry timer.
                 if self.params.patience == Ns::ZERO {
                     after(RESEND, Wait::Write(*id), ctx);
                 }

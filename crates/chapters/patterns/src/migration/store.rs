@@ -8,23 +8,22 @@ use super::{Migration, Msg, Strategy, Variant};
 
 const STOPPED: &str = "refused: the store is stopped";
 
-/// A value with its version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Row {
     pub(super) value: u32,
     pub(super) version: u64,
 }
 
-/// When a store takes a write.
+/// The condition under which a store accepts a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Guard {
-    /// Once for each call. The store gives it the next version.
+    /// Accept once per call, and assign the next version.
     First,
-    /// Always, with this version.
+    /// Always accept, with this version.
     Blind(u64),
-    /// If the store has the version before this one: compare-and-set.
+    /// Accept if the stored version is exactly one lower: compare-and-set.
     Follows(u64),
-    /// If the store has any older version.
+    /// Accept if the stored version is lower.
     Newer(u64),
 }
 
@@ -39,13 +38,13 @@ impl Migration {
                 let value = disk.rows.get(&op.name).map(|row| row.value).text_or("nil");
                 return ctx.send(id.client, Msg::Answer(*id, value));
             }
-            // The duplicate of a write that the store has is not refused: that write is copied.
+            // Do not refuse a duplicate of an applied write: that write will be copied to the new store.
             Msg::Write(id, ..) if disk.is_stopped && !disk.versions_given.contains_key(id) => {
                 Msg::Answer(*id, STOPPED.to_owned())
             }
             Msg::Write(id, key, value, guard) => Self::write(*id, key, *value, *guard, ctx),
             Msg::Scan(last) => {
-                // The rule of a hard cut: the old store stops before its first row is copied.
+                // In a hard cut, the old store must stop before its first row is copied.
                 if self.params.strategy == Strategy::HardCut && self.params.variant != Variant::CopyWhileOpen
                 {
                     ctx.persist(|disk| disk.is_stopped = true);
@@ -57,7 +56,7 @@ impl Migration {
             Msg::Copy(last, rows) => {
                 ctx.persist(|disk| {
                     for (key, row) in rows {
-                        // The rule of a copy: it never replaces a newer version.
+                        // A copy must not overwrite a newer version.
                         let is_current = disk.rows.get(key).is_none_or(|own| own.version <= row.version);
                         if is_current || self.params.variant == Variant::BlindCopy {
                             disk.rows.insert(key.clone(), *row);

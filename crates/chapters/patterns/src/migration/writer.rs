@@ -1,4 +1,4 @@
-//! A writer takes each write to one store and then to the other. It runs in each client, or in the wrapper.
+//! A writer sends each write to one store and then to the other. It runs in each client, or in the wrapper.
 
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
@@ -8,7 +8,6 @@ use super::{Guard, Migration, Msg, Phase, State, Strategy, Variant, Wait};
 use crate::calls::{NO_ANSWER, Timer, after};
 use crate::parts::{A, B, C};
 
-/// How many writes a writer keeps under way.
 const WRITES_MAX: usize = 64;
 
 /// A write that has not reached all of its stores.
@@ -17,12 +16,11 @@ pub(super) struct Write {
     pub id: OpId,
     pub key: String,
     pub value: u32,
-    /// The version that the first store gave it, once that store has answered.
+    /// The version assigned by the first store, once it has answered.
     pub version: Option<u64>,
 }
 
 impl Migration {
-    /// The store that a write goes to next.
     fn store_for(&self, write: &Write, ctx: &Ctx<'_, Self>) -> NodeId {
         let begins_with_new = match self.params.strategy {
             Strategy::HardCut => ctx.stable().phase == Phase::Switched,
@@ -36,7 +34,7 @@ impl Migration {
         if state.writes.len() == WRITES_MAX {
             return Self::tell(state, write.id, "refused: too many writes wait", ctx);
         }
-        // One writer takes the writes of a key one after another.
+        // Serialize this writer's writes to the same key.
         let must_wait = state.writes.iter().any(|other| other.key == write.key);
         state.writes.push(write.clone());
         self.save(state, ctx);
@@ -45,7 +43,6 @@ impl Migration {
         }
     }
 
-    /// The rule of a saga: its queue is on disk.
     fn save(&self, state: &State, ctx: &mut Ctx<'_, Self>) {
         if self.params.strategy == Strategy::Saga && self.params.variant != Variant::QueueInMemory {
             ctx.persist(|disk| disk.queue.clone_from(&state.writes));
@@ -65,7 +62,6 @@ impl Migration {
         }
     }
 
-    /// A store has a write, with this version.
     pub(super) fn written(
         &self,
         state: &mut State,
@@ -86,7 +82,6 @@ impl Migration {
         self.send_write(write, ctx);
     }
 
-    /// A store has not taken a write in time.
     pub(super) fn write_is_late(&self, state: &mut State, id: OpId, ctx: &mut Ctx<'_, Self>) {
         let Some(write) = state.writes.iter().find(|write| write.id == id) else { return };
         match self.params.strategy {

@@ -1,11 +1,13 @@
 //! Sharding: numbered keys are spread over stores, and move when a store joins or leaves.
 //!
-//! Server A is the router. It keeps the map from keys to stores, and forwards each request. When the members change, it computes
-//! a map by the [`Placement`] and sends it to all stores. A store that loses a key stops serving it, sends it to the next owner,
-//! and deletes it once that store has it on disk. So a key has at most one owner, whatever is lost or late.
+//! Server A is the router. It keeps the map from keys to stores, and forwards each request. When the members change, it
+//! computes a map by the [`Placement`] and sends it to all stores. A store that loses a key stops serving it, sends it
+//! to the next owner, and deletes it once that store has it on disk. So a key has at most one owner, even if messages
+//! are lost or late.
 //!
-//! A key is the unit that moves: think of a customer with all its rows. Its value is its size. A store whose keys exceed its
-//! memory is slow. Keys have no replicas, so a key waits while its last or its next owner is down. The router is a single server.
+//! A key is the unit that moves: think of a customer with all its rows. Its value is its size. A store whose keys
+//! exceed its memory is slow. Keys have no replicas, so a key waits while its last or its next owner is down. The
+//! router is a single server.
 
 mod placement;
 mod store;
@@ -32,7 +34,6 @@ use self::store::{Queue, Shards};
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, RESEND, counted, message, role, within};
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Sharding {
     params: Params,
@@ -63,23 +64,18 @@ variants! {
         Correct,
         /// A store serves a key until the next owner has confirmed it.
         ServeWhileMoving,
-        /// A store takes a handover that it has taken before.
+        /// A store accepts a duplicate of an old handover.
         TakeOldHandover,
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Reads a key.
     Get,
-    /// Sets a key's value.
     Put,
     /// Adds to a key's value.
     Grow,
-    /// Makes a store a member.
     Join,
-    /// Takes a store out.
     Leave,
     /// Makes a store free the memory of keys that have left.
     Compact,
@@ -96,12 +92,11 @@ impl Verb for Action {
     ];
 }
 
-/// Which store owns which key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Map {
     epoch: u64,
     members: Vec<NodeId>,
-    /// By key, from key 1 on.
+    /// Indexed by key - 1.
     owners: Arc<[NodeId]>,
 }
 
@@ -111,17 +106,14 @@ impl Map {
     }
 }
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     map: Map,
     shards: Shards,
-    /// At the router: how many keys the last map gave to another store.
     moved: Option<usize>,
     handled: Handled,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     me: NodeId,
@@ -129,35 +121,26 @@ pub struct State {
     /// At the router: the stores that have not confirmed the map.
     unconfirmed: BTreeSet<NodeId>,
     queue: Queue,
-    /// At a store: how many requests have arrived.
     requests: u64,
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A call, to the router and from there to a store.
     Request(OpId, Op<Action>),
-    /// Its answer.
     Answer(OpId, String),
-    /// The router's map.
     Map(Map),
-    /// The store has the map of this epoch.
     HasMap(u64),
-    /// Keys for their next owner, with the map that says so.
+    /// Hands keys over to their next owner, with the sender's current map.
     Move(Map, Vec<(u32, Shard)>),
-    /// These keys, in these generations, are on the next owner's disk.
+    /// Acknowledges that these (key, generation) pairs are on the next owner's disk.
     Taken(Vec<(u32, u32)>),
-    /// The store is out of memory, under the map of this epoch.
+    /// The store is out of memory. Carries the epoch of its map.
     Full(u64),
 }
 
-/// A server's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wait {
-    /// The request at the head of the queue is done.
     Work,
-    /// A map or a handover is not confirmed.
     Resend,
 }
 
@@ -184,7 +167,7 @@ impl Sharding {
         }
     }
 
-    /// Forwards a request, or gives the router's own answer.
+    /// Returns the router's own answer, or `None` if it has forwarded the request.
     fn route(&self, state: &mut State, id: OpId, op: &Op<Action>, ctx: &mut Ctx<'_, Self>) -> Option<String> {
         let named = ctx.peers().find(|store| store.to_string() == op.name);
         let store = if op.name.is_empty() { ctx.stable().map.owner(op.numbers[0]) } else { named };
@@ -436,7 +419,6 @@ impl Explored for Sharding {
     }
 }
 
-/// Two keys on B. C joins, and leaves again.
 impl Modelled for Sharding {
     const SETTINGS: &'static [Setting] = &[
         ("variant", "the rule that is left out: 0 none, 1 serve-while-moving", 0),

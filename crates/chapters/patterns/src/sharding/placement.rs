@@ -1,4 +1,4 @@
-//! Which store gets which key: four rules, as pure functions.
+//! Four rules that assign keys to stores, as pure functions.
 
 use std::cmp::Reverse;
 
@@ -7,7 +7,6 @@ use lightcone_kit::digest::Digest;
 use lightcone_sim::ids::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// The rule that assigns keys to stores.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Placement {
@@ -27,7 +26,8 @@ fn hash(of: &str, one: u64, other: u64) -> u64 {
 }
 
 impl Placement {
-    /// The owner of each of so many keys, among at least one member. `before` has the owners until now, or is empty.
+    /// Returns the owners of the keys `1..=keys`. `members` must not be empty. `before` holds the previous owners, if
+    /// any.
     pub fn owners(self, keys: u32, points: u32, members: &[NodeId], before: &[NodeId]) -> Vec<NodeId> {
         let hashes = (1..=keys).map(|key| hash("key", key.into(), 0));
         match self {

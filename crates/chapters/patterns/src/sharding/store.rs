@@ -1,4 +1,4 @@
-//! A store: it serves the keys that it owns, one request at a time, and hands over those that the map gives to others.
+//! A store serves its keys one request at a time, and hands over keys that the map assigns elsewhere.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,19 +12,17 @@ use super::{Action, Disk, Map, Msg, Sharding, Variant, Wait};
 use crate::calls::{Op, Timer, after};
 use crate::parts::{A, RESEND};
 
-/// How many requests may wait at a store.
 const QUEUE_MAX: usize = 100;
 
 pub(super) type Queue = VecDeque<(OpId, Op<Action>)>;
 
-/// A key with its data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Shard {
     /// The value, which is also the size. A key without one has the size 1.
     pub(super) value: Option<u32>,
-    /// How often the key has changed hands.
+    /// The number of times the key has changed owner.
     pub(super) generation: u32,
-    /// The store that it is being handed to.
+    /// The next owner, during a handover.
     pub(super) leaving: Option<NodeId>,
 }
 
@@ -34,13 +32,11 @@ impl Shard {
     }
 }
 
-/// A store's data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Shards {
     pub held: TreeMap<u32, Shard>,
-    /// The generation in which each key last arrived. It tells a late copy of a handover from a fresh one.
+    /// The generation in which each key last arrived, for detecting duplicate handovers.
     arrived: TreeMap<u32, u32>,
-    /// The memory in use.
     pub used: u64,
 }
 
@@ -56,7 +52,7 @@ impl Sharding {
         self.params.memory > 0 && disk.shards.used > self.params.memory.into()
     }
 
-    /// The rule: a store stops serving a key before it sends the key away.
+    /// A store must stop serving a key before it sends the key away.
     pub(super) fn serves(&self, shard: &Shard) -> bool {
         shard.leaving.is_none() || self.params.variant == Variant::ServeWhileMoving
     }
@@ -170,7 +166,7 @@ impl Sharding {
         }
     }
 
-    /// Sends those keys that are leaving and wanted, in one message for each receiver.
+    /// Sends the departing keys that match `is_wanted`, in one message per receiver.
     pub(super) fn hand_over(&self, is_wanted: impl Fn(u32) -> bool, ctx: &mut Ctx<'_, Self>) {
         let mut batches: BTreeMap<NodeId, Vec<(u32, Shard)>> = BTreeMap::new();
         for (&key, shard) in &ctx.stable().shards.held {
@@ -186,7 +182,6 @@ impl Sharding {
         }
     }
 
-    /// Deletes keys that their next owner has stored.
     fn forget(&self, keys: &[(u32, u32)], ctx: &mut Ctx<'_, Self>) {
         ctx.persist(|Disk { shards, .. }| {
             for (key, generation) in keys {

@@ -1,4 +1,4 @@
-//! Scenarios in few words.
+//! Helpers that build test scenarios and inject faults.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use lightcone_story::hunted::failure;
 use lightcone_story::{Story, play};
 use serde_json::Value;
 
-/// Two seconds in which messages take 10 ms, with these parameters and calls: a time in ms, a client from 1, and an operation.
+/// A two-second scenario with 10 ms latency. Each call is (time in ms, client number from 1, operation).
 pub fn calling<P: Protocol>(params: Value, calls: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(2), script: Vec::new(), ..P::scenario(None) };
     scenario.params = params.as_object().cloned().unwrap_or_default();
@@ -25,19 +25,17 @@ pub fn calling<P: Protocol>(params: Value, calls: &[(u64, u16, &str)]) -> Scenar
     scenario
 }
 
-/// The same with a crash, and a start 100 ms later.
 pub fn restarting(mut scenario: Scenario, node: NodeId, ms: u64) -> Scenario {
     scenario.push(Ns::ms(ms), Action::Crash { node });
     scenario.push(Ns::ms(ms + 100), Action::Recover { node });
     scenario
 }
 
-/// The same with a duplicate of the first message of a node, which is in flight at `sent_ms` and arrives again at `ms`.
+/// Duplicates the first message of `node`, sent at `sent_ms`. The duplicate arrives at `ms`.
 pub fn repeating(scenario: Scenario, node: NodeId, sent_ms: u64, ms: u64) -> Scenario {
     MessageFault::Repeated.befall(scenario, (MsgId::new(node, 1), Ns::ms(sent_ms)), Ns::ms(ms))
 }
 
-/// What the network does to one message.
 #[derive(Clone, Copy, Debug)]
 pub enum MessageFault {
     Lost,
@@ -46,7 +44,7 @@ pub enum MessageFault {
 }
 
 impl MessageFault {
-    /// It happens to the first message of a kind. That message, or its duplicate, arrives at `ms`.
+    /// Applies this fault to the first message of `kind`. A delayed message or a duplicate arrives at `ms`.
     pub fn to_first<P: Registered>(self, scenario: Scenario, kind: &str, ms: u64) -> Scenario {
         let first = messages(&play::<P>(scenario.clone())).into_iter().find(|(_, other)| *other == kind);
         self.befall(scenario, first.unwrap().0, Ns::ms(ms))
@@ -64,7 +62,6 @@ impl MessageFault {
     }
 }
 
-/// The messages of a run with their times and kinds, the earliest first.
 fn messages(story: &Story) -> Vec<((MsgId, Ns), &'static str)> {
     let session = story.session();
     let all = session.trace().messages().map(|(id, it)| ((id, it.sent.0), session.message(id).unwrap().kind));
@@ -73,8 +70,8 @@ fn messages(story: &Story) -> Vec<((MsgId, Ns), &'static str)> {
 
 /// The distinct outcomes of a scenario with one fault in its first 800 ms. No run may break a promise.
 ///
-/// Each message is lost, 600 ms late, or repeated 600 ms later. Each server crashes inside each of its steps, after each of the
-/// first effects, and starts again.
+/// Each message is lost, 600 ms late, or repeated 600 ms later. Each server crashes inside each of its steps, after 0
+/// to 3 effects, and restarts.
 pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Story) -> String) -> Vec<String> {
     let (story, mut runs) = (play::<P>(calm.clone()), Vec::new());
     let mishaps = [MessageFault::Lost, MessageFault::Late, MessageFault::Repeated];
@@ -100,7 +97,6 @@ pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Story) -> Stri
     found.into_keys().collect()
 }
 
-/// A field of a node at the end of the run.
 pub fn last(story: &Story, node: NodeId, field: &str) -> String {
     story.field(node, story.session().scenario().until, field).concat()
 }

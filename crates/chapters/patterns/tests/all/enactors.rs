@@ -1,4 +1,4 @@
-//! Enactors that are late, and the record that they share.
+//! Tests of delayed enactors that share a DNS record.
 
 use lightcone_patterns::enactors::Enactors;
 use lightcone_story::{A, play};
@@ -18,7 +18,7 @@ fn after_any_one_fault_the_newest_plan_is_active() {
     assert_eq!(found, ["plan 1 of 1", "plan 2 of 2", "plan 3 of 3"]);
 }
 
-/// C applies plan 3 at 230 ms, and its order to delete arrives at 250 ms.
+/// C applies plan 3 at 230 ms, and its cleanup request arrives at 250 ms.
 #[test]
 fn an_old_plan_empties_the_record_only_between_the_newer_plan_and_its_cleanup() {
     let cases = [

@@ -1,4 +1,4 @@
-//! What ids cost, and when they collide.
+//! Tests of the cost and the uniqueness of ids.
 
 use lightcone_patterns::ids::Ids;
 use lightcone_sim::ids::NodeId;
@@ -116,7 +116,7 @@ fn an_old_answer_does_not_change_which_row_is_the_last() {
     assert_eq!(story.labels_of("Find")[0].1, "find 200.c1.0");
 }
 
-/// Of three ids of one bit, two have the same number.
+/// Among three 1-bit ids, two must be equal.
 #[test]
 fn ids_that_name_different_shards_do_not_collide() {
     for (placement, is_unique) in [("named", true), ("user", false)] {

@@ -1,4 +1,4 @@
-//! A strong pointer over weak storage.
+//! Tests of a strongly consistent pointer over weakly consistent storage.
 
 use lightcone_patterns::immutable::Immutable;
 use lightcone_sim::ids::NodeId;

@@ -1,4 +1,4 @@
-//! Stories of the protocols of chapter 7.
+//! Integration tests of chapter 7.
 
 #![allow(clippy::unwrap_used)]
 

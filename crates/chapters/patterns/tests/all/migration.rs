@@ -1,4 +1,4 @@
-//! Two stores, and the ways in which they come to differ.
+//! Tests of how the two stores can diverge.
 
 use itertools::Itertools;
 use lightcone_patterns::migration::Migration;
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::common::{MessageFault, calling, last, outcomes, repeating, restarting, told};
 
-/// Of the six orders in which two clients' two writes can arrive, how many leave the stores different.
+/// Tries all six interleavings of two clients' dual writes, and counts those that leave the stores different.
 fn orders_that_differ(params: &Value) -> usize {
     let differs = |order: &Vec<u16>| {
         let mut scenario = calling::<Migration>(params.clone(), &[(10, 1, "put x 1"), (10, 2, "put x 2")]);
@@ -35,7 +35,7 @@ fn orders_that_differ(params: &Value) -> usize {
     [0, 0, 1, 1].into_iter().permutations(4).sorted().dedup().filter(differs).count()
 }
 
-/// The counts are those of an enumeration of the four writes in Kingsbury's outline, "Migrations".
+/// The expected counts come from enumerating the four writes in Kingsbury's outline, "Migrations".
 #[test]
 fn dual_writes_differ_in_two_orders_of_six_or_in_four() {
     let orders = |strategy: &str, opposite: bool, reconcile: u64| {
@@ -100,7 +100,7 @@ fn a_read_after_the_switch_can_miss_what_a_read_before_it_saw() {
     assert!(story.broken().is_empty());
 }
 
-/// One write races with the copy, and one follows the switch. A write without an answer may count or not.
+/// One write races with the copy, and one follows the switch. A write without an answer may or may not take effect.
 #[test]
 fn after_any_one_fault_the_new_store_has_each_acknowledged_write_and_no_refused_one() {
     let calls = [(100, 1, "put k1 5"), (105, 2, "migrate"), (400, 1, "put k2 6"), (1_600, 2, "migrate")];

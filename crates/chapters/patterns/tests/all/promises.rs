@@ -1,4 +1,4 @@
-//! A hunt misses each rule that a variant leaves out, and bad input is refused.
+//! Tests that a hunt finds the bug in each broken variant, and that bad input is rejected.
 
 use lightcone_patterns::protocols;
 use lightcone_patterns::sharding::Sharding;

@@ -1,4 +1,4 @@
-//! Plans, loops, and the gain at which a loop swings.
+//! Tests of plans, control loops, and the gain at which a loop oscillates.
 
 use lightcone_patterns::reconcile::Reconcile;
 use lightcone_sim::ids::NodeId;

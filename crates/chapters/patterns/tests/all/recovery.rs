@@ -1,4 +1,4 @@
-//! A crash at each moment of a job.
+//! Tests that crash the worker at each point of a job.
 
 use itertools::Itertools;
 use lightcone_patterns::recovery::Recovery;
@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::common::{calling, last, outcomes, repeating, restarting, told};
 
-/// For a crash every 10 ms of one order: the journal at the crash, and what is in effect in the end.
+/// Tries a crash at every 10 ms of one order. Returns the journal at each crash, with the final effects.
 fn after_each_crash(variant: &str) -> Vec<(String, String)> {
     let outcome = |ms| {
         let scenario = calling::<Recovery>(json!({ "variant": variant }), &[(100, 1, "order")]);
@@ -43,7 +43,7 @@ fn resuming_needs_idempotent_steps() {
     );
 }
 
-/// The invariant says that a complete order has each step once. This says that no order stays open.
+/// The invariant says that a complete order has each step once. This test checks that no order stays open.
 #[test]
 fn after_any_one_fault_two_orders_end() {
     let calm = calling::<Recovery>(json!({}), &[(100, 1, "order"), (200, 2, "order")]);

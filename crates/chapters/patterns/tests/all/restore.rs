@@ -1,4 +1,4 @@
-//! What a backup saves, and what it loses.
+//! Tests of which data a backup saves and loses.
 
 use lightcone_patterns::restore::Restore;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -27,8 +27,8 @@ fn a_payment_during_the_copy_tears_it_unless_there_is_a_snapshot() {
     }
 }
 
-/// With the period T, a backup that is usable D after its snapshot, and a share q of backups that fail, a restore loses
-/// D + T/2 + Tq/(1 - q) on average. With one payment every 20 ms, payments measure time.
+/// With period T, a delay D from snapshot to usable backup, and a failure rate q, a restore loses D + T/2 + Tq/(1 - q)
+/// of writes on average. There is one payment every 20 ms, so lost payments measure lost time.
 #[test]
 fn the_mean_window_is_as_its_closed_form_says() {
     let calls: Vec<_> = (0..3_000).map(|number| (5 + number * 20, 1, "pay 1 2")).collect();
@@ -53,7 +53,8 @@ fn a_late_duplicate_neither_pays_nor_restores_again() {
     }
 }
 
-/// The second payment comes during the copy. There may be no backup, or one with no payment, with all, or with the first.
+/// The second payment arrives during the copy. The backup may be missing, or contain no payment, all, or only the
+/// first.
 #[test]
 fn after_any_one_fault_a_backup_is_a_past_state_and_the_replica_follows_the_restore() {
     let calls = [
@@ -75,7 +76,7 @@ fn a_primary_that_restarts_during_a_copy_takes_no_second_snapshot_for_it() {
     let calls = [(100, 2, "backup"), (250, 1, "pay 1 3")];
     let scenario = restarting(calling::<Restore>(json!({ "period": 0 }), &calls), A, 125);
     let mut scenario = MessageFault::Repeated.to_first::<Restore>(scenario, "Read", 300);
-    // The question for the second account waits for the restart.
+    // Delay the read of the second account until after the restart.
     let message = MsgId::new(C, 3);
     scenario.push(Ns::ms(135), Action::Hold { message });
     scenario.push(Ns::ms(320), Action::Deliver { message });

@@ -1,4 +1,4 @@
-//! Placement against its closed forms, and keys that move.
+//! Tests of placement against closed forms, and of moving keys.
 
 use itertools::Itertools;
 use lightcone_patterns::sharding::{Placement, Sharding};
@@ -36,7 +36,7 @@ fn more_points_balance_a_ring_as_theory_says() {
             let owners = Placement::Ring.owners(50_000, points, &stores(ring * 100, 100), &[]);
             let squares =
                 owners.iter().sorted().dedup_with_count().map(|(count, _)| (count as f64 / 500.0).powi(2));
-            // 500 keys a store add a variance of their own.
+            // Subtract the sampling variance of 500 keys per store.
             squares.sum::<f64>() / 100.0 - 1.0 - 1.0 / 500.0
         };
         let deviation = ((0..4).map(variance).sum::<f64>() / 4.0).sqrt();
@@ -88,7 +88,8 @@ fn a_late_duplicate_does_not_bring_an_old_value_back() {
     }
 }
 
-/// The invariant says that a key has at most one owner. This says that it has one in the end, with its value.
+/// The invariant only says that a key has at most one owner. This test checks that it ends up with one, and keeps its
+/// value.
 #[test]
 fn values_survive_joins_and_leaves_that_overtake_each_other() {
     let changes = ["add-server E", "remove-server B", "remove-server C", "add-server B", "remove-server E"];
@@ -108,7 +109,7 @@ fn values_survive_joins_and_leaves_that_overtake_each_other() {
     }
 }
 
-/// Key 4 has the size 1, and moves to E and back. A call without an answer may count or not.
+/// Key 4 has the size 1, and moves to E and back. A call without an answer may or may not take effect.
 #[test]
 fn after_any_one_fault_a_key_that_has_moved_has_each_acknowledged_write_once() {
     let calls = [

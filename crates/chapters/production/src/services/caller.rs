@@ -17,7 +17,6 @@ use super::message::{Answer, Error, Msg, Reason, Request, Tag};
 use super::op::Subject;
 use super::system::Route;
 
-/// The calls that a node has under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Caller {
     /// One for each of the role's routes.
@@ -27,11 +26,10 @@ pub(super) struct Caller {
     pub timeouts: Agenda,
     pub retries: Agenda,
     pub hedges: Agenda,
-    /// Results that their owners have not got yet. Empty between steps.
+    /// Results not yet delivered to their owners, with their attempt counts. Empty between steps.
     pub results: VecDeque<(Origin, Answer, u32)>,
 }
 
-/// Who waits for a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Owner {
     Client,
@@ -40,7 +38,7 @@ pub(super) enum Owner {
     Nobody,
 }
 
-/// For whom a call is made, and what it inherits.
+/// A call's owner, and the context that the call inherits from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Origin {
     pub owner: Owner,
@@ -64,7 +62,7 @@ pub(super) struct Leg {
     items_left: u32,
     /// The numbers and servers of the attempt's request and of its hedge, while they are unanswered.
     in_flight: [Option<(u32, u16)>; 2],
-    /// It counts against the limit.
+    /// Whether this leg counts against the concurrency limit.
     is_admitted: bool,
     /// The number of times in a row that the server has had no room for this attempt.
     push_backs: u32,
@@ -72,12 +70,11 @@ pub(super) struct Leg {
     hedge_at: Ns,
 }
 
-/// A call to several servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Fan {
     origin: Origin,
     missing: u16,
-    /// How many more legs may fail.
+    /// The number of further leg failures that the call tolerates.
     spare: u16,
     answer: Answer,
     attempts: u32,
@@ -92,7 +89,6 @@ impl<'a> Step<'a, '_> {
         &mut self.node.caller.links[usize::from(origin.route)]
     }
 
-    /// Begins a call.
     pub(super) fn call(&mut self, mut origin: Origin) {
         let (route, now, me) = (self.route(&origin), self.now, self.ctx.me());
         if let Some(cache) = &mut self.link(&origin).cache {
@@ -161,7 +157,6 @@ impl<'a> Step<'a, '_> {
         self.attempt(id, leg);
     }
 
-    /// Sends one leg that was held back, if a limit allows it. Returns whether it did.
     pub(super) fn admit_held_back(&mut self) -> bool {
         let mut links = self.node.caller.links.iter_mut().zip(&self.role.routes);
         let free = links.find(|(link, route)| !link.held_back.is_empty() && link.under_way < route.limit);
@@ -190,7 +185,6 @@ impl<'a> Step<'a, '_> {
         self.node.caller.legs.insert(id, leg);
     }
 
-    /// The server for a leg's next attempt, or why there is no attempt.
     fn server_for(&mut self, leg: &Leg) -> Result<u16, Error> {
         let (route, me) = (self.route(&leg.origin), self.ctx.me());
         let link = &mut self.node.caller.links[usize::from(leg.origin.route)];
@@ -232,7 +226,6 @@ impl<'a> Step<'a, '_> {
         self.ctx.send(route.servers.node(server.into()), Msg::Request(request));
     }
 
-    /// Forgets an attempt's timers and requests.
     fn end_attempt(&mut self, id: u64, leg: &mut Leg) {
         self.node.caller.timeouts.remove(std::mem::replace(&mut leg.timeout_at, Ns::NEVER), id);
         self.node.caller.hedges.remove(std::mem::replace(&mut leg.hedge_at, Ns::NEVER), id);
@@ -298,9 +291,11 @@ impl<'a> Step<'a, '_> {
         self.node.caller.legs.insert(id, leg);
     }
 
-    /// Keeps a request that found no room, and offers it again after a pause. That costs neither an attempt nor a token.
+    /// Resends a request after a pause, because the server's queue was full. This costs neither an attempt nor a retry
+    /// token.
     ///
-    /// Shares alone do not bound a queue: requests stay in it after their timeout, and there may be more callers than places.
+    /// Per-caller limits alone do not bound the queue: timed-out requests stay in it, and there may be more callers
+    /// than slots.
     fn hold_back(&mut self, id: u64, mut leg: Leg) {
         let ((first, longest), me) = (self.route(&leg.origin).offer_pauses, self.ctx.me());
         leg.push_backs += 1;
@@ -312,7 +307,7 @@ impl<'a> Step<'a, '_> {
         self.node.caller.legs.insert(id, leg);
     }
 
-    /// An attempt has ended. The leg ends, goes on to its next items, or retries.
+    /// Handles the end of an attempt: ends the leg, fetches its next items, or retries.
     fn conclude(&mut self, id: u64, mut leg: Leg, answer: Answer) {
         self.end_attempt(id, &mut leg);
         if answer.error == Some(Error::NoRoom) {

@@ -1,4 +1,4 @@
-//! A system as a scenario describes it: tiers of servers, and who calls whom.
+//! A system as a scenario describes it: tiers of servers, and the calls between them.
 //!
 //! The fields that end in `percent` hold parts per million once they are read, except `cold_percent`.
 
@@ -15,11 +15,11 @@ use super::fields::{Field, Kind, checked, complete, described};
 
 const MANY: u32 = 1_000_000;
 
-/// The parameters as they are written. [`Params::read`] checks them.
+/// The raw JSON parameters. [`Params::read`] validates them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
-    /// How clients call: an object with the fields of [`CALL`].
+    /// The clients' call settings: an object with the fields of [`CALL`].
     pub clients: Value,
     /// A list of objects with the fields of [`TIER`].
     pub tiers: Value,
@@ -32,7 +32,8 @@ impl Default for Params {
 }
 
 impl Params {
-    /// The usual system with so many servers: a balancer, web servers and a database, as far as they suffice.
+    /// The default system for this many servers: web servers, plus a database from two servers up, and a balancer from
+    /// three.
     pub fn of_size(servers: u16) -> Params {
         let work = |ms| json!({ "exponential": { "min": 0, "mean": Ns::ms(ms) } });
         let balancer = json!({ "name": "balancer", "calls": [{ "to": "web" }] });
@@ -50,7 +51,7 @@ impl Params {
         Params { clients: json!({ "timeout": Ns::s(1), "attempts": 4 }), tiers }
     }
 
-    /// The clients' call and the tiers, or what is wrong with a field and where.
+    /// Parses the clients' call and the tiers. An error names the invalid field.
     pub fn read(&self) -> Result<(Call, Vec<Tier>), String> {
         let clients = complete("`clients`", &self.clients, CALL)?;
         let tiers = checked("", "tiers", List("tier", TIER), &self.tiers)?;
@@ -134,7 +135,7 @@ described! {
     } and QUEUE_CHECKS
 }
 
-/// Not a field of [`Tier`], since another one would break code that builds a tier by literal.
+/// Kept out of [`Tier`], because adding a field would break code that uses struct literals.
 pub(super) const QUEUE_CHECKS: Field = Field {
     name: "queue_checks",
     kind: Switch,
@@ -227,58 +228,51 @@ described! {
     }
 }
 
-/// What a full queue does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Full {
-    /// The newcomer gets an error.
+    /// The arriving request gets an error.
     Reject,
-    /// The newcomer gets no answer.
+    /// The arriving request is dropped silently.
     Drop,
     /// The request at the queue's head gets an error.
     Shed,
-    /// Callers share the room, and each holds back the requests beyond its share and those that find no room.
+    /// Backpressure: each caller gets a share of the capacity, and holds back requests that exceed it or find the queue
+    /// full.
     PushBack,
 }
 
-/// What a health check looks at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Health {
-    /// The server alone.
     Shallow,
-    /// Its dependencies, too.
+    /// Also checks the server's dependencies.
     Deep,
 }
 
-/// What a call does that is over the limit on concurrency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OverLimit {
-    /// It fails at once.
     Fail,
-    /// It waits for its turn.
     Wait,
 }
 
-/// How much a request depends on a call.
+/// A request's dependence on one of its calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Need {
-    /// The request fails with it.
+    /// The request fails if the call fails.
     Required,
-    /// The request waits for it, and goes on without it if it fails.
+    /// The request waits for the call, and continues degraded if it fails.
     Optional,
-    /// The request does not wait for it.
+    /// The request does not wait for the call.
     Mirror,
 }
 
-/// Where a balancer gets a server's load from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Load {
-    /// It counts its own open requests.
+    /// The caller's own count of requests in flight.
     Own,
-    /// The server's last report.
     Reported,
 }

@@ -1,4 +1,4 @@
-//! The usual scenario, and others worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp, WorkloadMode};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::Services;
 use super::description::Params;
 
-/// Ten requests a second, which is half of what the usual database can do.
+/// Ten requests a second, which is half of the default database's capacity.
 pub(super) fn usual(servers: Option<u16>) -> Scenario {
     let mut scenario = Scenario::new(Services::NAME, servers.unwrap_or(5));
     if scenario.nodes != 5 {

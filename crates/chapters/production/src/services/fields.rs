@@ -8,49 +8,38 @@ use serde_json::{Map, Value, json};
 
 pub use super::description::{CALL, CLASS, TIER};
 
-/// The most letters in the name of a tier, a class or a flag.
 pub const NAME_LENGTH: usize = 32;
-/// The most items in a list of tiers, calls or classes.
 const LIST_LENGTH: usize = 32;
 const HOUR: Ns = Ns::s(3_600);
 
-/// One field of a tier, a call or a class.
 #[derive(Clone, Copy, Debug)]
 pub struct Field {
-    /// Its name in a scenario.
     pub name: &'static str,
-    /// What it takes.
     pub kind: Kind,
-    /// Its value where it is absent, as JSON. `null`: it is not set.
+    /// The default value as JSON; `null` means unset.
     pub default: &'static str,
-    /// The heading under which a form shows it. Most descriptions need only `basics`.
+    /// The field's heading in a form. Most descriptions need only `basics`.
     pub group: &'static str,
-    /// What it means, in one line.
     pub help: &'static str,
 }
 
-/// What a field takes.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
     /// A letter, followed by letters, digits, `-` and `_`.
     Name,
-    /// The name of a tier.
     Tier,
-    /// A whole number between these bounds.
     Whole(u32, u32),
     /// A list of whole numbers from 0 to 1000.
     Wholes,
     /// A number from 0 to 100, which may have decimals.
     Percent,
-    /// Nanoseconds, or a text such as `"50ms"`.
     Time,
-    /// A time, or a distribution as a network's latency has it.
+    /// A time, or a distribution in the format of a network latency.
     Distribution,
-    /// `true` or `false`.
     Switch,
     /// One of these words.
     Choice(&'static [&'static str]),
-    /// A list of objects: what one is called, and its fields.
+    /// A list of objects: the noun for one item, and its fields.
     List(&'static str, &'static [Field]),
 }
 
@@ -78,7 +67,6 @@ macro_rules! described {
 }
 pub(super) use described;
 
-/// Whether a text can name a tier, a class or a flag.
 pub fn is_name(text: &str) -> bool {
     text.len() <= NAME_LENGTH
         && text.starts_with(|c: char| c.is_ascii_alphabetic())
@@ -86,7 +74,7 @@ pub fn is_name(text: &str) -> bool {
 }
 
 impl Kind {
-    /// The right form, for an error message.
+    /// Describes the expected format, for an error message.
     pub fn form(self) -> String {
         match self {
             Kind::Name | Kind::Tier => {
@@ -107,7 +95,8 @@ impl Kind {
         }
     }
 
-    /// The value as serde reads it, with times in nanoseconds and percentages in parts per million. `None`: it is wrong.
+    /// Normalizes a value for serde: times in nanoseconds, percentages in parts per million. Returns `None` if it is
+    /// invalid.
     pub(super) fn normal(self, value: &Value) -> Option<Value> {
         let is_within = |value: &Value, least: u32, most: u32| {
             value.as_u64().is_some_and(|number| (u64::from(least)..=u64::from(most)).contains(&number))
@@ -147,7 +136,7 @@ fn is_sound(distribution: &Latency) -> bool {
     }
 }
 
-/// Checks an object against its fields, and fills in what is absent. An error begins with `place`.
+/// Validates an object against `fields`, and fills in defaults. Errors begin with `place`.
 pub(super) fn complete(place: &str, written: &Value, fields: &[Field]) -> Result<Value, String> {
     let Some(written) = written.as_object() else {
         return Err(format!("{place} must be an object, not {}", excerpt(&written.to_string())));
@@ -166,7 +155,7 @@ pub(super) fn complete(place: &str, written: &Value, fields: &[Field]) -> Result
     Ok(Value::Object(all))
 }
 
-/// Checks one value, and completes the objects of a list.
+/// Validates and normalizes a value. Objects in a list get their defaults.
 pub(super) fn checked(place: &str, name: &str, kind: Kind, value: &Value) -> Result<Value, String> {
     if value.is_null() {
         return Ok(Value::Null);
@@ -184,7 +173,6 @@ pub(super) fn checked(place: &str, name: &str, kind: Kind, value: &Value) -> Res
     completed.collect()
 }
 
-/// The beginning of a user's text, for an error message.
 pub(super) fn excerpt(text: &str) -> String {
     text.char_indices().nth(60).map_or(text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
 }

@@ -1,4 +1,4 @@
-//! What one caller knows of one dependency: its servers' health and load, and the state of the policies that guard it.
+//! A caller's state for one dependency: its servers' health and load, and the retry budget, circuit breaker and cache.
 
 use lightcone_kit::load::balancer::{Candidates, shard};
 use lightcone_kit::load::breaker::Breaker;
@@ -10,7 +10,6 @@ use lightcone_sim::time::Ns;
 use super::description::Load;
 use super::system::Route;
 
-/// A caller's state for one of its routes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Link {
     pub peers: Vec<Peer>,
@@ -18,15 +17,14 @@ pub(super) struct Link {
     pub budget: Option<Budget>,
     pub breaker: Option<Breaker>,
     pub cache: Option<Cache>,
-    /// Legs that count against the limit.
+    /// The number of legs that count against the concurrency limit.
     pub under_way: u32,
-    /// Legs that wait for the limit.
+    /// Legs queued behind the concurrency limit.
     pub held_back: Chunked<u64, ()>,
-    /// Those of the legs under way that a full server has pushed back, and that wait to be sent again.
+    /// The number of admitted legs that a full server has pushed back and that wait to be resent.
     pub pushed_back: u32,
 }
 
-/// One server, as a caller sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Peer {
     /// The caller's unanswered requests.
@@ -80,7 +78,7 @@ impl Link {
         self.peers.iter().filter(|peer| peer.is_healthy(route)).count()
     }
 
-    /// Pays for a retry or a hedge, if there is a budget.
+    /// Spends a budget token on a retry or hedge. Returns false if the budget is exhausted.
     pub fn may_send_again(&mut self) -> bool {
         self.budget.as_mut().is_none_or(Budget::spend)
     }
@@ -120,7 +118,7 @@ impl Link {
         candidates.pick(route.call.pick, key, self.turn, draw).map(|server| server as u16)
     }
 
-    /// Picks a server: one that is not among those `tried`, while there is one.
+    /// Picks a server, preferring those not in `tried`.
     pub fn pick(
         &mut self,
         route: &Route,
@@ -137,7 +135,7 @@ impl Link {
         self.pick_among(route, key, untried, &mut draw).or_else(|| self.pick_among(route, key, &weight, draw))
     }
 
-    /// Picks the servers of a fan-out, as far as there are usable ones.
+    /// Picks up to `route.fan` usable servers.
     pub fn pick_many(&mut self, route: &Route, key: u32, mut draw: impl FnMut(u64) -> u64) -> Vec<u16> {
         self.turn += 1;
         let mut weights: Vec<u64> = (0..self.peers.len()).map(self.weights(route, key)).collect();

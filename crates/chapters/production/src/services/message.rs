@@ -7,39 +7,29 @@ use lightcone_sim::time::Ns;
 
 use super::op::{Change, Subject};
 
-/// What nodes send one another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A request.
     Request(Request),
-    /// Its answer.
     Reply(Tag, Answer),
     /// An answer on its way to a switch, which forwards it to this node.
     Packet(NodeId, Tag, Answer),
-    /// A health check, for the caller's call with this number.
+    /// A health check, with the index of the caller's route.
     Check(u8),
-    /// The answer to a health check.
     Report {
-        /// The number in the check.
+        /// Echoed from the check.
         route: u8,
-        /// How many requests the server holds.
+        /// The number of requests that the server holds.
         load: u32,
-        /// Whether it wants more.
         is_ready: bool,
     },
-    /// A server asks for the feature flags.
     AskFlags,
     /// One bit for each flag that is off.
     Flags(u32),
-    /// An operator's change.
     Change(OpId, Change),
-    /// The change is made.
     Changed {
-        /// The operator's call.
         call: OpId,
-        /// The change.
         change: Change,
-        /// The server's version before it.
+        /// The server's version before the change.
         previous: u16,
         /// Whether the server failed too many requests while it baked.
         is_bad: bool,
@@ -61,7 +51,7 @@ pub struct Tag {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
     pub(super) tag: Tag,
-    /// How long the caller will wait. A span needs no agreement between clocks.
+    /// The caller's remaining timeout. Unlike a deadline, a duration needs no synchronized clocks.
     pub(super) patience: Ns,
     pub(super) items: u32,
     /// The highest version that the request has passed through.
@@ -70,7 +60,6 @@ pub struct Request {
     pub(super) reason: Reason,
 }
 
-/// Why a request is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Reason {
     First,
@@ -78,17 +67,15 @@ pub(super) enum Reason {
     Hedge,
 }
 
-/// How a request ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Answer {
     pub(super) error: Option<Error>,
     /// The highest version among the servers that answered; 0: none did.
     pub(super) version: u16,
-    /// An optional part is missing.
     pub(super) is_degraded: bool,
 }
 
-/// Why a request failed. `docs/services.md` explains each.
+/// The reasons for a failed request; see `docs/services.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Error {
     Timeout,
@@ -100,9 +87,9 @@ pub(super) enum Error {
     Breaker,
     Limit,
     NoServer,
-    /// Only in spans: the server sends no answer.
+    /// Dropped without a reply, so this appears only in spans.
     Dropped,
-    /// Likewise.
+    /// Skipped without a reply because the deadline had passed. Appears only in spans.
     Late,
     /// A full queue pushes back. The caller keeps the request, so no call ends with this.
     NoRoom,
@@ -132,7 +119,7 @@ impl Answer {
         Answer { error: Some(error), ..Answer::default() }
     }
 
-    /// Adds the version and the degradation of a part's answer.
+    /// Merges in the version and the degraded flag of a subcall's answer.
     pub(super) fn include(&mut self, part: Answer) {
         self.version = self.version.max(part.version);
         self.is_degraded |= part.is_degraded;
@@ -144,22 +131,16 @@ impl Answer {
     }
 }
 
-/// What a timer is for. Each of the first four stands for the earliest entry of an agenda.
+/// `Work`, `Timeout`, `Retry` and `Hedge` each fire for the earliest entry of an `Agenda`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A worker is done.
     Work,
-    /// A caller stops waiting.
     Timeout,
-    /// A back-off ends.
     Retry,
-    /// A hedge is due.
     Hedge,
-    /// A batch has waited long enough.
     Batch,
-    /// The next health checks for the call with this number.
+    /// The next health checks on this route.
     Check(u8),
-    /// The next question to the flag service.
     Flags,
     /// Draining, starting or baking ends.
     Phase,
@@ -183,7 +164,7 @@ impl Timer {
     }
 }
 
-/// The colour of a version. The first has none.
+/// The epoch that colours a version. Version 1 has no colour.
 pub(super) fn epoch(version: u16) -> Option<u64> {
     (version > 1).then_some(version.into())
 }

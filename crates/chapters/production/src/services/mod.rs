@@ -44,16 +44,14 @@ use self::server::Server;
 use self::system::{Role, System};
 pub use self::warnings::warnings;
 
-/// The protocol, for one description.
 #[derive(Debug)]
 pub struct Services {
     system: System,
 }
 
-/// What a client or a server holds in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Node {
-    /// Its place among the system's roles.
+    /// An index into `System::roles`.
     role: u8,
     is_client: bool,
     caller: Caller,
@@ -61,12 +59,12 @@ pub struct Node {
     process: Process,
     operations: Map<OpId, Operation>,
     counts: Counts,
-    /// It begins with the time of the boot, so an answer to an earlier life matches no leg.
+    /// Starts at the boot time, so that replies to requests from before a restart match no leg.
     last_id: u64,
     last_step: Ns,
 }
 
-/// What a node has counted since it booted. At a client, arrivals are its calls, without an operator's changes.
+/// Counters since boot. At a client, `arrivals` counts its calls, excluding operator changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Counts {
     arrivals: u64,
@@ -160,7 +158,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Does what the event has made possible, and sets the timers.
+    /// Delivers results and starts waiting work until nothing more can proceed, then rearms the timers.
     fn settle(&mut self) {
         loop {
             if let Some((origin, answer, attempts)) = self.node.caller.results.pop_front() {

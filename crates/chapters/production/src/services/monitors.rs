@@ -5,11 +5,11 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use super::system::Role;
 use super::{Node, Services};
 
-/// An invariant of single nodes. It is reported once.
+/// A per-node invariant. Only its first violation is reported.
 #[derive(Clone)]
 struct Invariant {
     name: &'static str,
-    /// Says what is wrong with a node, after its name.
+    /// Describes the violation, if any, as text to follow the node's name.
     fault: fn(&Role, &Node) -> Option<String>,
     is_broken: bool,
 }

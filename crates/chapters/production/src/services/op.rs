@@ -1,4 +1,4 @@
-//! What clients are asked to do, and what they are told.
+//! Client operations and their results.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -11,7 +11,6 @@ const FORMS: &str = "write a request as `get` or `get 7`, and a change as `slow 
     `hang db 5% of keys`, `drain web.1`, `undrain web.1`, `restart db`, `deploy web v2`, `rollout web v2` or \
     `flag search off`";
 
-/// The first words of changes.
 pub(super) const VERBS: &[&str] =
     &["slow", "fail", "hang", "drain", "undrain", "restart", "deploy", "rollout", "flag"];
 
@@ -32,7 +31,7 @@ impl Word {
 }
 
 impl Hash for Word {
-    /// The checksums in saved links cover names that are padded to 12 bytes.
+    /// Pads short names to 12 bytes, to stay compatible with the checksums in saved links.
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.0[..self.as_str().len().max(12)].hash(hasher);
     }
@@ -50,11 +49,11 @@ impl fmt::Debug for Word {
     }
 }
 
-/// What a request is about: `get 7`.
+/// A request's class and key: `get 7`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Subject {
     pub(super) class: Word,
-    /// 0: it has none.
+    /// 0 means no key.
     pub(super) key: u32,
 }
 
@@ -64,19 +63,16 @@ impl fmt::Display for Subject {
     }
 }
 
-/// A client's operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// A request.
     Request(Subject),
     /// A change to the servers of a tier, or to the one with this number. For a flag, the word is the flag's name.
     Change(Word, Option<u16>, Change),
 }
 
-/// A change to a running server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Change {
-    /// Work takes so many percent of its usual time.
+    /// Scales work time to this percentage.
     Slow(u32),
     /// Some requests fail at once.
     Fail(Share),
@@ -84,21 +80,18 @@ pub enum Change {
     Hang(Share),
     /// The server fails its health checks, or passes them again.
     Drain(bool),
-    /// The process restarts.
     Restart,
     /// The server drains and restarts with this version.
     Deploy(u16),
-    /// The same, and then it bakes.
+    /// Like `Deploy`, followed by a bake period in which the error rate is watched.
     Rollout(u16),
-    /// A feature flag is switched on or off.
     Flag(Word, bool),
 }
 
-/// Which requests a fault hits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Share {
     pub(super) percent: u32,
-    /// It hits the same keys always, and not requests at random.
+    /// Whether the fault always hits the same keys, instead of random requests.
     pub(super) is_by_key: bool,
 }
 
@@ -179,16 +172,12 @@ fn change(text: &str) -> Option<Op> {
     Some(Op::Change(name, server, change))
 }
 
-/// What a client is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// How a request ended, and after how many attempts.
+    /// A request's result and its number of attempts.
     Answer(Answer, u32),
-    /// A change is made.
     Done,
-    /// A rollout has undone its deploys.
     RolledBack,
-    /// A server did not confirm a change.
     Unconfirmed,
     /// A change names a tier, server or flag that does not exist.
     Unknown,

@@ -7,15 +7,13 @@ use super::Step;
 use super::message::{Msg, Timer};
 use super::op::{Change, Ret, Word};
 
-/// How long an operator waits for a confirmation, beyond the time that a deploy takes.
+/// The timeout for a confirmation, on top of the time that a deploy takes.
 const PATIENCE: Ns = Ns::s(2);
 
-/// A change under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Operation {
-    /// Changes that are sent and not confirmed.
     sent: Vec<(NodeId, Change)>,
-    /// Those that follow one by one, the next one last.
+    /// A stack of changes still to be sent.
     planned: Vec<(NodeId, Change)>,
     /// The changes that would undo a rollout so far.
     undo: Vec<(NodeId, Change)>,
@@ -41,7 +39,7 @@ impl Step<'_, '_> {
         );
     }
 
-    /// Sends so many of the planned changes, or returns if none is left.
+    /// Sends up to `count` planned changes, or completes the call if none is left.
     fn proceed(&mut self, call: OpId, mut operation: Operation, count: usize) {
         for (server, change) in std::iter::from_fn(|| operation.planned.pop()).take(count) {
             self.ctx.send(server, Msg::Change(call, change));

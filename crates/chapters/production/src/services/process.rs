@@ -9,7 +9,6 @@ use super::link::Link;
 use super::message::{Msg, Timer};
 use super::op::{Change, Share};
 
-/// What a server keeps on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// The version that was deployed last; `None`: the tier's first one.
@@ -18,13 +17,12 @@ pub struct Disk {
     pub(super) flags_off: u32,
 }
 
-/// The state of a process, and the faults that an operator has injected.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Process {
     pub phase: Phase,
     pub version: u16,
     deploy: Option<Deploy>,
-    /// When it came up after a restart.
+    /// The time at which the last restart finished.
     cold_since: Option<Ns>,
     pub is_drained: bool,
     pub slow_percent: Option<u32>,
@@ -43,17 +41,15 @@ pub(super) enum Phase {
     Baking,
 }
 
-/// A health check that waits for a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Check {
     from: NodeId,
     route: u8,
     arrived: Ns,
-    /// The caller has given up by then.
+    /// The time at which the caller gives up.
     expiry: Ns,
 }
 
-/// A deploy under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Deploy {
     call: OpId,
@@ -73,7 +69,7 @@ impl Process {
         self.phase == Phase::Starting
     }
 
-    /// How long work takes that usually takes `time`. A cold process speeds up evenly.
+    /// Scales a work time by any injected slowdown and by the cold-start penalty, which decays linearly.
     pub fn stretched(&self, time: Ns, tier: &Tier, now: Ns) -> Ns {
         let times = |time: Ns, percent: u64| Ns(time.0.saturating_mul(percent) / 100);
         let time = self.slow_percent.map_or(time, |percent| times(time, percent.into()));
@@ -83,7 +79,7 @@ impl Process {
         }
     }
 
-    /// One bit for each flag that this server takes to be off.
+    /// Returns a bitmask of the flags that this server believes are off.
     pub fn flags_off(&self, tier: &Tier, now: Ns) -> u32 {
         let fresh = self.flags.filter(|&(_, at)| tier.flags_expire.is_none_or(|age| now < at + age));
         fresh.map_or(if tier.flags_default { 0 } else { u32::MAX }, |(off, _)| off)
@@ -95,7 +91,7 @@ impl Step<'_, '_> {
         self.node.process.version
     }
 
-    /// A node has booted. Only the first boot, at time 0, finds a server running and warm.
+    /// Initializes a node at boot. Only a boot at time 0 skips start-up and warm-up.
     pub(super) fn begin(&mut self) {
         let tier = &self.role.tier;
         self.connect();
@@ -116,7 +112,7 @@ impl Step<'_, '_> {
         self.ctx.set_timer_after(Timer::Phase, span);
     }
 
-    /// The process dies and starts again. It forgets its requests, calls, caches and flags.
+    /// Restarts the process, which loses its requests, calls, caches and flags.
     pub(super) fn restart(&mut self) {
         self.fail_all();
         self.connect();
@@ -201,7 +197,6 @@ impl Step<'_, '_> {
         self.ctx.send(call.client, Msg::Changed { call, change, previous, is_bad: false });
     }
 
-    /// Sends the health checks of one route.
     pub(super) fn check_health(&mut self, number: u8) {
         let (route, me) = (&self.role.routes[usize::from(number)], self.ctx.me());
         let Some(every) = route.call.check_every else { return };

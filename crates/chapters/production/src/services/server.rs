@@ -18,7 +18,6 @@ use super::op::Share;
 use super::process::Check;
 use super::system::Route;
 
-/// The requests that a server holds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Server {
     pub queue: Queue<Job>,
@@ -26,13 +25,12 @@ pub(super) struct Server {
     pub active: Chunked<u64, Job>,
     pub busy_workers: u32,
     pub work_ends: Agenda,
-    /// Health checks that wait for a worker, oldest first. They take no place in the queue, and no work.
+    /// Health checks that wait for a worker, oldest first. They use no queue slot and no work time.
     pub checks: VecDeque<Check>,
-    /// When the timer of an incomplete batch fires.
+    /// The deadline of an incomplete batch.
     batch_at: Option<Ns>,
 }
 
-/// A request at a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Job {
     from: NodeId,
@@ -40,13 +38,13 @@ pub(super) struct Job {
     arrived: Ns,
     started: Option<Ns>,
     worked: Ns,
-    /// The place of its next call, and how many of its calls are under way.
+    /// The index of the next call to make. `pending` counts the awaited calls in flight.
     next_route: u8,
     pending: u8,
     answer: Answer,
     has_worker: bool,
     is_acknowledged: bool,
-    /// It is another server's answer, which this one forwards as a switch does.
+    /// Whether this is another server's reply, which this server forwards like a switch.
     is_packet: bool,
 }
 
@@ -63,7 +61,6 @@ impl Server {
         }
     }
 
-    /// How many requests it holds.
     pub fn load(&self) -> usize {
         self.queue.len() + self.active.len()
     }
@@ -170,13 +167,13 @@ impl Step<'_, '_> {
         tier.queue.is_some_and(|bound| depth >= bound as usize) && !self.starts_at_once() && !opens_batch
     }
 
-    /// Whether a worker would take a health check that arrived then. Only in `fifo` order do older requests go first.
+    /// Whether a worker can take a health check with this arrival time. Older requests go first only in `fifo` order.
     pub(super) fn is_turn_of(&self, arrived: Ns) -> bool {
         let head = self.node.server.queue.iter().next().filter(|_| self.role.tier.order == Order::Fifo);
         self.has_free_worker() && head.is_none_or(|job| job.arrived > arrived)
     }
 
-    /// Why a request fails before it reaches the queue, if it does.
+    /// Returns the error and an explanation if the request fails before it is queued.
     fn refusal(&mut self, job: &Job) -> Option<(Error, &'static str)> {
         let (key, process) = (job.request.tag.subject.key, &self.node.process);
         let mut hits = |share: Share| match share.is_by_key {
@@ -249,7 +246,7 @@ impl Step<'_, '_> {
         self.node.server.batch_at = None;
     }
 
-    /// The next request that is worth working on.
+    /// Pops the next request. Skips expired ones if the tier enforces deadlines.
     fn next_job(&mut self) -> Option<Job> {
         loop {
             let job = self.node.server.queue.pop()?;
@@ -325,7 +322,7 @@ impl Step<'_, '_> {
         self.next_calls(id, job);
     }
 
-    /// Makes the next call and those beside it, or finishes the request.
+    /// Starts the next group of parallel calls, or finishes the request.
     fn next_calls(&mut self, id: u64, mut job: Job) {
         let Tag { call, subject, .. } = job.request.tag;
         while let Some(route) = self.role.routes.get(usize::from(job.next_route))
@@ -360,7 +357,6 @@ impl Step<'_, '_> {
         route.call.percent == 1_000_000 || self.ctx.happens(route.call.percent)
     }
 
-    /// One of a request's calls has ended.
     pub(super) fn on_result(&mut self, id: u64, route: &Route, part: Answer) {
         let Some(mut job) = self.node.server.active.remove(id) else { return };
         job.pending -= 1;
@@ -403,7 +399,7 @@ impl Step<'_, '_> {
         self.ctx.served(job.span(self.now, outcome));
     }
 
-    /// The process has died: its callers' connections break.
+    /// Fails all held requests when the process dies, as broken connections would.
     pub(super) fn fail_all(&mut self) {
         self.node.server.work_ends.clear();
         while let Some((_, job)) = self.node.server.active.pop_first() {

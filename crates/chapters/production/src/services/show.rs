@@ -1,4 +1,4 @@
-//! A node's state for people: its role, gauges, pictures and fields.
+//! Renders a node's state: its role, gauges, pictures and fields.
 
 use lightcone_kit::load::balancer::Pick;
 use lightcone_sim::numbers::Gauge;
@@ -12,7 +12,6 @@ use super::message::epoch;
 use super::process::{Disk, Phase};
 use super::system::{Role, Route, System};
 
-/// A picture names at most so many servers.
 const SHOWN: usize = 8;
 
 pub(super) fn status(node: &Node) -> Status {
@@ -25,7 +24,7 @@ pub(super) fn status(node: &Node) -> Status {
     Status { role, weight, epoch: epoch(node.process.version) }
 }
 
-/// The sum of a number over the links that have it; `None`: no link does.
+/// Sums `number` over the links. Returns `None` if it is `None` for every link.
 fn sum(role: &Role, node: &Node, number: fn(&Link, &Route) -> Option<usize>) -> Option<usize> {
     let links = node.caller.links.iter().zip(&role.routes);
     links.filter_map(|(link, route)| number(link, route)).reduce(|one, other| one + other)

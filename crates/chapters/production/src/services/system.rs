@@ -1,4 +1,4 @@
-//! A description with its names looked up, and the checks that concern more than one field.
+//! Resolves the names in a description, and checks constraints that span several fields.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Latency;
@@ -14,16 +14,15 @@ use super::op::{Change, Word};
 /// Shorter periods would fill a run with checks.
 const LEAST_PERIOD: Ns = Ns::ms(1);
 
-/// The tiers, and the clients.
 #[derive(Debug)]
 pub(super) struct System {
     /// The tiers in order, and after them the clients.
     pub roles: Vec<Role>,
-    /// The feature flags. A flag's place is its bit.
+    /// The feature flags, indexed by bit position.
     pub flags: Vec<String>,
 }
 
-/// What the servers of one tier do, or the clients.
+/// The resolved configuration of one tier, or of the clients.
 #[derive(Debug)]
 pub(super) struct Role {
     pub tier: Tier,
@@ -34,30 +33,28 @@ pub(super) struct Role {
     pub queues_checks: bool,
 }
 
-/// The servers of a tier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Servers {
     first: u16,
     pub count: u16,
 }
 
-/// A call, and where it leads.
+/// A call with its target resolved.
 #[derive(Debug)]
 pub(super) struct Route {
     pub call: Call,
-    /// The name of the tier that is called.
     pub to: String,
     pub servers: Servers,
     pub fan: u16,
     pub enough: u16,
-    /// The call's own limit, or this caller's share of a tier that pushes back if that is less.
+    /// The concurrency limit: the call's own, or this caller's share of a push-back tier if that is smaller.
     pub limit: u32,
-    /// With so many calls under way or held back, a further one fails.
+    /// A new call fails if this many are already in flight or held back.
     pub fails_at: Option<u32>,
-    /// The first and the longest pause before a request that found no room is offered again.
+    /// The initial and the maximum backoff before resending a request that was pushed back.
     pub offer_pauses: (Ns, Ns),
     pub class: Option<Word>,
-    /// The bit of its flag, or 0.
+    /// The bitmask of the call's feature flag, or 0 if it has none.
     pub flag: u32,
     pub via: Option<NodeId>,
 }
@@ -78,7 +75,6 @@ impl Servers {
 }
 
 impl System {
-    /// The system for so many clients, or what is wrong with the description and where.
     pub fn new(params: &Params, clients: u16) -> Result<System, String> {
         let (mut call, mut tiers) = params.read()?;
         check_tiers(&tiers)?;
@@ -109,7 +105,6 @@ impl System {
         Ok(System { roles, flags })
     }
 
-    /// The roles of servers.
     pub fn tiers(&self) -> &[Role] {
         &self.roles[..self.roles.len() - 1]
     }
@@ -118,7 +113,6 @@ impl System {
         self.tiers().iter().map(|role| role.servers.count).sum()
     }
 
-    /// The place of a node's role.
     pub fn role_of(&self, node: NodeId) -> usize {
         let tiers = self.tiers();
         tiers.iter().position(|role| role.servers.place(node).is_some()).unwrap_or(tiers.len())
@@ -172,7 +166,7 @@ fn check_tiers(tiers: &[Tier]) -> Result<(), String> {
     Ok(())
 }
 
-/// Removes tiers that call nobody who is left. Those that remain lead into a circle.
+/// Rejects cycles in the call graph, by removing leaves until none is left.
 fn check_circles(tiers: &[Tier]) -> Result<(), String> {
     let mut left: Vec<&Tier> = tiers.iter().collect();
     let calls =
@@ -187,7 +181,6 @@ fn servers(tiers: &[Tier], place: usize) -> Servers {
     Servers { first: tiers[..place].iter().map(|tier| tier.count).sum(), count: tiers[place].count }
 }
 
-/// The place of the tier that a field names.
 fn find(tiers: &[Tier], field: &str, name: Option<&String>) -> Result<usize, String> {
     tiers.iter().position(|tier| Some(&tier.name) == name).ok_or_else(|| {
         let known: Vec<&str> = tiers[..tiers.len() - 1].iter().map(|tier| tier.name.as_str()).collect();

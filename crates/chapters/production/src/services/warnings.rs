@@ -1,4 +1,4 @@
-//! Finds the parts of a valid description that cannot mean what they say.
+//! Warns about settings that are valid but have no effect.
 
 use lightcone_kit::load::balancer::Pick;
 use lightcone_sim::scenario::{Action, Scenario, spelling};
@@ -10,10 +10,11 @@ use super::fields::{Field, excerpt};
 use super::op::{Change, Op, VERBS};
 use super::system::{Role, Route, System};
 
-/// Some fields, whether they can have an effect, and the condition for that in words.
+/// Field names, whether their precondition holds, and a description of that precondition.
 type Rule = (&'static [&'static str], bool, &'static str);
 
-/// A sentence for each field without effect, each tier that gets no requests, and each change that has no target.
+/// Returns a warning for each field without effect, each tier that gets no requests, and each change that has no
+/// target.
 pub fn warnings(scenario: &Scenario) -> Vec<String> {
     let Ok(params) = serde_json::from_value::<Params>(scenario.params.clone().into()) else {
         return Vec::new();
@@ -53,7 +54,7 @@ pub fn warnings(scenario: &Scenario) -> Vec<String> {
     all
 }
 
-/// The places of the roles that the clients reach through calls, switches and flag services.
+/// Returns the indices of the roles that the clients reach through calls, switches and flag services.
 fn reached(system: &System) -> Vec<usize> {
     let (mut reached, mut next) = (Vec::new(), vec![system.tiers().len()]);
     while let Some(place) = next.pop() {
@@ -69,7 +70,7 @@ fn reached(system: &System) -> Vec<usize> {
     reached
 }
 
-/// A field that is written with its default gets no warning.
+/// Warns about fields whose precondition is not met, unless they have their default value.
 fn idle_fields(place: &str, written: &Value, fields: &[Field], rules: &[Rule]) -> Vec<String> {
     let warning = |field: &Field| {
         let (.., condition) =
@@ -111,7 +112,7 @@ fn tier_rules(system: &System, role: &Role) -> Vec<Rule> {
     ]
 }
 
-/// `place`: the call's place among those of its tier.
+/// `place` is the call's index within its tier.
 fn call_rules(Route { call, servers, fan, .. }: &Route, place: usize) -> Vec<Rule> {
     let Call { attempts, backoff, hedge, .. } = *call;
     let [timeout, deadline] = [call.timeout, call.deadline].map(|time| time.unwrap_or(Ns::NEVER));
@@ -135,7 +136,8 @@ fn call_rules(Route { call, servers, fan, .. }: &Route, place: usize) -> Vec<Rul
     ]
 }
 
-/// A scenario without requests, or with a template for a class, may still get any class.
+/// Warns if no operation has this class. Stays silent if there are no requests or a class is a template, since any
+/// class may then occur.
 fn unknown_class(place: &str, class: &str, classes: &[&str]) -> Option<String> {
     let is_unknown =
         !classes.is_empty() && classes.iter().all(|known| *known != class && !known.contains('{'));
@@ -143,7 +145,7 @@ fn unknown_class(place: &str, class: &str, classes: &[&str]) -> Option<String> {
         .then(|| format!("{place}: no operation has the class `{class}`{}", spelling::hint(class, classes)))
 }
 
-/// The reason why an operation changes nothing, if it is such a change.
+/// Explains why an operator's change has no effect. Returns `None` for all other operations.
 fn idle_change(system: &System, op: &str) -> Option<String> {
     let Op::Change(name, number, change) = op.parse().ok()? else { return None };
     let Some(role) = system.targets(name, change).next() else {

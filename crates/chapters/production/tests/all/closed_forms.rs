@@ -24,7 +24,7 @@ fn constant_work_halves_the_wait() {
     assert_near(plain(80, 300, json!({}), json!({ "workers": 1, "work": "10ms" })).mean_ms(), 30.0, 10.0);
 }
 
-/// Erlang C: five workers at load 0.8 make 55.4 % wait, and take 1.554 service times.
+/// Erlang C: with five workers at load 0.8, 55.4 % of requests wait, and the mean latency is 1.554 service times.
 #[test]
 fn five_workers_follow_erlang_c() {
     let run = plain(400, 100, json!({}), json!({ "workers": 5, "work": exponential(10) }));
@@ -64,7 +64,8 @@ fn a_fan_out_meets_the_tail_and_a_hedge_cuts_it() {
     assert_near(hedged.gauge("c1", "hedges") / hedged.gauge("c1", "attempts"), 0.01, 15.0);
 }
 
-/// P(T > t) = S(t)·S(t − d): a hedge at an exponential's p95 costs 5 %, and brings the p99 from 4.605 to 3.8 means.
+/// P(T > t) = S(t)·S(t − d): hedging at an exponential's p95 adds 5 % load, and cuts the p99 from 4.605 to 3.8 times
+/// the mean.
 #[test]
 fn a_hedge_at_the_p95_follows_its_closed_form() {
     let run = plain(1_000, 20, json!({ "hedge": "29.96ms" }), json!({ "count": 2, "work": exponential(10) }));
@@ -72,8 +73,8 @@ fn a_hedge_at_the_p95_follows_its_closed_form() {
     assert_near(run.gauge("c1", "hedges") / run.calls.len() as f64, 0.05, 10.0);
 }
 
-/// With a attempts and a failure rate f, the load is (1 − f^a)/(1 − f) and f^a of the calls fail. A budget of 10 % allows
-/// a retry for ten successes.
+/// With n attempts and failure rate f, the load is (1 − f^n)/(1 − f), and f^n of the calls fail. A 10 % budget allows
+/// one retry per ten successes.
 #[test]
 fn retries_follow_the_geometric_series() {
     let run = plain(1_000, 10, json!({ "attempts": 4 }), json!({ "error_percent": 50 }));

@@ -10,12 +10,10 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::{registry, validate};
 use serde_json::{Value, json};
 
-/// Work that takes so many milliseconds on average.
 pub fn exponential(ms: u64) -> Value {
     json!({ "exponential": { "min": 0, "mean": Ns::ms(ms) } })
 }
 
-/// A script entry in which c1 calls an operation.
 pub fn op(at: &str, op: &str) -> Value {
     json!({ "at": at, "do": "op", "client": "c1", "op": op })
 }
@@ -34,7 +32,6 @@ pub fn system(rate: u32, seconds: u64, clients: Value, tiers: Value, script: Val
     scenario
 }
 
-/// What a run has shown.
 #[derive(Default)]
 pub struct Results {
     /// For each request that returned: when it began, how long it took, and how it ended.
@@ -64,7 +61,6 @@ pub fn measure(scenario: Scenario) -> Results {
 }
 
 impl Results {
-    /// Only the calls that began at this second or later.
     pub fn since(mut self, second: u64) -> Results {
         self.calls.retain(|call| call.0 >= Ns::s(second));
         self
@@ -95,13 +91,12 @@ impl Results {
         times[((times.len() - 1) as f64 * percent / 100.0) as usize]
     }
 
-    /// How many requests the server with this number has finished, for each call.
+    /// Returns the number of requests that `server` finished per client call.
     pub fn load_at(&self, server: u16) -> f64 {
         let spans = self.spans.iter().filter(|span| span.0 == NodeId::server(server));
         spans.count() as f64 / self.calls.len() as f64
     }
 
-    /// A gauge at the end of the run.
     pub fn gauge(&self, node: &str, name: &str) -> f64 {
         let gauges = self.run.as_ref().unwrap().gauges(node.parse().unwrap());
         match gauges.iter().find(|gauge| gauge.name == name).unwrap().reading {

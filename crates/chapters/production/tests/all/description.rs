@@ -1,4 +1,4 @@
-//! Descriptions and operations as people write them.
+//! Tests the parsing and validation of descriptions and operations.
 
 use lightcone_production::services::Services;
 use lightcone_production::services::fields::{CALL, Kind, TIER};

@@ -1,4 +1,4 @@
-//! Stories of this chapter's protocols.
+//! The chapter's integration tests.
 
 #![allow(clippy::unwrap_used)]
 

@@ -1,4 +1,4 @@
-//! What each policy does to a small system.
+//! Tests the effect of each policy on a small system.
 
 use lightcone_production::services::Services;
 use lightcone_sim::protocol::Protocol;
@@ -139,7 +139,7 @@ fn a_cache_of_a_quarter_of_the_keys_answers_a_quarter_of_the_calls() {
     let run = measure(scenario.clone());
     assert_near(run.gauge("c1", "hit rate"), 0.25, 8.0);
     assert_near(run.load_at(0), 0.75, 3.0);
-    // Each key is fetched once in 200 ms of life and the 200 ms until its next call.
+    // Each key is fetched every 400 ms on average: 200 ms of TTL, then 200 ms until its next call.
     scenario.params["clients"] = json!({ "cache": 100, "cache_ttl": "200ms" });
     assert_near(measure(scenario).load_at(0), 0.5, 8.0);
 }

@@ -1,4 +1,4 @@
-//! What the explorer needs to know of Paxos Commit, and its small system.
+//! Explorer support for Paxos Commit: its property, symmetries and model.
 
 use itertools::Itertools;
 use lightcone_explore::Network;
@@ -87,7 +87,6 @@ impl Searched for PaxosCommit {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let (rms, acceptors): (u16, u16) = (context.number("rms")?, context.number("acceptors")?);
     let params = Params { rms, ballots: context.number("ballots")? };

@@ -1,8 +1,8 @@
-//! Paxos Commit as a specification (Gray and Lamport, *Consensus on Transaction Commit*, 2006, §4; specification `PaxosCommit`):
-//! an instance of Paxos for each resource manager decides whether that one is prepared.
+//! Paxos Commit as a specification (Gray and Lamport, *Consensus on Transaction Commit*, 2006, §4; specification
+//! `PaxosCommit`): an instance of Paxos for each resource manager decides whether that one is prepared.
 //!
-//! The first servers are the resource managers, then come the acceptors, and the last is the leader: it sees at once what
-//! the acceptors say.
+//! The first servers are the resource managers, then come the acceptors, and the last is the leader. In the explorer,
+//! the leader receives the acceptors' messages instantly.
 
 use itertools::Itertools;
 use lightcone_kit::hunted;
@@ -18,7 +18,6 @@ use crate::{Consistent, HasManagers, LATER, RmState, Rules, SOON, enable, insert
 
 mod explored;
 
-/// The specification.
 #[derive(Debug)]
 pub struct PaxosCommit {
     params: Params,
@@ -32,12 +31,9 @@ params! {
     }
 }
 
-/// What an instance decides of its resource manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Value {
-    /// It is prepared.
     Prepared,
-    /// It is not, and the transaction aborts.
     Aborted,
 }
 
@@ -50,52 +46,44 @@ impl Value {
     }
 }
 
-/// A vote: in which ballot, and for what.
+/// A ballot and the value voted for.
 pub type Vote = (u16, Value);
 
-/// An acceptor's part in one instance.
+/// An acceptor's state in one instance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Part {
-    /// The highest ballot it has heard of.
+    /// The highest ballot seen.
     pub mbal: u16,
-    /// Its last vote: in which ballot, and for what.
     pub vote: Option<Vote>,
 }
 
-/// What the leader has seen of one instance.
+/// The leader's state for one instance.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Instance {
-    /// The ballots that it has begun, one bit each.
+    /// A bitmask of the ballots begun.
     begun: u32,
-    /// Ballots for which it has sent a value (`phase2a`), one bit each.
+    /// A bitmask of the ballots for which `phase2a` was sent.
     sent: u32,
-    /// What acceptors have promised: for which ballot, who, and its last vote.
+    /// The promises received: (ballot, acceptor, its last vote).
     promises: Vec<(u16, NodeId, Option<Vote>)>,
-    /// Votes: in which ballot, for what, whose.
+    /// The votes received: (ballot, value, acceptor).
     votes: Vec<(u16, Value, NodeId)>,
 }
 
-/// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A resource manager.
     Rm(RmState),
-    /// An acceptor, with its part in each instance.
     Acceptor(Vec<Part>),
-    /// The leader.
     Leader {
-        /// What it has seen of each instance.
         instances: Vec<Instance>,
-        /// Whether it has said "commit".
         commit: bool,
-        /// Whether it has said "abort".
         abort: bool,
     },
-    /// A client has nothing to do.
+    /// A client, which takes no part.
     Idle,
 }
 
-/// A message; `ins` is the instance, by its resource manager's number.
+/// `ins` identifies a Paxos instance by its resource manager's number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     Phase1a { ins: u16, bal: u16 },
@@ -106,7 +94,6 @@ pub enum Msg {
     Abort,
 }
 
-/// A rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
     Prepare,
@@ -134,7 +121,7 @@ impl PaxosCommit {
         (0..self.params.rms).map(NodeId::server)
     }
 
-    /// Whether some majority of those who have promised makes this the value of a ballot.
+    /// Whether some majority of promises allows proposing `val` in ballot `bal`.
     fn may_send(&self, val: Value, bal: u16, instance: &Instance) -> bool {
         let promises = instance.promises.iter().filter(|(mbal, ..)| *mbal == bal).collect_vec();
         let with = |latest: Option<u16>| {
@@ -150,12 +137,10 @@ impl PaxosCommit {
         }
     }
 
-    /// What an instance has chosen, if anything.
     fn chosen(&self, instance: &Instance) -> Option<Value> {
         [Value::Prepared, Value::Aborted].into_iter().find(|&val| self.has_chosen(val, instance))
     }
 
-    /// Whether an instance has chosen a value.
     fn has_chosen(&self, val: Value, instance: &Instance) -> bool {
         (0..self.params.ballots).any(|ballot| {
             instance.votes.iter().filter(|(bal, voted, _)| (*bal, *voted) == (ballot, val)).count()
@@ -267,7 +252,6 @@ impl PaxosCommit {
     }
 }
 
-/// Why a rule may be followed, in words.
 fn why(rule: Rule) -> String {
     match rule {
         Rule::Prepare => {
@@ -319,7 +303,7 @@ impl Protocol for PaxosCommit {
         let nodes = nodes.unwrap_or(6);
         let mut scenario = quiet::<PaxosCommit>(nodes);
         if nodes < 6 {
-            // Rather fewer resource managers than fewer than three acceptors.
+            // Drop a resource manager to leave more servers for acceptors.
             scenario.params.insert("rms".to_owned(), 1.into());
         }
         scenario
@@ -458,7 +442,7 @@ impl Protocol for PaxosCommit {
     }
 
     fn promises(&self) -> Promises {
-        // The specification has no disks, and no node that starts again.
+        // The specification has no disks and no restarts.
         Promises::invariants(hunted::NO_RESTART)
     }
 }

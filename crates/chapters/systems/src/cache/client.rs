@@ -1,4 +1,4 @@
-//! The application server: it keeps the cache and the database in step. Any number of its calls can be under way.
+//! The application server, which keeps the cache consistent with the database. Its calls can run concurrently.
 
 use lightcone_kit::register::{Op, PATIENCE, Ret};
 use lightcone_sim::ids::OpId;
@@ -8,22 +8,20 @@ use lightcone_sim::time::Ns;
 
 use super::{Body, Cache, Msg, Timer, Variant};
 
-/// How long a reader waits when another one holds the lease.
+/// The delay before a reader retries when another reader holds the lease.
 const LEASE_WAIT: Ns = Ns::ms(50);
-/// The value that readers reject.
 const INVALID: &str = "invalid";
 
 /// The answer that a call waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
     Get,
-    /// With the token of its lease.
+    /// Holds the lease token, if the cache granted one.
     Query(Option<u64>),
     Write,
     Invalidate,
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     pub(super) calls: Map<OpId, (Op, Phase)>,

@@ -8,10 +8,9 @@ use super::servers::Slot;
 use super::{Body, Msg, Stable, State, Value};
 use crate::captions::caption;
 
-/// How many keys are shown.
 const SHOWN: usize = 12;
 
-/// A key with its value: `x=1`.
+/// Formats a key and its value: `x=1`.
 pub(super) fn pair(key: &str, value: &Value) -> String {
     format!("{key}={}", value.as_deref().unwrap_or("nil"))
 }

@@ -55,9 +55,8 @@ params! {
 }
 
 variants! {
-    /// The mistake that clients make.
+    /// Selects a deliberate bug in the clients.
     pub enum Variant {
-        /// None.
         Correct,
         /// A writer deletes the key before it updates the database.
         DeleteFirst,
@@ -68,46 +67,38 @@ variants! {
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Cache {
     params: Params,
     caches: u16,
 }
 
-/// A key's value; `None`: it was never written.
+/// A key's value, or `None` if the key was never written.
 pub type Value = Option<EcoString>;
 
-/// What survives a crash. Cached values do not.
+/// The state that survives a crash. Cached values are not part of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The database's rows.
     pub rows: TreeMap<EcoString, EcoString>,
-    /// The writes that the database has done, so that a repeated one has no effect.
+    /// The writes that the database has applied, to deduplicate retries.
     pub writes: TreeSet<OpId>,
-    /// A cache's last token. Tokens must not repeat after a restart.
+    /// The last lease token that a cache granted. Tokens must not repeat after a restart.
     pub token: u64,
 }
 
-/// A message, and the call and key that it is about.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Msg {
-    /// The client's call.
     pub call: OpId,
-    /// The key.
     pub key: EcoString,
-    /// What it says.
     pub body: Body,
 }
 
-/// What a message says.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// A reader asks the cache.
     Get,
-    /// The cache has the key.
     Hit(Value),
-    /// The cache lacks the key. With leases, it grants this token.
+    /// A cache miss. Carries a lease token if leases are enabled.
     Miss(Option<u64>),
     /// Another reader holds the lease.
     Wait,
@@ -115,23 +106,17 @@ pub enum Body {
     Set(Value, Option<u64>),
     /// A writer overwrites the cached value.
     Replace(EcoString),
-    /// A client deletes the key from the cache.
     Delete,
     /// The cache confirms a delete or a replacement.
     Done,
-    /// A reader asks the database.
     Query,
-    /// The database answers.
     Row(Value),
     /// The database's backlog is full.
     Overloaded,
-    /// A writer updates the database.
     Write(EcoString),
-    /// The database confirms the write.
     Written,
 }
 
-/// What timers are for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// A reader gives up.
@@ -144,14 +129,10 @@ pub enum Timer {
     Finish(OpId),
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A cache.
     Cache(Memcache),
-    /// The database.
     Database(Database),
-    /// A client.
     Client(Client),
 }
 

@@ -8,17 +8,15 @@ use lightcone_sim::time::Ns;
 
 use super::{Body, Cache, Msg, Params, Timer, Value};
 
-/// How long a lease keeps other readers waiting. The paper's servers grant one token a key every 10 s.
+/// The duration of a lease. The paper's servers grant one token per key every 10 s.
 const LEASE: Ns = Ns::s(1);
 
-/// What a cache has for a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Slot {
     Filled(Value),
     Leased(u64),
 }
 
-/// A cache's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Memcache {
     pub(super) slots: TreeMap<EcoString, Slot>,
@@ -89,7 +87,6 @@ impl Memcache {
     }
 }
 
-/// The database's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Database {
     /// Unfinished queries, oldest first. The first `workers` of them are running.

@@ -14,21 +14,19 @@ use lightcone_sim::protocol::{Ctx, Event, View};
 use super::{Failover, Msg, Op, Timer};
 use crate::tally::{Ledger, Tally};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Op>,
     ledger: Ledger,
-    /// Its acknowledged writes, as key and value.
+    /// The key and value of each acknowledged write.
     pub(super) acknowledged: TreeMap<Version, (EcoString, EcoString)>,
-    /// The first of its own writes that a later read missed.
+    /// The first read-your-writes violation: the key and value of the write that a read missed.
     pub(super) missed: Option<(EcoString, EcoString)>,
-    /// The result of its last `tally`.
     pub(super) tally: Option<Tally>,
 }
 
 impl Client {
-    /// c1 begins with A, c2 with B.
+    /// Spreads the clients over the servers: c1 starts with A, c2 with B.
     pub(super) fn boot(ctx: &Ctx<'_, Failover>) -> Client {
         let calls = Calls::new(NodeId::server(ctx.me().number() % ctx.server_count() as u16));
         Client { calls, ledger: Ledger::default(), acknowledged: TreeMap::new(), missed: None, tally: None }
@@ -51,7 +49,8 @@ impl Client {
             }
             Event::Message { .. } => None,
             Event::Timer(_) => {
-                // Saved scripts that crash inside this step count the cancel among its effects.
+                // The timer has already fired, but keep the cancel: saved scripts that crash in mid-step count it as an
+                // effect.
                 ctx.cancel(Timer::Patience);
                 return self.give_up(&(), Ret::NoAnswer.to_string(), ctx);
             }

@@ -1,4 +1,4 @@
-//! What clients expect of a primary, and a small system to explore.
+//! Failover's invariants, and a small system to explore.
 
 use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};

@@ -1,15 +1,15 @@
-//! A primary with replicas and automatic failover, as Redis with Sentinel and MySQL with Orchestrator run it. It has the log of
-//! [`lightcone_consistency::backup`], and adds what those systems add:
+//! A primary with replicas and automatic failover, as Redis with Sentinel and MySQL with Orchestrator run it. It has
+//! the log of [`lightcone_consistency::backup`], and adds what those systems add:
 //!
 //! - A write waits for `wait_for` replicas: none is asynchronous, one is semi-synchronous, and all is synchronous.
 //! - A replica *applies* writes some time after it has received them, and answers reads from what it has applied.
-//! - A replica becomes primary only with the votes of a majority that misses the old one. Nobody stops the old one: it goes on
-//!   until it hears of a later epoch.
+//! - A replica becomes primary only with the votes of a majority that has timed out on the old one. The old primary
+//!   keeps serving until it hears of a later epoch.
 //! - A server with writes that the new primary lacks discards them, or refuses to follow.
 //!
-//! The servers vote themselves, where the real systems have separate monitors. A replica forwards writes to the primary. Each
-//! message of the primary carries its whole log, so the next one makes up for a loss. A new primary applies its backlog at once,
-//! and its reads include writes that still wait for replicas.
+//! The servers vote themselves, where the real systems have separate monitors. A replica forwards writes to the
+//! primary. Each message of the primary carries its whole log, so the next one makes up for a loss. A new primary
+//! applies its backlog at once, and its reads include writes that still wait for replicas.
 
 use std::fmt;
 use std::str::FromStr;
@@ -42,10 +42,9 @@ mod invariants;
 mod primary;
 mod replica;
 
-/// From one heartbeat of a primary to the next.
+/// The primary's heartbeat interval.
 const BEAT: Ns = Ns::ms(100);
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Failover {
     params: Params,
@@ -75,21 +74,18 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// A replica also votes for one that has fewer writes.
+        /// A replica votes even for a candidate whose log is behind its own.
         PromoteAny,
         /// A replica that has voted goes on confirming the old primary's writes.
         NoFencing,
     }
 }
 
-/// What clients call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// `put` or `get`.
     Register(register::Op),
     /// Reads all writes from the primary, and counts which of the client's own have survived.
     Tally,
@@ -115,7 +111,6 @@ impl FromStr for Op {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to server, and replica to primary.
@@ -124,57 +119,50 @@ pub enum Msg {
     Answer(Answer<Version>),
     /// The answer to `tally`.
     Contents(OpId, Log),
-    /// The primary's log. It has just written the last entry, or this is a heartbeat.
+    /// The primary's whole log. The flag is true for a new write, and false for a heartbeat.
     Copy(Log, bool),
-    /// In this epoch, a replica has received so many writes, and applied so many.
+    /// A replica's acknowledgement: (epoch, writes received, writes applied).
     Has(u32, u64, u64),
-    /// A replica whose log reaches so far wants to be the primary of this epoch.
+    /// A vote request: the epoch that the candidate wants to lead, and the version at the end of its log.
     Elect(u32, Version),
     /// A vote for the primary of this epoch.
     Vote(u32),
-    /// The sender knows of this later epoch.
+    /// Rejects a stale message. Carries the sender's later epoch.
     Outdated(u32),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// A client gives up.
     Patience,
-    /// The primary sends a heartbeat.
     Beat,
     /// The primary stops waiting for replicas.
     WaitMax,
-    /// A replica misses the primary.
+    /// A replica has not heard from the primary for too long.
     Silence,
     /// A replica has applied a write.
     Apply,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of a primary.
     Primary(Primary),
-    /// Of a replica.
     Replica(Replica),
-    /// Of a client.
     Client(Client),
 }
 
-/// A server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     log: Log,
-    /// The latest epoch that it has heard of or voted for; 0 after it has lost its disk.
+    /// The latest epoch that this server has seen or voted in; 0 after disk loss.
     epoch: u32,
-    /// The writes that it has taken, refused or forwarded, so that a duplicate counts once, also after a failover.
+    /// The writes that this server has accepted, refused or forwarded. Filters out duplicates, even after a failover.
     taken: TreeSet<OpId>,
-    /// The writes that it threw away when it last had to.
+    /// The writes dropped by the most recent log truncation.
     discarded: List<Entry>,
 }
 
-/// The answer to a read of the first `applied` writes.
+/// Answers a read from the first `applied` entries of the log.
 fn read(log: &Log, applied: u64, id: OpId, key: &ecow::EcoString) -> Msg {
     Msg::Answer(Log { epoch: log.epoch, entries: log.entries.beginning(applied as usize) }.read(id, key))
 }
@@ -193,7 +181,7 @@ impl Failover {
         if let Some(State::Replica(replica)) = state { replica.applied } else { disk.log.len() }
     }
 
-    /// A server hears of a later epoch. A primary steps down.
+    /// Adopts a later epoch, and steps down if this server is the primary.
     fn on_later_epoch(&self, state: &mut State, epoch: u32, ctx: &mut Ctx<'_, Failover>) {
         ctx.persist(|disk| disk.epoch = epoch);
         if matches!(state, State::Primary(_)) {

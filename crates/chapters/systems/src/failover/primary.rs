@@ -11,15 +11,14 @@ use lightcone_sim::time::Ns;
 
 use super::{BEAT, Failover, Msg, Op, Params, Timer, read};
 
-/// A primary's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Primary {
-    /// For each replica: how many writes it has confirmed in this epoch, and how many heartbeats it has left unanswered.
-    /// That is `u64::MAX` until its first answer.
+    /// For each replica: (writes confirmed in this epoch, unanswered heartbeats). The heartbeat count is `u64::MAX`
+    /// until the replica first answers.
     replicas: Map<NodeId, (u64, u64)>,
     /// Writes that are not acknowledged yet, with their places in the log.
     waiting: List<(u64, OpId)>,
-    /// Whether it has stopped waiting for replicas, until they catch up.
+    /// Whether the primary has fallen back to asynchronous replication until the replicas catch up.
     is_degraded: bool,
 }
 
@@ -104,7 +103,7 @@ impl Primary {
         send_log(true, ctx);
     }
 
-    /// How many writes enough replicas have confirmed.
+    /// Returns the number of writes that at least `wait_for` replicas have confirmed, or `u64::MAX` if `wait_for` is 0.
     fn confirmed(&self, params: &Params) -> u64 {
         let Some(place) = usize::from(params.wait_for).checked_sub(1) else { return u64::MAX };
         self.replicas.values().map(|(confirmed, _)| *confirmed).sorted().nth_back(place).unwrap_or(0)

@@ -1,4 +1,4 @@
-//! A replica copies and applies the primary's log, and votes for another primary when that one is silent.
+//! A replica copies and applies the primary's log, and takes part in an election when the primary falls silent.
 
 use lightcone_consistency::backup::log::{Log, Version};
 use lightcone_kit::list::List;
@@ -10,16 +10,15 @@ use lightcone_sim::time::Ns;
 
 use super::{Disk, Failover, Msg, Op, Timer, Variant, read};
 
-/// A replica's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// How many writes its reads see.
+    /// The number of writes that are visible to reads.
     pub(super) applied: u64,
     is_applying: bool,
     misses_primary: bool,
-    /// The epoch that it wants to lead, and its votes.
+    /// The epoch that this replica is a candidate for, and the votes received.
     candidacy: Option<(u32, Set<NodeId>)>,
-    /// Whether it keeps writes that the primary lacks, and so cannot follow.
+    /// Whether this replica keeps writes that the primary lacks, and so cannot follow it.
     pub(super) has_diverged: bool,
 }
 
@@ -29,7 +28,7 @@ impl Replica {
         Replica { applied: ctx.stable().log.len(), ..Replica::default() }
     }
 
-    /// The epoch that it has won, unless it has promised a later one since.
+    /// Returns the epoch that this replica has won, unless it has since moved to a later epoch.
     pub(super) fn elected(&self, protocol: &Failover, disk: &Disk) -> Option<u32> {
         let (epoch, votes) = self.candidacy.as_ref()?;
         (votes.len() >= protocol.majority() && *epoch >= disk.epoch).then_some(*epoch)
@@ -77,7 +76,7 @@ impl Replica {
             }
             ctx.send(primary, Msg::Ask(id, op.clone()));
         } else {
-            // This is no refusal: another copy of the request may have reached a primary.
+            // Report an unknown outcome, not a refusal: a duplicate of the request may have reached a primary.
             ctx.send(id.client, Msg::Answer(Answer { id, ret: Ret::NoAnswer, version: None }));
         }
     }
@@ -122,7 +121,7 @@ impl Replica {
         ctx.send(protocol.primary_of(epoch), Msg::Has(epoch, received, self.applied));
     }
 
-    /// The next in line asks for votes at once, and the others after a second, random wait.
+    /// The owner of the next epoch asks for votes at once. Other replicas wait for a second, random timeout.
     fn on_silence(&mut self, protocol: &Failover, ctx: &mut Ctx<'_, Failover>) {
         let (me, known, wait) = (ctx.me(), ctx.stable().epoch, protocol.params.down_after);
         let epoch = (known + 1..).find(|&epoch| protocol.primary_of(epoch) == me).unwrap_or(known);

@@ -1,4 +1,4 @@
-//! Scatter and gather.
+//! The coordinator scatters each call to the shards and gathers their answers.
 
 use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -7,20 +7,18 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::{Document, Index, Msg, Op, Ret, Timer, Variant};
 
-/// The memory of the server that takes all calls.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {
     calls: Map<OpId, PendingQuery>,
-    /// How many reads it has begun. The copies of a shard take turns.
+    /// The number of reads started, used to pick a shard's copies round-robin.
     reads: usize,
-    /// How many hits the shards have sent for searches.
+    /// The total number of search hits received from shards.
     pub(super) fetched: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct PendingQuery {
     op: Op,
-    /// The copies that have yet to answer.
     missing: Set<NodeId>,
     /// The answers, by shard.
     hits: Map<u16, Vec<Document>>,

@@ -1,4 +1,4 @@
-//! What a reader of pages expects, and a small system to explore.
+//! The index's invariants, and a small system to explore.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;

@@ -1,11 +1,13 @@
 //! A search index in shards with several copies each, after Elasticsearch. It adds writes, ranking and pages to
 //! [`lightcone_consistency::search`].
 //!
-//! - A coordinates. The other servers are dealt out over the shards: with two shards, B and D keep the first.
-//! - A document is a letter and its score, such as `m95`. The letter chooses the shard, and every search matches all documents.
+//! - Server A coordinates. The other servers are assigned to shards round-robin: with two shards, B and D keep the
+//!   first.
+//! - A document is a letter and its score, such as `m95`. The letter chooses the shard, and every search matches all
+//!   documents.
 //! - A copy finds a new document by its id at once, and by search only after its next *refresh*.
-//! - A search asks one copy of each shard for its best `from + size` hits, and merges them. At the deadline it answers with the
-//!   shards that it has.
+//! - A search asks one copy of each shard for its best `from + size` hits, and merges them. At the deadline it answers
+//!   with the shards that it has.
 //! - A copy ranks equal scores in the order in which it got the documents, unless the id breaks ties.
 //!
 //! A sends a write straight to all copies. No copy is a primary, and a copy that misses a write is never repaired.
@@ -36,14 +38,12 @@ pub use self::coordinator::Coordinator;
 mod coordinator;
 mod invariants;
 
-/// The most that `from + size` may be.
+/// The upper limit on a search's `from + size`.
 const WINDOW_MAX: usize = 10_000;
-/// The most documents that an index begins with.
 const DOCUMENTS_MAX: u16 = 2_000;
-/// How many documents a label or a picture names.
+/// The maximum number of documents listed in a label or a picture.
 const SHOWN_MAX: usize = 6;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Index {
     params: Params,
@@ -67,9 +67,8 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// Each shard skips `from` hits of its own, and sends only `size`.
         OwnPage,
@@ -86,14 +85,12 @@ impl fmt::Display for Document {
     }
 }
 
-/// What clients call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Adds a document.
     Index(Document),
-    /// Looks it up by its id.
+    /// Looks up a document by its id.
     Find(Document),
-    /// Skips so many of the best documents, and returns so many.
+    /// `Search(from, size)` skips the best `from` documents and returns the next `size`.
     Search(usize, usize),
 }
 
@@ -134,14 +131,13 @@ impl FromStr for Op {
     }
 }
 
-/// What a client is told.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// All copies have the document.
     Ok,
     /// Whether the copy that was asked has the document.
     Found(bool),
-    /// So many shards of so many have answered, and this is the page.
+    /// A search result: (shards that answered, total shards, hits).
     Page(u16, u16, Vec<Document>),
     /// The outcome is unknown.
     NoAnswer,
@@ -158,20 +154,16 @@ impl fmt::Display for Ret {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to coordinator.
     Ask(OpId, Op),
     /// Coordinator to a copy.
     Scatter(OpId, Op),
     /// A copy's answer: the documents that it has stored or found.
     Hits(OpId, Vec<Document>),
-    /// Coordinator to client.
     Answer(OpId, Ret),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// A copy makes its new documents searchable.
@@ -182,18 +174,16 @@ pub enum Timer {
     Patience,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of A.
     Coordinator(Coordinator),
-    /// Of a copy: how many of its documents are searchable.
+    /// A copy of a shard, with its number of searchable documents.
     Copy(usize),
-    /// Of a client: its calls, and the last one that was answered.
+    /// A client's calls, and its last completed operation with the result.
     Client(Calls<Op>, Option<(Op, Ret)>),
 }
 
-/// A copy's documents, in the order in which it got them.
+/// A shard copy's documents, in order of arrival.
 pub type Disk = List<Document>;
 
 fn listed(documents: &[Document]) -> String {
@@ -212,7 +202,7 @@ impl Index {
         copy.number().saturating_sub(1) % self.shards
     }
 
-    /// The documents that there are at first, with scattered scores from 10 to 98.
+    /// Generates the initial documents, with scattered scores from 10 to 98.
     fn initial(&self) -> impl Iterator<Item = Document> {
         (0..u32::from(self.params.documents))
             .map(|n| Document(char::from(b'a' + (n % 26) as u8), 10 + n * 37 % 89))

@@ -7,26 +7,25 @@ use lightcone_sim::time::LocalNs;
 use super::leader::Leader;
 use super::{Answer, BEAT, Fetch, Kafka, Metadata, Msg, Record, Stable, Timer, Variant};
 
-/// A broker's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Broker {
-    /// What it knows as leader, if it leads.
+    /// `None` unless this broker is the leader.
     pub(super) leader: Option<Leader>,
-    /// When it booted with an empty disk, until the controller has registered it.
+    /// The boot time, if the broker booted with an empty disk and the controller has not yet registered it.
     unregistered: Option<LocalNs>,
 }
 
-/// The epoch of the last of a log's first `length` records; 0: there is none.
+/// Returns the epoch of the record at index `length - 1`, or 0 if there is none.
 pub(super) fn epoch_before(log: &List<Record>, length: usize) -> u64 {
     length.checked_sub(1).and_then(|last| log.get(last)).map_or(0, |record| record.epoch)
 }
 
-/// How many records of a log have this epoch or an earlier one.
+/// Returns the number of records from `epoch` or earlier.
 pub(super) fn end_of_epoch(log: &List<Record>, epoch: u64) -> usize {
     (1..=log.len()).rev().find(|length| epoch_before(log, *length) <= epoch).unwrap_or(0)
 }
 
-/// The fetch that a follower with this disk sends. Only an answer to that very fetch fits its log.
+/// Builds a follower's next fetch. The follower ignores answers to any other fetch, as they may not fit its log.
 fn next_fetch(disk: &Stable) -> Fetch {
     let offset = disk.log.len();
     Fetch { epoch: disk.metadata.epoch, offset, last_epoch: epoch_before(&disk.log, offset) }
@@ -79,7 +78,8 @@ impl Broker {
         if metadata.version <= version {
             return;
         }
-        // A proposal names an older version, so the controller has either accepted it or never will.
+        // Drop any pending ISR proposal. It names an older version, so the controller has either accepted it or never
+        // will.
         ctx.persist(|disk| (disk.metadata, disk.proposed) = (metadata.clone(), None));
         if metadata.epoch != epoch {
             *self = Broker::begin_epoch(kafka, self.leader.take(), ctx);

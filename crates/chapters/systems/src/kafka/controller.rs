@@ -6,7 +6,6 @@ use lightcone_sim::sorted::Set;
 
 use super::{Kafka, Metadata, Msg, SESSION, Timer};
 
-/// The controller's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Controller {
     alive: Set<NodeId>,
@@ -26,7 +25,8 @@ impl Controller {
                 let me = ctx.me();
                 ctx.note(|| format!("{me} learns that {from} has lost its disk."));
                 fence(from, &mut next);
-                // Another epoch voids the fetches and proposals that vouch for the lost records.
+                // Start a new epoch to invalidate in-flight fetches and ISR proposals that assume the broker still has
+                // its records.
                 next.epoch += 1;
                 self.decide(kafka, next, ctx);
                 return ctx.send(from, Msg::Registered(ctx.stable().metadata.clone(), booted));
@@ -76,7 +76,7 @@ impl Controller {
     }
 }
 
-/// Takes the leadership and the place in the ISR from a broker.
+/// Removes a broker from the ISR, and deposes it if it leads.
 fn fence(broker: NodeId, next: &mut Metadata) {
     // The last in-sync replica stays in the set: no other is known to have all committed records.
     if next.isr.len() > 1 {

@@ -6,7 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Acks, Kafka, Metadata, Params, Stable, Variant};
 
-/// The controller's leader has each producer's last acknowledged record, at its offset.
+/// The leader named by the controller has each producer's last acknowledged record at the acknowledged offset.
 const NOTHING_LOST: &str = "no acknowledged message is lost";
 /// The leader and each in-sync follower have the same records below both of their high watermarks.
 const REPLICAS_AGREE: &str = "in-sync replicas agree";
@@ -23,7 +23,8 @@ fn committed_by_both(metadata: &Metadata, leader: (NodeId, &Stable), follower: (
     if is_in_sync { leader.1.watermark.min(follower.1.watermark) } else { 0 }
 }
 
-/// Compares only the records that a step adds to those that must agree: whole logs would make a run take quadratic time.
+/// Describes a mismatch between the committed records of the leader and an in-sync follower. Compares only the range
+/// that this step adds, because comparing whole logs would make a run quadratic.
 fn divergence(before: &World<'_, Kafka>, after: &World<'_, Kafka>) -> Option<String> {
     let controller = after.protocol.controller();
     let (old_metadata, metadata) = (&disk(before, controller)?.metadata, &disk(after, controller)?.metadata);

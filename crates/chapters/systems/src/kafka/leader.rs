@@ -7,25 +7,24 @@ use lightcone_sim::sorted::{Map, Set};
 use super::broker::{end_of_epoch, epoch_before};
 use super::{Acks, Answer, Fetch, Kafka, MAX_LAG, Msg, Op, Record, Timer, Variant};
 
-/// The most records in one answer.
+/// The maximum number of records in a fetch response.
 const BATCH: usize = 64;
 
-/// What the leader knows of a follower.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Follower {
-    /// How many of the leader's records it has.
+    /// The number of records that the follower has replicated.
     offset: usize,
     /// The length of the leader's log at the follower's previous fetch. Reaching that counts as catching up.
     target: usize,
-    /// Its fetch, while that waits for records.
+    /// A fetch that is held until there are new records.
     waiting: Option<Fetch>,
 }
 
-/// A leader's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Leader {
     followers: Map<NodeId, Follower>,
-    /// The log's length when it began to lead. Earlier records may be committed without its knowing.
+    /// The log's length when this broker became leader. Records below it may be committed even if the local watermark
+    /// is lower.
     start: usize,
     /// The calls that wait for the high watermark, by the offsets of their records.
     pending: Map<usize, OpId>,
@@ -51,7 +50,7 @@ fn propose(kafka: &Kafka, follower: NodeId, is_in_sync: bool, ctx: &mut Ctx<'_, 
 }
 
 impl Leader {
-    /// A broker that has also led the previous epoch still owes that epoch's acknowledgements.
+    /// `previous` is this broker's leader state if it also led the last epoch. Its pending acknowledgements carry over.
     pub(super) fn new(kafka: &Kafka, previous: Option<Leader>, ctx: &mut Ctx<'_, Kafka>) -> Leader {
         let me = ctx.me();
         let followers: Map<NodeId, Follower> = kafka
@@ -97,7 +96,8 @@ impl Leader {
     fn request(&mut self, kafka: &Kafka, id: OpId, op: &Op, ctx: &mut Ctx<'_, Kafka>) {
         let disk = ctx.stable();
         let answer = match op {
-            // An acknowledged record above the high watermark would count as lost.
+            // Defer the answer until the high watermark covers every acknowledged record. Otherwise some would count as
+            // lost.
             Op::Count => {
                 let acknowledged = if kafka.params.acks == Acks::All { self.start } else { disk.log.len() };
                 self.counts.insert(id.client, (id, acknowledged));
@@ -154,7 +154,8 @@ impl Leader {
         }
     }
 
-    /// Moves the high watermark to what all in-sync replicas have, and acknowledges the records below it.
+    /// Advances the high watermark to the lowest offset in the current and proposed ISR, and acknowledges the records
+    /// below it.
     fn commit(&mut self, kafka: &Kafka, ctx: &mut Ctx<'_, Kafka>) {
         let disk = ctx.stable();
         let replicas = disk.metadata.isr.iter().chain(disk.proposed.iter().flatten());

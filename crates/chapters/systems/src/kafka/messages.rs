@@ -7,7 +7,6 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::LocalNs;
 
-/// What a producer can be asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     /// `send m1`: appends a record.
@@ -25,12 +24,10 @@ operations! {
     max_bytes: 80 => "it must be at most 80 characters long",
 }
 
-/// One entry of a log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// The epoch of the leader that appended it.
+    /// The epoch of the leader that appended this record.
     pub epoch: u64,
-    /// What it says.
     pub value: EcoString,
 }
 
@@ -55,15 +52,14 @@ impl Metadata {
 /// A follower's request for records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Fetch {
-    /// The epoch of the leader that it follows.
+    /// The leader epoch, as known to the follower.
     pub epoch: u64,
-    /// How many records it has.
+    /// The length of the follower's log.
     pub offset: usize,
-    /// The epoch of its last record; 0: it has none.
+    /// The epoch of the follower's last record, or 0 if its log is empty.
     pub last_epoch: u64,
 }
 
-/// What a broker tells a producer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
     /// The record is at this offset.
@@ -76,41 +72,35 @@ pub enum Answer {
     TooFewReplicas,
 }
 
-/// What nodes send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A producer asks.
     Request(OpId, Op),
-    /// A broker answers.
     Answer(OpId, Answer),
-    /// A follower asks for more. The leader answers when it has some.
+    /// A follower asks for records. The leader holds the request until it has new ones.
     Fetch(Fetch),
-    /// The same at a heartbeat. The leader answers at once, so that the follower learns the high watermark.
+    /// A fetch sent at each heartbeat. The leader answers at once, so that the follower learns the high watermark.
     Poll(Fetch),
-    /// The records after those of a fetch, and the high watermark.
+    /// The answer to a fetch: the request, the next records, and the high watermark.
     Records(Fetch, Vec<Record>, usize),
-    /// The follower's last record is not the leader's.
+    /// The follower's last record is not in the leader's log.
     Diverged {
-        /// The fetch that showed it.
         fetch: Fetch,
-        /// The leader's latest epoch that is not after the follower's last.
+        /// The latest epoch in the leader's log that is at most `fetch.last_epoch`.
         epoch: u64,
-        /// The offset at which that epoch ends in the leader's log.
+        /// The offset at which `epoch` ends in the leader's log.
         end: usize,
     },
     /// A broker is up, and knows the metadata of this version.
     Heartbeat(u64),
-    /// A broker is up with an empty disk. The time of its boot tells this loss of a disk from an earlier one.
+    /// A broker has booted with an empty disk. The boot time distinguishes this disk loss from earlier ones.
     Register(LocalNs),
     /// A leader asks for another ISR, if the metadata still has this version.
     AlterIsr(u64, Set<NodeId>),
-    /// The controller's decision.
     Metadata(Metadata),
-    /// The same for a broker that has reported an empty disk after this boot.
+    /// The answer to `Register`: the current metadata, and the boot time from the request.
     Registered(Metadata, LocalNs),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// A producer gives up.
@@ -119,6 +109,6 @@ pub enum Timer {
     Beat,
     /// This follower has not caught up for too long.
     Lag(NodeId),
-    /// The controller has not heard this broker for too long.
+    /// The controller has not heard from this broker for too long.
     Silent(NodeId),
 }

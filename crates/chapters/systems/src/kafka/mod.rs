@@ -49,11 +49,11 @@ pub use self::messages::{Answer, Fetch, Metadata, Msg, Op, Record, Timer};
 pub use self::producer::Producer;
 use crate::tally::Ledger;
 
-/// How often a broker reports to the controller, and repeats its fetch.
+/// The interval at which a broker sends a heartbeat to the controller and retries its fetch.
 const BEAT: Ns = Ns::ms(100);
-/// After how long the controller takes a silent broker to be down.
+/// The timeout after which the controller considers a silent broker down.
 const SESSION: Ns = Ns::ms(500);
-/// How long a follower may fail to catch up before it leaves the ISR: Kafka's `replica.lag.time.max.ms`.
+/// The time that a follower may lag before it leaves the ISR: Kafka's `replica.lag.time.max.ms`.
 const MAX_LAG: Ns = Ns::ms(300);
 
 params! {
@@ -69,7 +69,6 @@ params! {
     }
 }
 
-/// Who must have a record before it is acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Acks {
@@ -80,47 +79,38 @@ pub enum Acks {
 }
 
 variants! {
-    /// The protocol, or the protocol with a mistake.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// A broker that begins to follow, or restarts, cuts its log at its own high watermark. It ignores epochs.
         TruncateToWatermark,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Kafka {
     params: Params,
     brokers: u16,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The controller's last decision, as far as this server knows.
     pub metadata: Metadata,
-    /// A broker's log.
     pub log: List<Record>,
-    /// How many records it knows to be committed.
+    /// The high watermark: the number of records that this broker knows to be committed.
     pub watermark: usize,
     /// The ISR that a leader has asked the controller for.
     pub proposed: Option<Set<NodeId>>,
-    /// A producer's writes.
     pub ledger: Ledger,
-    /// Ghost data: a producer's last acknowledged record, and its offset.
+    /// A producer's last acknowledged record, with its offset.
     pub acknowledged: Option<(usize, Record)>,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A broker.
     Broker(Broker),
-    /// The controller.
     Controller(Controller),
-    /// A producer.
     Producer(Producer),
 }
 

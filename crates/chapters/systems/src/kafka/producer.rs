@@ -9,13 +9,12 @@ use lightcone_sim::sorted::Set;
 use super::{Answer, Kafka, Msg, Op, Timer};
 use crate::tally::Tally;
 
-/// A producer's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Producer {
     pub(super) calls: Calls<Op>,
-    /// Whether the current call has followed a hint. It follows only one, because two brokers can name each other.
+    /// Whether the current call has followed a leader hint. Only one is followed, because two brokers can name each
+    /// other.
     is_redirected: bool,
-    /// The result of its last `count`.
     pub(super) tally: Option<Tally>,
 }
 
@@ -58,7 +57,7 @@ impl Producer {
                 });
                 self.finish("ok".to_owned(), ctx);
             }
-            // That leader is deposed. The producer gives up in time, and then asks the next broker.
+            // Ignore a deposed leader's answer. The call times out, and the next call goes to another broker.
             Answer::Log(epoch, _)
                 if ctx.stable().acknowledged.as_ref().is_some_and(|(_, record)| record.epoch > *epoch) => {}
             Answer::Log(_, log) => {
@@ -74,7 +73,7 @@ impl Producer {
                 }
             }
             Answer::TooFewReplicas => {
-                // That broker may have been deposed without knowing it.
+                // Switch brokers: this one may have been deposed without knowing it.
                 self.give_up(kafka, "refused: too few replicas", ctx);
             }
         }

@@ -11,19 +11,17 @@ use lightcone_sim::time::Ns;
 use super::messages::{CREATE, DELETE};
 use super::{Locks, Msg, Op, Timer, Token};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub(super) calls: Calls<Op>,
-    /// Its znode.
+    /// The number of this client's znode.
     pub(super) token: Option<Token>,
-    /// Whether it believes that it holds the lock.
+    /// Whether the client believes that it holds the lock. Its session may have expired.
     pub(super) is_holding: bool,
-    /// The znode that it watches.
     pub(super) watched: Option<Token>,
-    /// Whether its server has been silent since the last tick.
+    /// Whether the server has been silent since the last tick.
     is_unanswered: bool,
-    /// Whether its call began after the last tick, too recently to be repeated.
+    /// Whether the current call began after the last tick, too recently to retry.
     is_fresh: bool,
     is_ticking: bool,
 }
@@ -42,7 +40,7 @@ impl Client {
         }
     }
 
-    /// Whether it has a znode, and waits for that to become the first.
+    /// Whether the client has created its znode and is waiting for the lock.
     pub(super) fn is_waiting(&self) -> bool {
         self.token.is_some() && self.calls.current().is_some_and(|call| call.op == Op::Lock)
     }
@@ -92,7 +90,6 @@ impl Client {
         }
     }
 
-    /// Sends the request that the current call waits for.
     fn request(&self, locks: &Locks, ctx: &mut Ctx<'_, Locks>) {
         let Some(call) = self.calls.current() else { return };
         let (me, serial) = (ctx.me(), ctx.stable().serial);

@@ -28,7 +28,7 @@ pub(super) fn view(state: &State, Stable { storage, .. }: &Stable) -> View {
     }
 }
 
-/// One picture for all roles: who holds the lock, as each node sees it. Those who wait are dashed.
+/// Shows the lock's holder as this node sees it. Waiting clients are dashed.
 pub(super) fn pictures(state: Option<&State>, stable: &Stable) -> Vec<Picture> {
     let standing = |is_holding| if is_holding { Standing::Firm } else { Standing::Tentative };
     let items: Vec<Item> = match state {

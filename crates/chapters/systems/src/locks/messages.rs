@@ -10,7 +10,6 @@ use lightcone_kit::replicated::Request;
 /// A znode's sequence number, from 1. It also names the session, and is the fencing token.
 pub type Token = u64;
 
-/// What a client can be asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     /// `lock`: waits for the lock.
@@ -31,54 +30,47 @@ operations! {
     max_bytes: 80 => "it must be at most 80 characters long",
 }
 
-/// Commands stand in Zab's log as `create=c1`, `delete=7` and `expire=7`. These are their keys.
+/// The keys of the commands in Zab's log: `create=c1`, `delete=7` and `expire=7`.
 pub(super) const CREATE: &str = "create";
 pub(super) const DELETE: &str = "delete";
 pub(super) const EXPIRE: &str = "expire";
 
-/// What nodes send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A message of Zab.
     Zab(zab::Msg),
     /// A client asks for a command: `create` or `delete`.
     Submit(Arc<Request>),
-    /// The request with this serial number is committed, and is about this znode.
+    /// Confirms a command: the request's serial number, and the znode created or deleted.
     Committed(u64, Token),
     /// A client asks whether its znode is the first, and sets a watch if it is not.
     Look(Token),
-    /// This znode's client watches that other znode; `None`: it holds the lock.
+    /// The answer to `Look`: the client's znode, and the znode to watch (`None` if the client holds the lock).
     Ahead(Token, Option<Token>),
-    /// The watch of this znode's client has fired.
+    /// Tells the owner of this znode that its watch has fired.
     Notify(Token),
     /// A client keeps its session alive, and says whether it relies on a watch.
     Ping(Token, bool),
     /// The server is in touch with a leader.
     Pong,
-    /// A server tells the leader of a ping or a look.
+    /// A server asks the leader to renew a session, after a `Ping` or `Look`.
     Touch(Token),
     /// This session has ended.
     Expired(Token),
     /// A client writes to the storage.
     Write {
-        /// The number of the client's call.
         serial: u64,
-        /// Its fencing token.
         token: Token,
-        /// What it writes.
         value: EcoString,
     },
-    /// The storage has accepted the write with this serial number, or refused it.
+    /// The answer to `Write`: its serial number, and whether the storage accepted it.
     Written(u64, bool),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A timer of Zab.
     Zab(zab::Timer),
     /// A client pings, and repeats its request.
     Tick,
-    /// The leader has not heard of this session for too long.
+    /// A session times out at the leader.
     Expire(Token),
 }

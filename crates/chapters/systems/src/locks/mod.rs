@@ -45,9 +45,8 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol with a mistake.
+    /// Selects a deliberate mistake.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// The storage ignores tokens.
         NoFencing,
@@ -56,7 +55,6 @@ variants! {
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Locks {
     params: Params,
@@ -64,25 +62,19 @@ pub struct Locks {
     ensemble: u16,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// A server's part of Zab.
     pub zab: zab::Stable,
     /// The number of a client's latest call.
     pub serial: u64,
-    /// The storage's disk.
     pub storage: Storage,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server of the ensemble.
     Server(Box<Server>),
-    /// The storage. All that it has is on disk.
+    /// The storage server, whose state is all on disk.
     Storage,
-    /// A client.
     Client(Client),
 }
 
@@ -184,7 +176,7 @@ impl Protocol for Locks {
         // Service is not promised: a holder may keep the lock for ever.
         Promises::default()
             .sizes(&[2, 4])
-            // Few faults of a hunt outlast the usual session.
+            // Also hunt with short sessions: few injected faults outlast the default timeout.
             .option(&["session=100ms", "session=200ms"])
     }
 }

@@ -16,23 +16,21 @@ use super::{Locks, Msg, Timer, Token, Variant};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     pub(super) zab: zab::State,
-    /// How much of Zab's log it has applied.
     applied: Index,
     /// The znodes and their clients. The first holds the lock.
     pub(super) znodes: Map<Token, NodeId>,
     /// The number of the last znode that was created.
     last: Token,
-    /// Each client's latest command, and the znode that it was about.
+    /// The serial number and znode of each client's latest command, to deduplicate retries.
     latest: Map<NodeId, (Serial, Token)>,
-    /// This server's clients that wait for a command.
+    /// The clients of this server that are waiting for a command to commit.
     submitters: Set<NodeId>,
-    /// For each waiting znode of this server's clients, the znode that it watches.
+    /// The watches set at this server: waiting znode to watched znode.
     pub(super) watches: Map<Token, Token>,
-    /// Whether it led after its previous step.
     was_leading: bool,
 }
 
-/// Does what Zab did. The storage is no member of the ensemble.
+/// Applies the effects of a Zab step. Drops Zab's messages to nodes outside the ensemble.
 fn carry_out(locks: &Locks, done: Vec<InnerEffect<Zab>>, ctx: &mut Ctx<'_, Locks>) {
     for (effect, written) in done {
         match (effect, written) {
@@ -77,7 +75,7 @@ impl Server {
                 let me = ctx.me();
                 ctx.note(|| format!("{me} has heard nothing of session {token}, and proposes to end it."));
                 renew(locks, token, ctx);
-                // Zab wants serial numbers that grow, and tells open proposals apart by their ids.
+                // Zab needs increasing serial numbers, and a distinct id for each pending proposal.
                 let serial = Serial(ctx.stable().zab.history.last_index().next().0);
                 let id = OpId { client: me, source: OpSource::Workload(token as u32) };
                 let op = Op::Put { key: EXPIRE.into(), value: token.to_string().into() };
@@ -87,7 +85,7 @@ impl Server {
         }
     }
 
-    /// The leader that it is in touch with; it may be itself.
+    /// Returns the established leader that this server is synced with, which may be `me`.
     fn leader(&self, me: NodeId) -> Option<NodeId> {
         let zab::State::Server(server) = &self.zab else { return None };
         match &server.role {
@@ -158,7 +156,8 @@ impl Server {
         if self.was_leading { renew(locks, token, ctx) } else { ctx.send(leader, Msg::Touch(token)) }
     }
 
-    /// A server that has no leader, or has not heard of a znode yet, stays silent. Its client moves on.
+    /// Handles a request. Stays silent if this server has no leader or does not know the znode yet, so that the client
+    /// tries another server.
     fn serve(&mut self, locks: &Locks, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Locks>) {
         let Some(leader) = self.leader(ctx.me()) else { return };
         match *msg {

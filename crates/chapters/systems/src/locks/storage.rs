@@ -7,12 +7,10 @@ use lightcone_sim::sorted::Map;
 
 use super::{Locks, Msg, Token, Variant};
 
-/// The storage's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Storage {
     /// The value, and the token that it was written with.
     pub(super) value: Option<(EcoString, Token)>,
-    /// The highest token that it has seen.
     pub(super) highest: Token,
     /// Each client's latest accepted write, so that a repeated one has no effect.
     serials: Map<NodeId, u64>,

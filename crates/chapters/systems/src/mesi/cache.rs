@@ -6,7 +6,6 @@ use lightcone_sim::sorted::Map;
 
 use super::{Address, Data, Intent, MEMORY, Mesi, Mode, Msg, Op, Params, Variant};
 
-/// A core with its cache.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Core {
     calls: Calls<Op>,
@@ -17,7 +16,7 @@ pub struct Core {
     expected: Option<u32>,
     is_computing: bool,
     has_missed: bool,
-    /// How many compare-and-swaps it has tried, and how many of them failed.
+    /// The number of compare-and-swaps, including failed ones.
     pub(super) attempts: u64,
     pub(super) failed: u64,
     /// The first value that an increment overwrote without having loaded it.
@@ -67,7 +66,7 @@ impl Core {
         }
     }
 
-    /// Runs the current instruction as far as the cache allows. Tells whether it has ended.
+    /// Runs the current instruction as far as the cache allows. Returns true if it completed.
     fn step(&mut self, params: &Params, ctx: &mut Ctx<'_, Mesi>) -> bool {
         self.calls.start_next();
         let Some(&Call { id, op, .. }) = self.calls.current() else { return false };

@@ -7,7 +7,6 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::{Address, Data, Intent, Mesi, Mode, Msg, Params, Variant};
 
-/// The memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Directory {
     pub(super) lines: Map<Address, Line>,
@@ -18,9 +17,9 @@ pub(super) struct Line {
     /// Out of date while a cache holds the line as modified.
     pub data: Data,
     pub holders: Set<NodeId>,
-    /// Whether its one holder may write it.
+    /// Whether one cache holds the line as modified or exclusive.
     is_owned: bool,
-    /// The first is being served.
+    /// Pending requests, oldest first. The first is being served.
     pub requests: List<(NodeId, Intent)>,
     /// The caches whose answers the first request waits for.
     snooped: Set<NodeId>,
@@ -58,7 +57,7 @@ impl Directory {
 }
 
 impl Line {
-    /// Begins the first request. A writer disturbs all other holders, and a reader only an owner.
+    /// Starts serving the first request. A write snoops all other holders; a read snoops only an exclusive owner.
     fn serve(&mut self, params: &Params, address: Address, ctx: &mut Ctx<'_, Mesi>) {
         let Some(&(core, intent)) = self.requests.get(0) else { return };
         let must_snoop = intent == Intent::Own || self.is_owned;

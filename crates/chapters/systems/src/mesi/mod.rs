@@ -1,11 +1,12 @@
-//! Cache coherence as messages: MESI (Papamarcos and Patel, *A Low-Overhead Coherence Solution for Multiprocessors with Private
-//! Cache Memories*, 1984), and counters that cores increment with compare-and-swap.
+//! Cache coherence as messages: MESI (Papamarcos and Patel, *A Low-Overhead Coherence Solution for Multiprocessors with
+//! Private Cache Memories*, 1984), and counters that cores increment with compare-and-swap.
 //!
-//! The server is the memory with its directory, and each client is a core with a cache. A cache holds a line as *modified*,
-//! *exclusive* or *shared*; a line that it lacks is *invalid*. A load needs a valid line, and a store needs the only copy.
+//! The server is the memory with its directory, and each client is a core with a cache. A cache holds a line as
+//! *modified*, *exclusive* or *shared*; a line that it lacks is *invalid*. A load needs a valid line, and a store needs
+//! the only copy.
 //!
-//! The paper's caches all listen to one bus. Here the directory asks only those that hold the line, and serves one request a line
-//! at a time. Data always travels through it. Caches never evict a line.
+//! The paper's caches all listen to one bus. Here the directory asks only those that hold the line, and serves one
+//! request per line at a time. Data always travels through it. Caches never evict a line.
 
 use std::fmt;
 use std::str::FromStr;
@@ -32,10 +33,9 @@ mod directory;
 mod invariants;
 
 const MEMORY: NodeId = NodeId::server(0);
-/// 64 bytes hold so many variables of 8 bytes.
+/// A 64-byte cache line holds eight 8-byte variables.
 const WORDS_A_LINE: u16 = 8;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Mesi {
     params: Params,
@@ -54,9 +54,8 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// All rules hold.
         Correct,
         /// An increment stores its result without comparing.
         PlainStore,
@@ -92,14 +91,11 @@ impl Address {
 /// The variables of a line that have been written. The others are 0.
 pub type Data = Map<Address, u32>;
 
-/// An instruction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Reads a variable.
     Load(Address),
-    /// Writes it.
     Store(Address, u32),
-    /// Loads it, computes, and writes one more with compare-and-swap, until that succeeds.
+    /// Adds 1 in a compare-and-swap loop.
     Increment(Address),
 }
 
@@ -138,7 +134,7 @@ pub enum Mode {
     Modified,
     /// The only copy, and equal to memory.
     Exclusive,
-    /// Other caches may have it, too.
+    /// Read-only. Other caches may hold copies.
     Shared,
 }
 
@@ -152,12 +148,10 @@ impl Mode {
     }
 }
 
-/// What a core wants a line for.
+/// The access that a core needs to a line: `Read` for a load, `Own` for a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Intent {
-    /// To load from it.
     Read,
-    /// To store into it.
     Own,
 }
 
@@ -170,18 +164,14 @@ pub enum Msg {
     Snoop(Address, Intent),
     /// The answer to a snoop, with the data if the line was modified.
     Released(Address, Option<Data>),
-    /// The answer to a request.
     Grant(Address, Mode, Data),
-    /// The grant has arrived, so no later snoop can overtake it.
+    /// Acknowledges a grant. The directory waits for this, so that no later snoop can overtake the grant.
     Done(Address),
 }
 
-/// A node's state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The memory.
     Directory(Directory),
-    /// A core.
     Core(Core),
 }
 
@@ -341,7 +331,7 @@ impl Protocol for Mesi {
     }
 
     fn promises(&self) -> Promises {
-        // The wires of a chip deliver no message twice.
+        // A chip's interconnect never duplicates messages.
         Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
             .sizes(&[1])
             .option(&["padding=true"])

@@ -13,15 +13,14 @@ use super::{Ack, CAPACITY, Id, Message, Msg, Queue, Routing, Timer};
 pub struct Backlog {
     /// Unacknowledged messages, oldest first.
     pub(super) messages: Vec<Message>,
-    /// The last number that it has accepted of each stream.
+    /// The last accepted sequence number of each stream.
     pub(super) accepted: TreeMap<Stream, u64>,
     /// Whether no consumer reads this queue.
     pub(super) is_detached: bool,
-    /// The operator's calls that it has obeyed, so that a late copy undoes nothing.
+    /// The attach and detach calls already applied, so that a late duplicate has no effect.
     obeyed: Set<OpId>,
 }
 
-/// A queue's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Broker {
     /// The message that each consumer has yet to acknowledge.

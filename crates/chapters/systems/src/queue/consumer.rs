@@ -9,14 +9,13 @@ use lightcone_sim::time::Ns;
 
 use super::{Ack, CAPACITY, Dedupe, Id, Message, Msg, Queue, Timer};
 
-/// A consumer's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Consumer {
     /// Messages with the queues that they came from. The consumer works on the first.
     pub(super) inbox: Vec<(NodeId, Message)>,
-    /// Whether it has finished that work, and waits for the database.
+    /// Whether the first message is processed and the consumer is waiting for the database.
     is_applying: bool,
-    /// With `dedupe=in-memory`: the messages that it has applied.
+    /// The ids of applied messages. Used only with `dedupe=in-memory`.
     applied: TreeSet<Id>,
 }
 

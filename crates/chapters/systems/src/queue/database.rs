@@ -18,11 +18,12 @@ pub struct Database {
     pub(super) held: TreeMap<Id, Message>,
     /// For each stream, the number up to which all messages are applied.
     complete: TreeMap<Stream, u64>,
-    /// Ghost data for the invariants: all applied messages.
+    /// All applied messages, by id.
     pub(super) applied: TreeMap<Id, Message>,
-    /// Ghost data: how many effects were repetitions, and the last such message.
+    /// For the invariants: the number of duplicate effects, and the last duplicated message.
     pub(super) duplicates: (u64, Option<Message>),
-    /// Ghost data: how many messages were overtaken, and the last of them with one that overtook it.
+    /// For the invariants: the number of messages applied out of order, and the last such case as (overtaken,
+    /// overtaker).
     pub(super) overtaken: (u64, Option<(Message, Message)>),
 }
 
@@ -50,7 +51,7 @@ impl Database {
         }
     }
 
-    /// One transaction.
+    /// Applies, skips or holds a message, atomically.
     fn transact(&mut self, params: &Params, message: &Message) -> DeliveryResult {
         let Id { stream, number } = &message.id;
         if self.ids.contains(&message.id) || params.resequence && *number < self.next(stream).number {

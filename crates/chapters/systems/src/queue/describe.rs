@@ -9,7 +9,6 @@ use super::messages::DeliveryResult;
 use super::{Database, Message, Msg, Stable, State};
 use crate::captions::caption;
 
-/// How many effects are shown.
 const SHOWN: usize = 8;
 
 fn last_effects(database: &Database) -> impl Iterator<Item = &Message> {

@@ -7,7 +7,8 @@ use lightcone_sim::time::Ns;
 
 use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 
-/// Some server keeps each accepted message until the database has it. Not watched with `ack=never`, where none does.
+/// Some server keeps each accepted message until the database has it. Not checked with `ack=never`, where the queue
+/// forgets a message on sending it.
 const NOTHING_LOST: &str = "no message is lost";
 /// No message has its effect twice.
 pub(super) const ONCE: &str = "once in effect";

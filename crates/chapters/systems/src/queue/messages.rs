@@ -7,12 +7,11 @@ use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::time::Ns;
 
-/// What a producer can be asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// `send x 1`, or `send x 1 200ms` for a message that takes so long to work on.
+    /// `send x 1`, or `send x 1 200ms` to set the message's processing time.
     Send(EcoString, EcoString, Option<Ns>),
-    /// `switch B`: this producer sends to that queue from here on.
+    /// `switch B`: sends this producer's later messages to queue B.
     Switch(NodeId),
     /// `attach B` (true) or `detach A` (false): consumers begin or cease to read that queue.
     Attach(NodeId, bool),
@@ -71,14 +70,11 @@ pub struct Id {
     pub number: u64,
 }
 
-/// A message in the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Message {
-    /// Its identity.
     pub id: Id,
-    /// The value for its key.
     pub value: EcoString,
-    /// How long it takes to work on; `None`: as usual.
+    /// The processing time. `None` means `Params::work`.
     pub work: Option<Ns>,
 }
 
@@ -88,44 +84,38 @@ impl fmt::Display for Message {
     }
 }
 
-/// What nodes send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A producer hands a message to a queue.
     Publish(Message),
-    /// The queue has it on disk.
+    /// The queue confirms that a published message is on disk.
     Queued(Id),
     /// An operator attaches the consumers to a queue, or detaches them.
     Attach(OpId, bool),
-    /// The queue confirms that.
     Attached(OpId),
     /// A queue hands a message to a consumer.
     Deliver(Message),
-    /// The consumer lets the queue forget it.
+    /// The consumer acknowledges a message, so that the queue can delete it.
     Ack(Message),
-    /// A consumer asks the database for the message's effect.
+    /// A consumer asks the database to apply a message.
     Apply(Message),
-    /// The database has dealt with it.
+    /// The database's answer to `Apply`.
     Applied(Id, DeliveryResult),
     /// A consumer stores the id of an applied message.
     Mark(Message),
 }
 
-/// What the database did with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DeliveryResult {
-    /// It had its effect.
     Applied,
-    /// Its id was known.
+    /// The message is a duplicate.
     Skipped,
-    /// It waits on disk for its predecessor.
+    /// The message waits on disk for its predecessor.
     Held,
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A producer repeats its request.
     Resend,
     /// This consumer has not acknowledged in time.
     Redeliver(NodeId),

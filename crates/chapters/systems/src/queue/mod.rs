@@ -48,7 +48,7 @@ use crate::captions::role;
 #[doc(hidden)]
 pub use crate::compat::queue::*;
 
-/// How many messages a queue or a consumer holds. A full one ignores more, and their senders try again.
+/// The capacity of a queue or a consumer's inbox. Further messages are dropped, and left to the sender to retry.
 const CAPACITY: usize = 64;
 
 params! {
@@ -69,7 +69,7 @@ params! {
     }
 }
 
-/// When consumers acknowledge.
+/// The point at which a consumer acknowledges a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ack {
@@ -81,13 +81,12 @@ pub enum Ack {
     Never,
 }
 
-/// Where the ids of applied messages are kept.
+/// The place where the ids of applied messages are stored, to detect duplicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Dedupe {
     /// In the database, in the transaction of the effect.
     WithEffect,
-    /// Nowhere.
     None,
     /// In the consumer's memory.
     InMemory,
@@ -95,44 +94,36 @@ pub enum Dedupe {
     AfterEffect,
 }
 
-/// Which consumer gets a message.
+/// The rule that picks a message's consumer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Routing {
-    /// The one that owns its key's partition, once all earlier messages of that partition are acknowledged.
+    /// The owner of the key's partition, once all earlier messages of that partition are acknowledged.
     ByKey,
-    /// The next free one.
+    /// The next free consumer.
     Any,
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Queue {
     params: Params,
     consumers: u16,
 }
 
-/// What survives a crash. Each role uses its own part, and consumers have none.
+/// The state that survives a crash. Each role uses one field; consumers use none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// A producer's part.
     pub outbox: Outbox,
-    /// A queue's part.
     pub backlog: Backlog,
-    /// The database's part.
     pub database: Database,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A producer.
     Producer(Producer),
-    /// A queue.
     Broker(Broker),
-    /// A consumer.
     Consumer(Consumer),
-    /// The database. All that it has is on disk.
+    /// The database keeps all of its state on disk.
     Database,
 }
 
@@ -141,7 +132,8 @@ impl Queue {
         NodeId::server(self.params.queues + number % self.consumers)
     }
 
-    /// The consumer that owns a key's partition. The sum of the key's bytes stands for a hash, so that a reader can predict it.
+    /// Returns the consumer that owns a key's partition. The hash is the sum of the key's bytes, so that users can
+    /// predict it.
     fn owner(&self, key: &str) -> NodeId {
         self.consumer(key.bytes().map(u16::from).sum())
     }

@@ -13,7 +13,7 @@ use super::{Id, Message, Msg, Op, Queue, Timer};
 /// A producer's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Outbox {
-    /// The number of the queue that it sends to.
+    /// The index of the queue to send to.
     pub(super) queue: u16,
     /// Each key's last sequence number.
     numbers: TreeMap<EcoString, u64>,
@@ -31,7 +31,6 @@ impl Outbox {
     }
 }
 
-/// A producer's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Producer {
     calls: Calls<Op>,

@@ -16,10 +16,11 @@ use super::{Op, Params, State, Tso};
 pub const SEQUENTIAL: &str = "sequential consistency";
 /// The outcome that the parameter `outcome` names does not occur.
 pub const OUTCOME: &str = "outcome never occurs";
-/// The invariants try all interleavings, so they judge a run only up to so many accesses.
+/// The invariants try all interleavings, so they skip runs with more accesses than this.
 pub(super) const ACCESSES_MAX: usize = 10;
 
-/// The programs, in the order of the setting `test`. Their names are those of the herd tools.
+/// The litmus programs, indexed by the setting `test`. That setting's description lists their names from the herd
+/// tools.
 pub const TESTS: [&str; 12] = [
     "Wx1 Ry|Wy1 Rx",
     "Wx1 F Ry|Wy1 Rx",
@@ -49,7 +50,7 @@ impl fmt::Display for Access {
     }
 }
 
-/// The instructions of each thread of one of [`TESTS`].
+/// Parses a program from `TESTS` into each thread's instructions.
 pub(super) fn threads(program: &str) -> Vec<Vec<Op>> {
     let instruction = |word: &str| match *word.as_bytes() {
         [b'W', address, digit] => Op::Store(address.into(), u32::from(digit - b'0')),
@@ -63,7 +64,8 @@ pub(super) fn contents(memory: &Map<char, u32>) -> String {
     memory.iter().map(|(address, value)| format!("{address}={value}")).join_or(" ", "all 0")
 }
 
-/// Every outcome that one could write down: a load gives 0 or any store to its address, and memory ends with any store.
+/// Lists all candidate outcomes: each load returns 0 or any value stored at its address, and each address ends with any
+/// stored value.
 fn conceivable(threads: &[Vec<Op>]) -> Vec<String> {
     let stores = |address: char| {
         threads.iter().flatten().filter_map(move |op| match *op {

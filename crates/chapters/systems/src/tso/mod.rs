@@ -33,10 +33,9 @@ use lightcone_sim::time::Ns;
 pub mod litmus;
 
 const MEMORY: NodeId = NodeId::server(0);
-/// A store waits while the buffer has so many entries.
+/// A store stalls while the buffer holds more than this many entries.
 const BUFFER_MAX: usize = 32;
 
-/// The protocol.
 #[derive(Debug)]
 pub struct Tso {
     params: Params,
@@ -56,9 +55,7 @@ params! {
 /// An instruction. An address is a letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Writes a value.
     Store(char, u32),
-    /// Reads a value.
     Load(char),
     /// `MFENCE`.
     Fence,
@@ -92,22 +89,19 @@ impl FromStr for Op {
 /// Messages between a core and the memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A core's store with this number, from 1, leaves its buffer.
+    /// Drains a store to memory: (the core's sequence number from 1, address, value).
     Write(u64, char, u32),
-    /// Memory has taken so many of the core's stores.
+    /// Acknowledges a write with the number of this core's stores that memory has applied.
     Written(u64),
     /// A load that the buffer cannot answer.
     Read(OpId, char),
-    /// The value at an address, and how many of the core's stores memory had taken then.
+    /// The answer to `Read`. The last field is the number of this core's stores that memory had applied.
     Value(OpId, char, u32, u64),
 }
 
-/// A node's state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The memory.
     Memory(Memory),
-    /// A core.
     Core(Core),
 }
 
@@ -115,21 +109,20 @@ pub enum State {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Memory {
     values: Map<char, u32>,
-    /// How many stores of each core it has taken.
+    /// The number of stores applied, per core.
     taken: Map<NodeId, u64>,
 }
 
-/// A core with its store buffer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Core {
     calls: Calls<Op>,
     /// Oldest first.
     buffer: List<(char, u32)>,
-    /// How many stores have left the buffer.
+    /// The number of stores that have left the buffer.
     drained: u64,
     /// Whether the oldest store is on its way to memory.
     is_writing: bool,
-    /// Its first accesses, for the invariants.
+    /// The core's first few accesses, for the invariants.
     history: Vec<litmus::Access>,
 }
 
@@ -170,7 +163,7 @@ impl Core {
         while self.step(params, ctx) {}
     }
 
-    /// Starts the next instruction, or goes on with one that waits. Tells whether an instruction has ended.
+    /// Starts the next instruction or resumes a stalled one. Returns true if an instruction completed.
     fn step(&mut self, params: &Params, ctx: &mut Ctx<'_, Tso>) -> bool {
         let me = ctx.me();
         let is_new = self.calls.start_next().is_some();

@@ -7,7 +7,6 @@ use lightcone_sim::protocol::{MsgView, View};
 use super::{Msg, Op, Pane, Stable, State, Timing, Window};
 use crate::captions::caption;
 
-/// How many of the last windows are shown.
 const SHOWN: usize = 8;
 
 /// The worker's sums, or the sink's.

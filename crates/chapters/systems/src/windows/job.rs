@@ -1,39 +1,36 @@
-//! The Dataflow model itself: assigns events to windows, merges sessions, and makes panes. It knows no nodes.
+//! The Dataflow model, without any networking: assigns events to windows, merges sessions, and emits panes.
 
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Op, Pane, Params, Time, Timing, Window};
 
-/// What the worker knows of one window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Sum {
     pub(super) all: u64,
     /// The part that no pane has reported.
     pub(super) unreported: u64,
-    /// The offset of the event whose timer brings the next early pane.
+    /// The log offset of the event that started this window's early-pane timer, if one is running.
     pub(super) trigger: Option<usize>,
 }
 
 /// The worker's state. A checkpoint is a copy of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Job {
-    /// How many entries of the log it has read.
+    /// The number of log entries read.
     pub(super) offset: usize,
     pub(super) watermark: Time,
     pub(super) windows: Map<Window, Sum>,
-    /// How many panes it has made.
     pub(super) panes: u64,
     /// The panes that the sink has not confirmed.
     pub(super) outbox: Vec<Pane>,
     /// The sum of the events that came too late.
     pub(super) dropped: u64,
-    /// The sum of the windows that it has forgotten.
+    /// The total of all expired windows.
     pub(super) closed: u64,
 }
 
 impl Job {
-    /// Reads the log's next entry.
     pub(super) fn read(&mut self, params: &Params, entry: Op) {
         match entry {
             Op::Event(value, time) => self.add(params, u64::from(value), time),
@@ -82,7 +79,7 @@ impl Job {
         });
     }
 
-    /// The window that waits for the timer of the event at this offset.
+    /// Returns the window whose early-pane timer was started by the event at `offset`.
     pub(super) fn triggered_by(&self, offset: usize) -> Option<Window> {
         self.windows.iter().find(|(_, sum)| sum.trigger == Some(offset)).map(|(window, _)| *window)
     }
@@ -96,7 +93,7 @@ impl Job {
         self.outbox.push(Pane { number: self.panes, window, sum, timing });
     }
 
-    /// The sum of all events that it has counted.
+    /// Returns the sum of all events read, including dropped ones.
     pub(super) fn total(&self) -> u64 {
         self.dropped + self.closed + self.windows.values().map(|sum| sum.all).sum::<u64>()
     }

@@ -28,12 +28,10 @@ impl fmt::Display for Time {
     }
 }
 
-/// A span of event time, without its end.
+/// A half-open interval of event time: `start..end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Window {
-    /// Its first second.
     pub start: Time,
-    /// The first second after it.
     pub end: Time,
 }
 
@@ -47,7 +45,6 @@ impl fmt::Display for Window {
     }
 }
 
-/// What a client appends to the source's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     /// `event 5 0:26`: a value, and when it happened.
@@ -79,54 +76,43 @@ impl fmt::Display for Op {
     }
 }
 
-/// When a pane was made, as seen from the watermark.
+/// Whether a pane was emitted before, when or after the watermark reached the window's end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timing {
-    /// Before the watermark reached the window's end.
     Early,
-    /// When it did.
     OnTime,
-    /// Afterwards.
     Late,
 }
 
 /// One result of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Pane {
-    /// Its place among all panes, from 1.
+    /// The sequence number among all panes, from 1.
     pub number: u64,
-    /// The window.
     pub window: Window,
-    /// The window's sum, or with `discarding` what is new in it.
+    /// The window's sum, or with `discarding` the change since its last pane.
     pub sum: u64,
-    /// When it was made.
     pub timing: Timing,
 }
 
-/// What nodes send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client appends to the log.
     Append(OpId, Op),
-    /// The source has it on disk.
     Appended(OpId),
     /// The worker asks for the log from this offset on.
     Fetch(usize),
     /// The log's entry at this offset.
     Entry(usize, Op),
-    /// A result for the sink.
     Pane(Pane),
-    /// The sink has so many panes.
+    /// A cumulative acknowledgement: the number of panes that the sink has applied.
     Stored(u64),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client repeats its request.
     Resend,
     /// The worker takes a checkpoint, and repeats its requests.
     Checkpoint,
-    /// The early pane that the event at this offset has asked for is due.
+    /// An early pane is due. Holds the log offset of the event that started the timer.
     Early(usize),
 }

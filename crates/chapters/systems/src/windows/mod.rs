@@ -60,50 +60,45 @@ params! {
 }
 
 variants! {
-    /// What the worker saves.
+    /// Selects a deliberate bug in the worker's checkpoints.
     pub enum Variant {
-        /// Its sums and its offset, together.
+        /// Saves the sums and the offset together.
         Correct,
-        /// Its sums after every event, and its offset every second.
+        /// Saves the sums after every event, but the offset only every second.
         NoCheckpoint,
-        /// Its offset, but not its sums.
+        /// Saves the offset, but not the sums.
         OffsetOnly,
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Windows {
     params: Params,
 }
 
-/// What survives a crash. Each role uses its own part.
+/// The state that survives a crash. Each role uses its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The source's log.
     pub log: List<Op>,
     /// The calls that the source has appended.
     pub appended: TreeSet<OpId>,
-    /// Ghost data: the sum of all events in the log.
+    /// The sum of all events in the log, for the invariant.
     pub total: u64,
     /// The worker's checkpoint.
     pub checkpoint: Job,
     /// The sink's sums.
     pub results: Map<Window, u64>,
-    /// How many panes the sink has taken.
+    /// The number of panes that the sink has applied.
     pub panes: u64,
 }
 
 /// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The source.
     Source,
-    /// The worker.
     Worker(Job, Inbox<Op>),
-    /// The sink.
     Sink(Inbox<Pane>),
-    /// A client.
     Client(Calls<Op>),
 }
 

@@ -10,12 +10,12 @@ use super::{Job, Msg, Op, Pane, Params, SINK, SOURCE, Timer, Timing, Variant, WO
 
 /// The time between checkpoints.
 const INTERVAL: Ns = Ns::s(1);
-/// The most entries or panes that are sent again at once.
+/// The maximum number of entries or panes to resend at once.
 const BATCH: usize = 32;
-/// How far ahead of its turn a message may be, and still be kept.
+/// The size of the reorder buffer's window. Messages further ahead are dropped.
 const MAX_AHEAD: u64 = 1_024;
 
-/// Numbered messages that wait for their turn. Without it, a receiver that has fallen behind would never catch up.
+/// A reorder buffer for numbered messages. Without it, a receiver that has fallen behind would never catch up.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Inbox<T>(Map<u64, T>);
 
@@ -80,7 +80,6 @@ pub(super) fn source(event: Event<'_, Windows>, ctx: &mut Ctx<'_, Windows>) {
     }
 }
 
-/// The worker starts from its checkpoint.
 pub(super) fn restore(params: &Params, ctx: &mut Ctx<'_, Windows>) -> Job {
     let job = ctx.stable().checkpoint.clone();
     for offset in job.windows.values().filter_map(|sum| sum.trigger) {

@@ -1,4 +1,4 @@
-//! A look-aside cache, in stories.
+//! Tests of the look-aside cache.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -11,7 +11,7 @@ use lightcone_systems::cache::Cache;
 use crate::calls::*;
 use crate::late::{each_late, late};
 
-/// Random readers, and a database that needs so many milliseconds for each query.
+/// A scenario with Poisson readers, and a database that takes `query` ms per query.
 fn readers(rate: u32, op: &str, query: u64, leases: bool) -> Scenario {
     let mut scenario = with(with(Cache::scenario(None), "query", Ns::ms(query).0), "leases", leases);
     scenario.network.latency = Latency::Constant(Ns::us(10));
@@ -47,7 +47,7 @@ fn a_lease_whose_holder_crashes_expires() {
     assert_eq!(story.answers()[1].as_deref(), Some("nil"));
 }
 
-/// A refill of duration d under Poisson readers takes 1 + rate × d queries, and one with a lease.
+/// With Poisson readers, a refill of duration d causes 1 + rate × d queries without leases, and 1 with them.
 #[test]
 fn a_stampede_is_as_large_as_the_readers_during_one_refill() {
     let mean = |leases| {

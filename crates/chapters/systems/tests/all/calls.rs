@@ -1,4 +1,4 @@
-//! Scenarios that are written in milliseconds, for protocols whose clients choose their servers.
+//! Helpers that build scripted scenarios. Times are in milliseconds, and clients choose their own servers.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -15,7 +15,7 @@ pub fn scripted<P: Protocol>(script: impl IntoIterator<Item = Entry>) -> Scenari
     scenario
 }
 
-/// A call of client c1, c2, ….
+/// Schedules a call. `client` counts from 1.
 pub fn call(ms: u64, client: u16, op: &str) -> Entry {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client - 1), op: op.to_owned(), node: None })
 }
@@ -28,7 +28,6 @@ pub fn recover(ms: u64, node: NodeId) -> Entry {
     (Ns::ms(ms), Action::Recover { node })
 }
 
-/// A field of a node at the end of the run.
 pub fn last(story: &Story, node: NodeId, name: &str) -> String {
     story.field(node, story.session().trace().reached(), name).concat()
 }
@@ -47,7 +46,6 @@ pub fn cut_one_way(ms: u64, from: NodeId, to: NodeId, until_ms: u64) -> Entry {
     (Ns::ms(ms), Action::Cut { from, to, until: Some(Ns::ms(until_ms)) })
 }
 
-/// The node crashes, and loses its disk.
 pub fn wipe(ms: u64, node: NodeId) -> Entry {
     (Ns::ms(ms), Action::Amnesia { node })
 }

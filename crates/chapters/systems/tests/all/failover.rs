@@ -1,4 +1,4 @@
-//! What a failover loses, and what waiting for replicas saves.
+//! Tests of the writes that a failover loses, with and without waiting for replicas.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
@@ -31,7 +31,8 @@ fn tally(scenario: Scenario) -> String {
     play::<Failover>(scenario).field(C1, Ns::s(8), "last tally").concat()
 }
 
-/// Jepsen lost 1,126 of 1,998 writes. The share depends on the length of the cut; the law does not.
+/// Jepsen lost 1,126 of 1,998 writes. That share depends on the partition's length, so this test checks which writes
+/// are lost.
 #[test]
 fn all_is_lost_that_the_old_primary_acknowledged_between_the_cut_and_its_demotion() {
     for until_ms in [2_500, 3_500] {
@@ -93,7 +94,7 @@ fn a_replica_that_was_cut_off_does_not_depose_the_primary() {
 #[test]
 fn a_late_duplicate_of_a_write_does_not_undo_a_later_write_after_a_failover() {
     let message = "c1#1".parse().unwrap();
-    // A has taken the first copy, or B has forwarded it. Then B takes over.
+    // The original request is either accepted by A or forwarded by B. Then B takes over.
     for server in [A, B] {
         let script = [
             call(130, "put x 1", server),

@@ -1,4 +1,4 @@
-//! Kafka's replication, in stories.
+//! Tests of Kafka's replication.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -15,7 +15,7 @@ use crate::late::{each_late, late};
 const D: NodeId = NodeId::server(3);
 const C1: NodeId = NodeId::client(0);
 
-/// What c1 counts at B in the end.
+/// Returns the result of a final `count` that c1 sends to B.
 fn tally(scenario: Scenario) -> String {
     let story = play::<Kafka>(with_script(scenario, [op(3_500, C1, "count", B)]));
     answers(&story).pop().unwrap()
@@ -62,7 +62,7 @@ fn a_broker_that_returns_at_once_with_an_empty_disk_leaves_the_in_sync_set() {
     }
 }
 
-/// Otherwise the followers would take its records for those that it has lost.
+/// Without a new epoch, followers would mistake the leader's new records for the ones that it lost.
 #[test]
 fn the_last_replica_begins_another_epoch_after_it_loses_its_disk() {
     let alone = [cut(200, [&[A], &[B, C]], 2_000), wipe(1_000, A), recover(1_010, A)];
@@ -108,7 +108,7 @@ fn a_deposed_leader_acknowledges_only_with_acks_1() {
     assert_eq!(last(&story, D, "in sync"), "A B C");
 }
 
-/// The counts of that test: 1,000 writes, 987 acknowledged, 468 survivors, 520 lost, 1 unacknowledged but found.
+/// The counts of Jepsen's Kafka test of 2013.
 #[test]
 fn a_tally_counts_as_jepsen_does() {
     let kinds = [((true, true), 467), ((true, false), 520), ((false, true), 1), ((false, false), 12)];
@@ -117,14 +117,13 @@ fn a_tally_counts_as_jepsen_does() {
     assert_eq!(tally.unacknowledged_found(), 1);
 }
 
-/// A broker's log in the end.
 fn log(story: &Story, broker: NodeId) -> String {
     let end = Key::end_of(story.session().trace().reached());
     let view = story.session().node(broker, end).unwrap().view.unwrap();
     view.log.iter().map(|item| item.text.as_str()).collect::<Vec<_>>().join(" ")
 }
 
-/// KIP-903. B has caught up and then loses its disk, while a message that vouches for it is under way.
+/// KIP-903. B catches up and then loses its disk, while a message that shows it as in sync is still in flight.
 #[test]
 fn no_old_message_gets_a_broker_with_an_empty_disk_elected() {
     let rejoining = scripted::<Kafka>([call(30, 1, "send m1"), cut(200, [&[A], &[B]], 1_050)]);

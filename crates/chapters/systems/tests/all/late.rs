@@ -11,7 +11,8 @@ fn delay(scenario: Scenario, message: MsgId, sent: Ns, arrival: Ns) -> Scenario 
     with_script(scenario, [(sent + Ns(1), Action::Hold { message }), (arrival, Action::Deliver { message })])
 }
 
-/// The first message of a kind that takes this link from `ms` on arrives at `arrival_ms`, with those of the same step.
+/// Delays the first `kind` message on this link that is sent at or after `ms`, until `arrival_ms`. Matching messages
+/// sent at the same instant are delayed too.
 pub fn late<P: Registered>(
     scenario: Scenario,
     ms: u64,
@@ -32,7 +33,8 @@ pub fn late<P: Registered>(
         .fold(scenario, |scenario, (id, record)| delay(scenario, id, record.sent.0, Ns::ms(arrival_ms)))
 }
 
-/// One run for each message that is not routine, in which it takes `ms`; and one in which all messages arrive twice.
+/// Returns one run per non-routine message, in which that message takes `ms` to arrive, plus one run in which every
+/// message is duplicated.
 pub fn each_late<P: Registered>(scenario: Scenario, ms: u64) -> Vec<(String, Story)> {
     let story = play::<P>(scenario.clone());
     let session = story.session();

@@ -1,4 +1,4 @@
-//! Sessions, locks, watches and fencing tokens, in stories.
+//! Tests of sessions, locks, watches and fencing tokens.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -32,7 +32,7 @@ fn a_token_stops_a_holder_that_was_paused() {
     }
 }
 
-/// The storage knows only tokens that it has seen.
+/// The storage can fence an old token only after it has seen a newer one.
 #[test]
 fn an_old_holder_can_write_until_its_successor_has_written() {
     let script = [

@@ -1,4 +1,4 @@
-//! Stories of this chapter's protocols.
+//! Scripted tests of this chapter's protocols.
 
 #![allow(clippy::unwrap_used)]
 

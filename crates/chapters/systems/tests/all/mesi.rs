@@ -1,4 +1,4 @@
-//! Coherent caches: what they cost, and what they keep.
+//! Tests of the cost and the guarantees of cache coherence.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -9,7 +9,7 @@ use lightcone_story::script::{Script, answers};
 use lightcone_story::*;
 use lightcone_systems::mesi::Mesi;
 
-/// The cores take turns with these instructions, so many times each.
+/// The cores take turns running `ops`, for `rounds` rounds.
 fn in_turn(cores: u16, ops: &[&str], rounds: u64) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(100), ..quiet::<Mesi>() };
     scenario.workload.clients = cores;
@@ -23,7 +23,8 @@ fn in_turn(cores: u16, ops: &[&str], rounds: u64) -> Scenario {
     scenario
 }
 
-/// The counts follow from the state machine of Papamarcos and Patel (1984). Write-backs ride on a request.
+/// The counts follow from the state machine of Papamarcos and Patel (1984). Write-backs do not count as separate
+/// requests.
 #[test]
 fn requests_are_those_of_the_bus() {
     let cases = [
@@ -59,7 +60,8 @@ fn n_cores_in_lockstep_need_n_times_n_plus_1_over_2_attempts() {
     }
 }
 
-/// Gunther's Universal Scalability Law, in direction: with a cost of coherence, throughput falls again.
+/// Agrees qualitatively with Gunther's Universal Scalability Law: the cost of coherence makes throughput fall as cores
+/// are added.
 #[test]
 fn more_cores_finish_less_on_one_line_and_more_on_lines_of_their_own() {
     let finished = |op: &str, cores| {
@@ -75,7 +77,7 @@ fn more_cores_finish_less_on_one_line_and_more_on_lines_of_their_own() {
 
 const CORES: [NodeId; 3] = [NodeId::client(0), NodeId::client(1), NodeId::client(2)];
 
-/// Instructions with their times in ms and their cores.
+/// Builds a script from (time in ms, core, instruction).
 fn running(ops: &[(u64, usize, &str)]) -> Script {
     let mut script = Script::new(ProtocolEntry::of::<Mesi>(), 1);
     ops.iter().for_each(|&(ms, core, op)| script.op(ms, CORES[core], op, A));

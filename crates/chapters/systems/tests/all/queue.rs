@@ -1,4 +1,4 @@
-//! A queue with consumers, in stories.
+//! Tests of the message queue.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -46,7 +46,8 @@ fn losses_and_duplicates_follow_their_closed_forms() {
     assert_eq!([number(&once, C, "applied"), number(&once, C, "duplicates")], [SENT, 0.0]);
 }
 
-/// The share of runs that end in order, when messages of one key begin `apart` ms apart on a consumer each.
+/// Returns the fraction of runs that keep one key's messages in order. Messages are sent `apart` ms apart, with as many
+/// consumers as messages.
 fn in_order(messages: u16, apart: u64, routing: &str) -> f64 {
     let is_in_order = |seed: &u64| {
         let script = (0..u64::from(messages)).map(|n| call(1 + n * apart, 1, &format!("send x {n}")));

@@ -9,7 +9,7 @@ use lightcone_systems::windows::{Op, Windows};
 use crate::calls::*;
 use crate::late::each_late;
 
-/// The book's events, each with its arrival. One minute there is one second here.
+/// The book's events, each with its arrival time in ms. One minute of processing time in the book is one second here.
 const EVENTS: [(u64, &str); 9] = [
     (4_980, "5 0:26"),
     (5_650, "7 2:24"),
@@ -137,7 +137,6 @@ fn operations_are_written_as_they_read() {
     }
 }
 
-/// A run in which c1 appends these entries, one after the other.
 fn appended(entries: &str) -> Scenario {
     scripted::<Windows>(entries.split(", ").map(|entry| call(100, 1, entry)))
 }
@@ -171,7 +170,8 @@ fn a_reported_session_grows_only_while_it_is_kept() {
     }
 }
 
-/// Two sessions with early and on-time panes, which a late event joins. The sink adds up what is new.
+/// Two sessions with early and on-time panes, which a late event merges. Panes are discarding, so the sink adds them
+/// up.
 fn merging() -> Scenario {
     let scenario = appended("event 1 0:00, event 2 3:00, watermark 5:00, event 4 1:30");
     let scenario = with(with(scenario, "sessions", true), "discarding", true);

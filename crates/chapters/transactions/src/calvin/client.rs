@@ -1,4 +1,4 @@
-//! A client hands over its whole transaction, and waits.
+//! The client submits a whole transaction and waits for the result.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::{self, Op};
@@ -11,12 +11,9 @@ use super::server::{Answer, Question};
 use super::{Calvin, Timer};
 use crate::groups::asking::{GroupMsg, PendingRequests};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    /// What it has asked.
     pub asking: PendingRequests<Question>,
 }
 
@@ -26,7 +23,6 @@ impl Default for Client {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub calvin: &'a Calvin,
     pub client: &'a mut Client,
@@ -51,7 +47,7 @@ impl Step<'_, '_> {
                 self.client.asking.redirect(call, *leader, groups, self.ctx);
             }
             Event::Timer(Timer::Patience) => {
-                // Any server of the group may have run it.
+                // Retry at every server of the group: any that has run the transaction can answer.
                 for (call, group, question) in self.client.asking.round.open(self.ctx.me(), begun) {
                     for server in groups.members(group) {
                         self.ctx.send(server, GroupMsg::Ask(call, question.clone()));
@@ -78,7 +74,7 @@ impl Step<'_, '_> {
                 Ret::Committed(Vec::new())
             });
         };
-        // Its number is on disk before it is used: so nobody takes it for an earlier one.
+        // Persist the transaction number before using it, so that it is not reused after a crash.
         self.ctx.persist(|disk| disk.begun += 1);
         self.client.asking.round.begin([(group, Question::Run(op))]);
         self.client.asking.send(self.ctx.stable().begun, &self.calvin.groups, self.ctx);

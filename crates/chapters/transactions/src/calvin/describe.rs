@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for Calvin's nodes and messages.
 
 use itertools::Itertools;
 use lightcone_kit::txn::outcome::{Ret, listed};
@@ -44,7 +44,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// A server's items, and whose transactions wait in its schedule.
+/// Shows a server's items, and the clients whose transactions are in its queue.
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     if let Some(State::Client(_)) = state {
         return Vec::new();

@@ -14,7 +14,6 @@ use crate::groups::{ONE_LOG, milestone};
 const ONE_ORDER: &str = "one order";
 /// Every server that runs a transaction gets the same result.
 const SAME: &str = "the same result";
-/// A transaction has run.
 const RUN: &str = "a transaction runs";
 
 impl Explored for Calvin {

@@ -1,26 +1,28 @@
-//! Calvin: agree on the order of transactions first, and then run them everywhere without another word (Thomson et al., *Calvin: Fast
-//! Distributed Transactions for Partitioned Database Systems*, SIGMOD 2012). Sections are the paper's.
+//! Calvin: agree on the order of transactions first, then run them deterministically on every replica (Thomson et al.,
+//! *Calvin: Fast Distributed Transactions for Partitioned Database Systems*, SIGMOD 2012). Section numbers refer to the
+//! paper.
 //!
-//! - **Partitions** hold the items, and each stands in several places: a group of servers. Each place has one server of each group, and
-//!   so it has all items.
-//! - **Sequencers** (§3.1, `server.rs`). The leader of a group collects transactions for a short time, an *epoch*, and writes them into
-//!   the group's log as one batch. When all groups have closed an epoch, the order of its transactions is known everywhere: group by
-//!   group, and in each batch one after another.
-//! - **Schedulers** (§3.2, `schedule.rs`). Each server runs those transactions that need its items, in this order. Servers of one place
-//!   send each other what they have read. After that, each knows all that the transaction needs, and does the same.
+//! - **Partitions** hold the items. Each is replicated by a group of servers. A *site* has one server of each group,
+//!   and so has all items.
+//! - **Sequencers** (§3.1, `server.rs`). A group's leader collects transactions for a short time, an *epoch*, and
+//!   writes them to the group's log as one batch. Once all groups have closed an epoch, its transactions are ordered by
+//!   group, then by position in the batch.
+//! - **Schedulers** (§3.2, `schedule.rs`). Each server runs the transactions that need its items, in that order. The
+//!   servers of a site exchange the values that they read, and then all compute the same result.
 //!
-//! No server can refuse a transaction, and none has to ask whether others will commit: there is no two-phase commit. If a server crashes,
-//! the same transactions run in other places. For all that, a transaction must be known as a whole beforehand: it cannot think in
-//! between, and must name its items (§3.2.1).
+//! No server can refuse a transaction, so there is no two-phase commit. If a server crashes, the same transactions
+//! still run at other sites. In return, a transaction must be known in advance: it cannot be interactive, and must name
+//! its items (§3.2.1).
 //!
-//! # What is different from the paper
+//! # Differences from the paper
 //!
-//! - Epochs are opened by the first transaction, and the other groups are told. There all sequencers close one every 10 ms, whether or not
-//!   anybody wants something.
-//! - The sequencer's group runs the transaction too, and answers the client, even if it has none of the items.
-//! - A group's leader sends each batch to all servers. There, each server sends it to those of its own place.
-//! - All groups that have one of the items run the transaction. There, those that only read stop when they have told the others.
-//! - What a transaction reads must stand in its text. There, a first run can find that out (§3.2.1).
+//! - The first transaction opens an epoch, and the other groups are notified. In the paper, all sequencers close an
+//!   epoch every 10 ms, even when idle.
+//! - The sequencer's group also runs the transaction and answers the client, even if it has none of the items.
+//! - A group's leader sends each batch to all servers. In the paper, each server sends it within its own site.
+//! - All groups that have one of the items run the transaction. In the paper, groups that only read stop after sending
+//!   their values.
+//! - A transaction must list the items that it reads. In the paper, a preliminary run can discover them (§3.2.1).
 //! - Servers keep their items on disk, and need no checkpoints.
 
 use lightcone_consensus::multi;
@@ -46,7 +48,6 @@ mod scenarios;
 pub mod schedule;
 pub mod server;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Calvin {
     params: Params,
@@ -66,46 +67,40 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
         /// Servers do not wait until all groups have closed an epoch, and run each batch when it comes.
         AsTheyCome,
     }
 }
 
-/// A node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A server: its log.
+    /// A server's Multi-Paxos log.
     pub log: multi::Stable,
-    /// A server: its items, and how far it is with all that was agreed on.
+    /// A server's items and its queue of transactions.
     pub schedule: Schedule,
-    /// A client: how many transactions it has begun.
+    /// The number of transactions that a client has begun.
     pub begun: u32,
 }
 
-/// Protocol messages.
 pub type Msg = GroupMsg<Question, Answer>;
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something of a log.
     Log(multi::Timer),
-    /// An epoch ends.
     Epoch,
-    /// Something that others must say has not come.
+    /// The retry timeout.
     Patience,
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 impl Calvin {
-    /// The group that orders a client's transaction, and answers: one whose first leader is in the client's place. The first client
-    /// is where the first replicas are, and so on. If it can choose, a client takes the group with its first item.
+    /// Picks the group that orders and answers a client's transaction. Prefers a group whose initial leader is at the
+    /// client's site (the client's number modulo `replicas`), and then the group with the first item. Returns `None` if
+    /// the transaction has no items.
     fn sequencer(&self, client: NodeId, op: &Op) -> Option<u16> {
         let (replicas, count) = (self.params.replicas, self.groups.count());
         let home = schedule::home(op, count)?;
@@ -114,7 +109,7 @@ impl Calvin {
         [home].into_iter().chain(0..count).find(is_near).or(Some(home))
     }
 
-    /// The servers of a node's place: one of each group, this one left out.
+    /// Returns the other servers at `me`'s site, one per group.
     fn neighbours(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         let replicas = self.params.replicas;
         let (place, count) = (me.number() % replicas, self.groups.count());

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -8,11 +8,11 @@ use lightcone_sim::time::Ns;
 use super::Calvin;
 use crate::groups;
 
-/// Two clients move money between accounts in two groups, and a third one looks at both.
+/// Three clients transfer money between accounts in two groups, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Calvin::NAME, nodes) };
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
@@ -20,7 +20,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// These transactions, by time and client. Messages take 10 ms.
+/// Builds a scenario from (time in ms, client, transaction). Messages take 10 ms.
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Calvin::NAME, 6) };
     scenario.workload.clients = 2;
@@ -33,13 +33,12 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let begin = (100, 0, "txn w x 10, w y 2");
     let transfer = (300, 0, "txn r x, r y, w x -7, w y +7");
     let both = script(&[begin, transfer, (300, 1, "txn r x, r y, w x -1, w y +1")]);
     let mut slow = script(&[begin, transfer]);
-    // E leads the second group. Nobody can run anything before that group has closed the epoch.
+    // Pause E, the second group's leader. No transaction can run until that group closes the epoch.
     slow.push(Ns::ms(290), Action::Pause { node: NodeId::server(4), vm: false });
     slow.push(Ns::ms(450), Action::Resume { node: NodeId::server(4) });
     vec![

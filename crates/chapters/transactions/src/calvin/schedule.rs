@@ -1,4 +1,4 @@
-//! The order in which a server runs transactions, and its items. Every server of a group does the same.
+//! The deterministic scheduler: a server's items, and the order in which it runs transactions.
 
 use itertools::Itertools;
 use lightcone_kit::list::List;
@@ -11,61 +11,55 @@ use lightcone_sim::sorted::{Map, Set, sort_by_key};
 
 use crate::groups::asking::Call;
 
-/// A transaction that was agreed on.
+/// A submitted transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Task {
-    /// Whose it is.
     pub call: Call,
-    /// What to do.
     pub op: Op,
 }
 
-/// What a group has collected in an epoch, in order. Nothing more will come in this epoch or in an earlier one.
+/// A group's transactions for one epoch, in order. The batch closes that epoch and all earlier ones.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Batch {
-    /// The epoch.
     pub epoch: u64,
-    /// The transactions.
     pub tasks: Vec<Task>,
 }
 
-/// A transaction that waits for its turn, or for what others have read.
+/// A transaction that is waiting for its turn, or for other groups' reads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Waiting {
-    /// The transaction.
     pub task: Task,
-    /// What was read for it, by group.
+    /// The values read so far, by group.
     pub reads: Map<u16, Seen>,
-    /// Whether this server has read its own items for it.
+    /// Whether this server has done its local reads.
     pub has_read: bool,
 }
 
-/// A server's data, and all that it has yet to do.
+/// A server's items and pending transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Schedule {
-    /// The items of its group.
     pub items: TreeMap<Key, Value>,
     /// All batches of each group, as far as they are known.
     pub batches: Map<u16, List<Batch>>,
-    /// How many batches of each group are in the queue.
+    /// The number of batches enqueued so far, by group.
     queued: Map<u16, usize>,
-    /// Up to which epoch all transactions are in the queue.
+    /// The last epoch whose transactions have all been enqueued.
     pub ordered: u64,
     /// Transactions that have not run, in order.
     pub queue: Vec<Waiting>,
-    /// How many transactions were put into the queue, and the last one of them.
+    /// The number of transactions ever enqueued, and the latest one.
     pub count: (u64, Option<Call>),
-    /// The last one of each client.
+    /// Each client's last enqueued transaction, for deduplication.
     last: Map<NodeId, Call>,
     /// Values that other groups have sent for transactions that are not in the queue yet.
     early: Map<Call, Map<u16, Seen>>,
-    /// What this server has read for each transaction.
+    /// This server's reads for each transaction, kept so that they can be resent.
     pub read: TreeMap<Call, Seen>,
     /// The result of each client's last transaction here, whether sent or not.
     pub ended: Map<NodeId, (Call, Ret)>,
 }
 
-/// The items of a transaction, and whether it writes them.
+/// Returns the keys that a transaction accesses, each mapped to true if it is written.
 pub fn footprint(op: &Op) -> Map<Key, bool> {
     let mut all: Map<Key, bool> = Map::new();
     for step in &op.steps {
@@ -87,7 +81,7 @@ pub fn home(op: &Op, groups: u16) -> Option<u16> {
     first.map(|key| key.shard(groups))
 }
 
-/// Why a transaction cannot be put in order, if it cannot (§3.2.1).
+/// Returns the reason why Calvin cannot sequence this transaction, if any (§3.2.1).
 pub fn obstacle(op: &Op) -> Option<&'static str> {
     op.steps.iter().find_map(|step| match step {
         Step::Wait(_) | Step::Commit => {
@@ -99,7 +93,8 @@ pub fn obstacle(op: &Op) -> Option<&'static str> {
 }
 
 impl Schedule {
-    /// A batch of a group. Those that come out of order are asked for again.
+    /// Records a group's batch at index `place`. Ignores duplicates and out-of-order batches; the server requests
+    /// missing ones later.
     pub fn learn(&mut self, group: u16, place: usize, batch: &Batch) {
         let known = self.batches.or_default(group);
         if known.len() == place {
@@ -107,7 +102,6 @@ impl Schedule {
         }
     }
 
-    /// How many batches of a group are known.
     pub fn known(&self, group: u16) -> usize {
         self.batches.get(&group).map_or(0, List::len)
     }
@@ -117,8 +111,8 @@ impl Schedule {
         self.batches.get(&group).and_then(List::last).map_or(0, |batch| batch.epoch)
     }
 
-    /// Puts all epochs into the queue that all groups have closed: epoch by epoch, and group by group (§3.1). `is_hasty` takes batches
-    /// as they come. Tells whether there was any.
+    /// Enqueues the batches of every epoch that all groups have closed, ordered by epoch and then group (§3.1). With
+    /// `is_hasty`, enqueues all known batches. Returns true if it enqueued any.
     pub fn order(&mut self, groups: u16, is_hasty: bool) -> bool {
         let closed = (0..groups).map(|group| self.closed(group)).min().unwrap_or(0);
         let mut next: Vec<(u64, u16, Batch)> = Vec::new();
@@ -135,7 +129,7 @@ impl Schedule {
         for (_, group, batch) in next {
             *self.queued.or_default(group) += 1;
             for task in batch.tasks {
-                // A client that asked twice gets one transaction. All servers see that at the same place.
+                // Skip a client's retry. All servers see the same order, so they skip the same entries.
                 if self.last.get(&task.call.client).is_none_or(|last| *last < task.call) {
                     self.last.insert(task.call.client, task.call);
                     self.count = (self.count.0 + 1, Some(task.call));
@@ -148,7 +142,7 @@ impl Schedule {
         is_any
     }
 
-    /// Another group has read its items for a transaction.
+    /// Records another group's reads for a transaction.
     pub fn hear(&mut self, call: Call, group: u16, seen: &Seen) {
         let waiting = self.queue.iter_mut().find(|waiting| waiting.task.call == call);
         if let Some(waiting) = waiting {
@@ -158,8 +152,8 @@ impl Schedule {
         }
     }
 
-    /// Places in the queue whose transactions need nothing that an earlier one still has to write, or to read before it is overwritten
-    /// (§3.2): they can run at the same time.
+    /// Returns the queue positions of the transactions that have no conflict on a local key with any earlier one
+    /// (§3.2). These can run concurrently.
     pub fn free(&self, is_mine: impl Fn(&Key) -> bool) -> Vec<usize> {
         let (mut read, mut written): (Set<Key>, Set<Key>) = (Set::default(), Set::default());
         let mut free = Vec::new();

@@ -18,24 +18,22 @@ use super::{Calvin, Timer, Variant};
 use crate::groups::Replica;
 use crate::groups::asking::{Call, GroupMsg, colour};
 
-/// What nodes ask and tell one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// By a client: run this.
+    /// A client submits a transaction.
     Run(Op),
-    /// By a sequencer, of the others: there will be transactions in this epoch, so close it in time.
+    /// A sequencer has opened this epoch, so the other groups must close it too.
     Open(u64),
-    /// To all servers: my group has agreed on these batches, which come after so many others.
+    /// Batches from the sender's group, with the index of the first.
     Batches(usize, Vec<Batch>),
-    /// To those who take part in a transaction, in one place: my group has read this for it.
+    /// The values that the sender's group has read for the transaction.
     Reads(Seen),
-    /// I know only so many batches of your group. What came then?
+    /// Requests the receiving group's batches, starting at this index.
     MissBatches(usize),
-    /// What has your group read for this transaction?
+    /// Requests the receiving group's reads for the transaction.
     MissReads,
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answer(pub Ret);
 
@@ -46,22 +44,19 @@ impl fmt::Display for Batch {
     }
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Its part in the log.
     pub replica: Replica,
-    /// As a sequencer: what it has collected in this epoch.
+    /// The transactions that this sequencer has collected for its next batch.
     pub collected: Vec<Task>,
-    /// The last epoch that anybody has opened.
+    /// The latest epoch that any group is known to have opened.
     pub opened: u64,
-    /// The last epoch that it has written into the log.
+    /// The last epoch for which this server has proposed a batch.
     written: u64,
     is_timing: bool,
     is_waiting: bool,
 }
 
-/// One activation of a server.
 pub(super) struct Step<'a, 'c> {
     pub calvin: &'a Calvin,
     pub server: &'a mut Server,
@@ -103,7 +98,6 @@ impl Step<'_, '_> {
                 self.server.is_waiting = false;
                 self.ask_for_what_is_missing();
             }
-            // Clients answer nothing.
             Event::Message { .. } | Event::Op { .. } => return,
         }
         self.settle();
@@ -135,7 +129,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A client wants a transaction. Any server of the group that has run it can answer; only the leader takes a new one.
+    /// Handles a client's request. Any server that has run the transaction can answer; only the leader accepts a new
+    /// one.
     fn on_transaction(&mut self, from: NodeId, call: Call, op: &Op) {
         if let Some((_, ret)) = self.ctx.stable().schedule.ended.get(&from).filter(|(last, _)| *last >= call)
         {
@@ -155,7 +150,7 @@ impl Step<'_, '_> {
             self.server.opened += 1;
             let (mine, groups) = (self.mine(), &self.calvin.groups);
             let others = (0..groups.count()).filter(|&group| group != mine);
-            // Only who leads there needs to know.
+            // Only the leaders need this, but any member of a group may be its leader.
             for server in others.flat_map(|group| groups.members(group)) {
                 let open = Question::Open(self.server.opened);
                 self.ctx.send(server, GroupMsg::Ask(Call::about(Txn { client: from, number: 0 }), open));
@@ -168,7 +163,7 @@ impl Step<'_, '_> {
         self.ctx.stable().schedule.closed(self.mine()).max(self.server.written)
     }
 
-    /// An epoch ends: what was collected goes into the log. An empty batch says that nothing will come.
+    /// Writes the collected transactions to the log. Even an empty batch is needed to close the epoch.
     fn close_epoch(&mut self) {
         if self.server.replica.leads().is_none() {
             self.server.collected.clear();
@@ -184,7 +179,7 @@ impl Step<'_, '_> {
         self.server.replica.write(self.calvin, Record::new(batch, epoch), self.ctx);
     }
 
-    /// Does all that can be done.
+    /// Applies new log entries, runs the transactions that are ready, and sets timers.
     fn settle(&mut self) {
         self.take_log();
         let (groups, is_hasty) =
@@ -210,14 +205,16 @@ impl Step<'_, '_> {
         }
     }
 
-    /// What the group has agreed on goes to all servers. Those of its own group would hear it with the next heartbeat, which is late.
+    /// Learns the batches that the log has chosen. The leader sends them to all servers, including its own followers,
+    /// which would otherwise wait for the next heartbeat.
     fn take_log(&mut self) {
         let mine = self.mine();
         while let Some((_, record)) = self.server.replica.next(&self.ctx.stable().log) {
             let Some(batch) = record.get::<Batch>() else { continue };
             let place = self.ctx.stable().schedule.known(mine);
-            // The leader has told it already; or the log is read again, after a crash; or two leaders have closed the same
-            // epoch: then the first one counts, and clients waiting on the second retry.
+            // Skip an epoch that is already closed: the leader has sent the batch, the log is being replayed after a
+            // crash, or two leaders closed the same epoch. In the last case the first batch wins, and the second's
+            // clients retry.
             if batch.epoch <= self.ctx.stable().schedule.closed(mine) {
                 continue;
             }
@@ -233,7 +230,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Runs what is free to run, until nothing more is.
+    /// Advances queued transactions until all remaining ones are blocked.
     fn run_all(&mut self) {
         let (calvin, mine) = (self.calvin, self.mine());
         let is_mine = |key: &Key| key.shard(calvin.groups.count()) == mine;
@@ -246,7 +243,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The groups that have a transaction's items.
     fn groups(&self, op: &Op) -> Vec<u16> {
         let all = footprint(op);
         let count = self.calvin.groups.count();
@@ -259,7 +255,8 @@ impl Step<'_, '_> {
             || self.groups(&waiting.task.op).iter().all(|group| waiting.reads.contains_key(group))
     }
 
-    /// Reads for a transaction, and tells the others; or runs it, if all have told what they have read.
+    /// Advances a transaction by one step: does and shares its local reads, or runs it if they are done. Drops it if
+    /// this group takes no part.
     fn proceed(&mut self, place: usize) {
         let mine = self.mine();
         let waiting = self.ctx.stable().schedule.queue[place].clone();
@@ -289,7 +286,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Every server that takes part runs the whole transaction, and keeps what belongs to its group.
+    /// Runs the whole transaction, and stores only the writes to this group's keys.
     fn run(&mut self, place: usize) {
         let (calvin, mine) = (self.calvin, self.mine());
         let waiting = self.ctx.stable().schedule.queue[place].clone();
@@ -328,7 +325,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Something of another group has not come. Every server of that group has the same, wherever it stands.
+    /// Requests missing batches and reads from all servers of the group that has them, since any replica can answer.
     fn ask_for_what_is_missing(&mut self) {
         let (mine, groups) = (self.mine(), &self.calvin.groups);
         let schedule = &self.ctx.stable().schedule;
@@ -352,13 +349,13 @@ impl Step<'_, '_> {
     }
 }
 
-/// A batch has the colour of its first transaction.
+/// Returns a placeholder call that gives a batch's messages the colour of its first client.
 fn about(batch: &Batch) -> Call {
     let client = batch.tasks.first().map_or(NodeId::client(0), |task| task.call.client);
     Call::about(Txn { client, number: 0 })
 }
 
-/// Runs a transaction on what was read for it.
+/// Runs a whole transaction against `items`, which it updates only on commit.
 pub(crate) fn run<P: Protocol>(op: &Op, items: &mut TreeMap<Key, Value>, ctx: &mut Ctx<'_, P>) -> Ret {
     let (mut progress, mut now) = (Progress::default(), items.clone());
     loop {
@@ -367,7 +364,7 @@ pub(crate) fn run<P: Protocol>(op: &Op, items: &mut TreeMap<Key, Value>, ctx: &m
                 *items = now;
                 return progress.end(&TxnOutcome::Committed);
             }
-            // Nobody gives a transaction that waits to a sequencer.
+            // `Wait` does not occur here: clients reject interactive transactions.
             Next::Ask(Request::Abort) | Next::Wait(_) => {
                 return progress.end(&TxnOutcome::Aborted(AbortReason::Wanted));
             }

@@ -1,4 +1,5 @@
-//! A client runs its transaction. It begins by asking what there is, and ends by telling what it has written.
+//! The client fetches the entity's version vector from the keeper, runs its transaction, and reports any write back to
+//! the keeper.
 
 use ecow::EcoString;
 use itertools::Itertools;
@@ -15,33 +16,28 @@ use crate::groups::asking::GroupMsg;
 use crate::program::Program;
 use crate::runner::{self, Parts, Phase, Runner, Runs};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it does.
     pub runner: Runner<Question>,
     /// The transaction under way, or the last one.
     pub txn: Txn,
-    /// How often its transactions have begun again.
+    /// The total number of restarts over all transactions.
     pub restarts: u32,
 }
 
-/// What is special about a transaction here.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Txn {
-    /// What it began with, to begin again.
+    /// The program's initial state, kept for restarts.
     first: Program,
-    /// How often it has begun again.
     restarts: u32,
-    /// What it is about.
     pub entity: EcoString,
-    /// What there was of the entity when it began.
+    /// The entity's GVV at the start of this attempt. `None` until the keeper answers.
     pub known: Option<Vector>,
-    /// What it has heard of since.
+    /// Newer versions learned from stores, to report to the keeper.
     heard: Vector,
-    /// Whether it has written, and only the keeper has to hear of it.
+    /// Whether the write is done, and only remains to be reported to the keeper.
     is_written: bool,
-    /// The stores it has read, and what the last writer of each knew.
+    /// The UVV of each store that the transaction has read.
     pub read: Map<u16, Vector>,
 }
 
@@ -51,7 +47,6 @@ impl Client {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub cerberus: &'a Cerberus,
     pub client: &'a mut Client,
@@ -120,7 +115,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// What there was of the entity when the transaction began. Who does not know that asks, and then goes on.
+    /// Returns the transaction's version vector, or requests it from the keeper and returns `None`. Aborts if the
+    /// transaction has already used a different entity.
     fn known(&mut self, entity: &str) -> Option<Vector> {
         let txn = &mut self.client.txn;
         if txn.entity.is_empty() {
@@ -167,7 +163,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Somebody knew more. The transaction begins again, and its client need not know.
+    /// Restarts the transaction after a store reported a newer vector. Aborts it at the restart limit.
     fn restart(&mut self, newer: &Vector) {
         let txn = &mut self.client.txn;
         if txn.restarts >= self.cerberus.params.restarts {

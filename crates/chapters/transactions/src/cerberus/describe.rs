@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for Cerberus's nodes and messages.
 
 use ecow::EcoString;
 use lightcone_kit::txn::outcome::{listed, shown};

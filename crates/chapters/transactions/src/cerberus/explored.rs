@@ -9,11 +9,10 @@ use lightcone_sim::single_step::Local;
 use super::{Cerberus, Params, State, Variant};
 use crate::groups::{ONE_LOG, milestone};
 
-/// Who has seen an effect in one store has not missed its cause in another.
+/// A transaction that sees an effect in one store also sees its cause in any other store that it reads.
 const CAUSES: &str = "no effect without its cause";
-/// Nobody writes who knows less than somebody who has read there.
+/// A writer's vector covers the vectors of all earlier readers of the representation.
 const READERS: &str = "no write behind a reader's back";
-/// A store was written.
 const WRITTEN: &str = "a store is written";
 
 impl Explored for Cerberus {

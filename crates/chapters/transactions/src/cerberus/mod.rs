@@ -1,25 +1,24 @@
-//! Cerberus: one thing has parts in several stores, and a client that sees an effect in one store sees its cause in the
+//! Cerberus: an entity has parts in several stores, and a client that sees an effect in one store sees its cause in the
 //! others.
 //!
-//! Arora et al. describe it in *Typhon: Consistency Semantics for Multi-Representation Data Processing* (IEEE Cloud 2017). What is here
-//! follows the summary in the notes of Kingsbury's course [*An Introduction to Distributed
-//! Systems*](https://github.com/aphyr/distsys-class), and has its names.
+//! Arora et al. describe it in *Typhon: Consistency Semantics for Multi-Representation Data Processing* (IEEE Cloud
+//! 2017). This model follows the summary and the terms in the notes of Kingsbury's course [*An Introduction to
+//! Distributed Systems*](https://github.com/aphyr/distsys-class).
 //!
-//! - An **entity**, such as a person, has a **representation** in each of several stores: whom she has blocked in one, what she has
-//!   posted in another. Here, `ann1` and `ann2` are the representations of `ann` in the first and in the second store.
-//! - A transaction is about one entity. It reads as many representations as it likes, and writes one.
-//! - **GVV**, the global version vector of an entity, says how often each representation was written. A transaction begins with it.
-//! - **UVV** and **RVV** stand beside each representation: what was known by its last writer, and by all who have read it.
-//!   If
-//!   one of them says more than the transaction knows, the transaction begins again.
+//! - An **entity**, such as a person, has a **representation** in each of several stores: her block list in one, her
+//!   posts in another. `ann1` and `ann2` are the representations of `ann` in the first and second store.
+//! - A transaction concerns one entity. It reads any number of representations, and writes at most one.
+//! - An entity's **GVV** (global version vector) counts the writes to each representation. A transaction starts by
+//!   fetching it from a server called the *keeper*.
+//! - Each representation has a **UVV**, the vector of its last writer, and an **RVV**, the merged vectors of its
+//!   readers. If either is ahead of the transaction's vector, the transaction restarts.
 //!
-//! # What is different from the summary
+//! # Differences from the summary
 //!
-//! - Each store is one server. It checks and writes in one step, because it runs one question after another.
-//! - A node that finds a newer vector reports it to the keeper of the GVV. So nobody waits for a client that has crashed
-//!   after its
-//!   write.
-//! - One group keeps all GVVs. Therefore transactions see more order than causes alone would give: all see the same sequence of states.
+//! - Each store is one server. It handles requests one at a time, so it checks and writes atomically.
+//! - A client that finds a newer vector reports it to the keeper. So a client that crashes after its write blocks no
+//!   other.
+//! - One keeper holds all GVVs. This gives more than causal order: all transactions see the same sequence of states.
 
 use lightcone_consensus::multi;
 use lightcone_kit::waits;
@@ -41,7 +40,6 @@ mod explored;
 mod scenarios;
 pub mod server;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Cerberus {
     params: Params,
@@ -59,30 +57,25 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
         /// Stores do not compare vectors.
         Unchecked,
-        /// A store remembers only what writers have known, and not what readers have.
+        /// A store checks only the last writer's vector (UVV), and ignores the readers' (RVV).
         ForgetReaders,
     }
 }
 
-/// How often a server writes that it is there. Nobody else has to hear it.
+/// The log's heartbeat interval. Each group is a single server, so no follower depends on it.
 const HEARTBEAT: Ns = Ns::ms(50);
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something of a log.
     Log(multi::Timer),
-    /// Something of a client.
     Client(runner::Timer),
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 scaffold::grouped!(Cerberus);

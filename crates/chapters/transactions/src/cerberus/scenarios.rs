@@ -1,4 +1,4 @@
-//! Scenarios worth opening. Messages take 10 ms in the examples.
+//! The default scenario and the examples. Messages take 10 ms in the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -16,11 +16,11 @@ fn scenario(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Two clients change what there is of Ann in two stores, and a third one looks at both.
+/// Three clients read and write Ann's representations in two stores.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = scenario(nodes);
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(250);
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
@@ -29,7 +29,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// These transactions, by time and client.
+/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(600), ..scenario(3) };
     scenario.workload.clients = 2;
@@ -42,9 +42,8 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
-    // The first store has whom Ann has blocked, and the second one what she has posted.
+    // `ann1` is Ann's block list, and `ann2` holds her posts.
     let looks = (90, 1, "txn r ann1, wait 100ms, r ann2");
     let block = [looks, (100, 0, "txn w ann1 1"), (170, 0, "txn w ann2 7")];
     let comment =

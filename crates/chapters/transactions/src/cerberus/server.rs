@@ -15,21 +15,20 @@ use super::{Cerberus, Variant};
 use crate::groups::asking::GroupMsg;
 use crate::groups::machine::{self, Serves};
 
-/// How often each representation of an entity was written, by the number of its store.
+/// The number of writes to each representation of an entity, by store.
 pub type Vector = VersionVector<u16>;
 
 /// The group that keeps the vectors. The others are stores.
 pub const KEEPER: u16 = 0;
 
-/// What a client asks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// The keeper: what is there of this entity? This much I have heard of.
+    /// Asks the keeper to merge this vector into the entity's GVV and return the result.
     Begin(EcoString, Vector),
-    /// A store: what are these? So much there was of the entity when my transaction began.
+    /// Reads from a store. Carries the transaction's version vector.
     Read(Items, Vector),
-    /// A store: to write this. So much there was of the entity when my transaction began. `None`: the item stays absent, and only counts
-    /// as written.
+    /// Writes to a store. Carries the transaction's version vector. With `None`, the item stays absent but counts as
+    /// written.
     Write(Key, Option<Value>, Vector),
 }
 
@@ -43,38 +42,35 @@ impl fmt::Display for Question {
     }
 }
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The keeper: so much there is of the entity.
+    /// The entity's GVV, from the keeper.
     Known(Vector),
-    /// From a store: its contents, and what its last writer knew.
+    /// The values read, and the store's UVV.
     Values(Seen, Vector),
-    /// A store: it is written, and there is so much of the entity.
+    /// Confirms a write, with the new UVV.
     Written(Vector),
-    /// A store: somebody was here who knew more than you. He knew this.
+    /// Rejects a request because the store has seen this newer vector.
     Newer(Vector),
 }
 
-/// A message.
 pub type Msg = GroupMsg<Question, Answer>;
 
-/// What a server has. The keeper has vectors, and a store has the rest.
+/// A server's data. The keeper uses only `global`, and stores use the other fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Store {
-    /// GVV: what there is of each entity, as far as the keeper has heard.
+    /// The GVV of each entity: the writes reported to the keeper.
     pub global: Map<EcoString, Vector>,
     /// The representations.
     pub items: TreeMap<Key, Value>,
-    /// UVV: what the representation's last writer knew.
+    /// The UVV of each entity: the vector of the last write to this store.
     pub update: Map<EcoString, Vector>,
-    /// RVV: what was known by all who have read or written it.
+    /// The RVV of each entity: the merged vectors of all readers and writers at this store.
     pub read: Map<EcoString, Vector>,
-    /// For readers of a run: an entity that somebody has written who knew less than others who had read it.
+    /// For the invariant: an entity that was written with a vector that did not cover its RVV.
     pub behind: Option<EcoString>,
 }
 
-/// A server's memory.
 pub type Server = machine::Server<Store, Answer>;
 
 fn of(vectors: &Map<EcoString, Vector>, entity: &str) -> Vector {
@@ -124,7 +120,7 @@ impl Serves<Question, Answer> for Cerberus {
 }
 
 impl Cerberus {
-    /// What others have known who were at this representation before, if that is more than this.
+    /// Returns the store's vector for `entity` if `known` does not cover it.
     fn newer(&self, store: &Store, entity: &str, known: &Vector) -> Option<Vector> {
         let last = match self.params.variant {
             Variant::Correct => of(&store.read, entity),
@@ -134,7 +130,6 @@ impl Cerberus {
         (!last.leq(known)).then_some(last)
     }
 
-    /// The stores that have these. The first representation is in the first store.
     pub(super) fn stores(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![self.store(key)],
@@ -142,7 +137,6 @@ impl Cerberus {
         }
     }
 
-    /// The store that has this.
     pub(super) fn store(&self, key: &Key) -> u16 {
         KEEPER + 1 + (key.part().1 - 1) % (self.groups.count() - 1)
     }

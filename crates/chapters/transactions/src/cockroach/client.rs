@@ -1,4 +1,5 @@
-//! A client coordinates its transaction by itself (§3.1). In CockroachDB, the node does that to which the client is connected.
+//! The client coordinates its own transaction (§3.1). In CockroachDB, the node that the client is connected to does
+//! this.
 
 use itertools::Itertools;
 use lightcone_kit::hybrid::Hybrid;
@@ -15,40 +16,34 @@ use crate::groups::asking::{self, GroupMsg};
 use crate::program::Program;
 use crate::runner::{self, Parts, Runner, Runs};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it does.
     pub runner: Runner<Question>,
     /// The transaction under way, or the last one.
     pub txn: Txn,
-    /// Its clock.
     pub(super) clock: Hybrid,
-    /// How often its transactions have begun again.
+    /// The total number of restarts over all transactions.
     pub restarts: u32,
 }
 
-/// What is special about a transaction here.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Txn {
-    /// How old it is; that stays when it begins again.
+    /// The priority in conflicts. Kept across restarts.
     age: Option<Age>,
-    /// What it began with, to begin again.
+    /// The program's initial state, kept for restarts.
     first: Program,
-    /// How often it has begun again.
     restarts: u32,
-    /// Its timestamp: it reads what was there at that time.
+    /// The read timestamp.
     pub at: Hybrid,
-    /// What was written after this was certainly not there when it began.
+    /// The end of the uncertainty interval. Later versions were certainly written after the transaction began.
     limit: Hybrid,
-    /// All that it has read.
     pub read: Vec<(Items, Seen)>,
-    /// Where its record is, and in which ranges it has intents.
+    /// The range that holds the transaction record.
     anchor: u16,
     written: Vec<u16>,
-    /// At which timestamp it commits, as far as is known.
+    /// The provisional commit timestamp. Writes can push it above `at`.
     pub commit: Hybrid,
-    /// What it has written, once that is committed.
+    /// The transaction's writes, set once it has committed.
     pub committed: Option<Writes>,
 }
 
@@ -58,7 +53,6 @@ impl Client {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub cockroach: &'a Cockroach,
     pub client: &'a mut Client,
@@ -96,7 +90,7 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
         self.ask(questions);
     }
 
-    /// Lays intents on all that it writes. Who only reads has nothing more to do.
+    /// Writes an intent for each buffered write. A read-only transaction commits at once.
     fn commits(&mut self) {
         let groups = &self.cockroach.groups;
         let Txn { at, age, .. } = self.client.txn;
@@ -172,7 +166,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// All intents stand. If the transaction was moved to a later timestamp, what it has read must still be there.
+    /// Called once all intents are written. If the commit timestamp was pushed, revalidates the reads before
+    /// committing.
     fn refresh(&mut self) {
         let Txn { at, commit, read, .. } = &self.client.txn;
         let (at, commit) = (*at, *commit);
@@ -194,7 +189,7 @@ impl Step<'_, '_> {
         self.ask(questions);
     }
 
-    /// The record decides for all intents at once.
+    /// Writes the transaction record, which commits all intents at once.
     fn finish(&mut self) {
         let Txn { anchor, commit, .. } = self.client.txn;
         self.ask(vec![(anchor, Question::End(Fate::Committed(commit)))]);
@@ -207,7 +202,8 @@ impl Step<'_, '_> {
         self.committed();
     }
 
-    /// Tells ranges with intents how the transaction has ended. Nobody waits for the answers: intents that stay are found by others.
+    /// Sends the outcome to the ranges that hold intents. This is best effort: other transactions resolve any intents
+    /// left behind.
     fn resolve(&mut self, fate: &Fate, with_record: bool) {
         let Txn { anchor, written, .. } = &self.client.txn;
         let (runner, groups) = (&self.client.runner, &self.cockroach.groups);
@@ -219,7 +215,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Begins again, at a later timestamp. Its client need not know.
+    /// Restarts the transaction above `at`, or aborts it at the restart limit. With `is_aborted`, it drops its intents
+    /// and takes a new number.
     fn restart(&mut self, at: Hybrid, why: AbortReason, is_aborted: bool) {
         let Txn { restarts, .. } = self.client.txn;
         if restarts >= self.cockroach.params.restarts {
@@ -235,7 +232,7 @@ impl Step<'_, '_> {
             self.client.runner.txn = self.ctx.stable().begun;
             self.client.txn.written.clear();
         }
-        // Not just above what was in the way: others may have written since.
+        // Restart at the current clock, not just above `at`: there may be newer writes.
         self.client.clock = self.client.clock.hear(at, self.ctx.now());
         let txn = &mut self.client.txn;
         (txn.at, txn.restarts) = (self.client.clock, restarts + 1);

@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for CockroachDB's nodes and messages.
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::Key;
@@ -11,7 +11,6 @@ use super::{Disk, State};
 use crate::groups::asking::MessageText;
 use crate::pictures::{committed, pending};
 
-/// How many versions are shown.
 const SHOWN: usize = 6;
 
 pub(super) fn view(state: &State, disk: &Disk) -> View {

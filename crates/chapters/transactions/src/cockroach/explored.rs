@@ -16,12 +16,11 @@ use super::{Cockroach, Params, State, Variant};
 use crate::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::versions::has_whole_log;
 
-/// What a committed transaction has read is what there is just before its timestamp, also in the end.
+/// A committed transaction's reads always match the versions just before its commit timestamp.
 const SERIAL: &str = "as if at one moment";
-/// A transaction is committed.
 const COMMITTED: &str = "a transaction commits";
 
-/// What was there just before a transaction that commits, by the leader of a range.
+/// Returns the values of `items` on `server` at the client's commit timestamp, excluding that transaction's own writes.
 fn before(client: &Client, server: &Server, items: &Items) -> Seen {
     let (at, versions) = (client.txn.commit, &server.store.versions);
     let own = |key: &Key| client.txn.committed.as_ref().is_some_and(|writes| writes.contains_key(key));
@@ -115,7 +114,7 @@ impl Modelled for Cockroach {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// Clocks stand still here. What uncertainty and leases are for, only runs can show.
+    /// Clocks do not advance in the explorer, so only simulated runs can expose the uncertainty and lease variants.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 2)], SERIAL), (&[("variant", 3)], SERIAL)];
 

@@ -12,29 +12,29 @@ use super::messages::Entry;
 use super::server::{Lease, Step};
 use super::{Cockroach, Variant};
 
-/// For how many heartbeats a lease reaches ahead of its holder's clock.
+/// The length of a lease, in heartbeat intervals.
 const HEARTBEATS: u64 = 20;
 
 /// The timestamps of one lease.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Interval {
-    /// The ballot of its holder. `None`: the range has had no lease yet.
+    /// The leaseholder's ballot. `None` before the range's first lease.
     pub ballot: Option<Ballot>,
-    /// Its writes are above this.
+    /// The exclusive lower bound for writes.
     pub start: Hybrid,
-    /// Its reads and writes are at or below this.
+    /// The inclusive upper bound for reads and writes.
     pub end: Hybrid,
 }
 
 impl Cockroach {
-    /// How far a lease reaches ahead of its holder's clock, in ns.
+    /// Returns the length of a lease, in ns.
     pub(super) fn lease_span(&self) -> i64 {
         (self.params.heartbeat.0 * HEARTBEATS) as i64
     }
 }
 
 impl Step<'_, '_> {
-    /// A new leader forgets what it knew as a leaseholder, and chooses where its lease starts.
+    /// Resets the leaseholder state when this server gains or loses leadership, and chooses where its lease starts.
     pub(super) fn take_lease(&mut self) {
         let ballot = self.server.replica.leads();
         if ballot == self.server.lease.ballot {
@@ -69,7 +69,8 @@ impl Step<'_, '_> {
         self.server.store.lease.ballot == self.server.lease.ballot
     }
 
-    /// Whether it may read at a timestamp. The lease of its Paxos log tells it that no successor has written yet.
+    /// Whether this server may serve a read at `at`. It also needs the Paxos leader lease, which guarantees that no
+    /// successor has written yet.
     pub(super) fn may_read(&self, at: Hybrid) -> bool {
         at <= self.server.store.lease.end
             && self.server.replica.leads_alone(self.cockroach, Ns::ZERO, self.ctx)

@@ -13,80 +13,68 @@ use lightcone_sim::time::LocalNs;
 use super::lease::Interval;
 use crate::groups::asking::GroupMsg;
 
-/// How old a transaction is: the clock of its client when it first began, and the client. Less is older.
+/// A transaction's age: its client's clock at the first attempt, with the client as tiebreaker. Smaller is older.
 pub type Age = (LocalNs, NodeId);
 
-/// What a transaction writes. `None`: the item stays absent, and only counts as written.
+/// A transaction's writes. With `None`, the item stays absent but counts as written.
 pub type Writes = Map<Key, Option<Value>>;
 
-/// A write that is not committed yet. It stands where the value will stand, and others have to wait for it (§3.2).
+/// An uncommitted write. It blocks conflicting transactions until it is resolved (§3.2).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Intent {
-    /// Whose it is.
     pub txn: Txn,
-    /// How old the transaction is.
     pub age: Age,
-    /// No earlier than this can it be committed.
+    /// The earliest timestamp at which the write can commit.
     pub at: Hybrid,
     /// The range with the transaction's record.
     pub anchor: u16,
-    /// What is written.
     pub value: Option<Value>,
 }
 
-/// How a transaction ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fate {
-    /// It is committed at this timestamp.
     Committed(Hybrid),
-    /// It has no effect.
     Aborted(AbortReason),
 }
 
-/// What the leaseholder of a range is asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// By a client: what is there at this timestamp? Whatever was written up to the second one may have been there before the
-    /// transaction began. If it has intents, others may wait for it, and so it says how old it is.
+    /// `Read(items, timestamp, uncertainty limit, age)`. The age is set if the transaction holds intents, and so could
+    /// deadlock.
     Read(Items, Hybrid, Hybrid, Option<Age>),
-    /// By a client: to lay intents.
+    /// Writes intents.
     Write {
-        /// How old the transaction is.
         age: Age,
-        /// Its timestamp.
         at: Hybrid,
-        /// The range with its record.
+        /// The range that holds the transaction record.
         anchor: u16,
-        /// What it writes here.
         writes: Writes,
     },
-    /// By a client: is what I have read at the first timestamp still there at the second one?
+    /// Checks that these items have not changed between the two timestamps.
     Refresh(Vec<Items>, Hybrid, Hybrid),
-    /// By a client, of the range with its record: this is how my transaction ends.
+    /// Asks the anchor range to commit or abort the transaction record.
     End(Fate),
-    /// By another range, of that range: how did it end? Somebody waits for it, who writes and is older, or not.
+    /// Asks the anchor range for the outcome of a blocking transaction. If the flag is true, the waiter is older, and
+    /// the blocker is aborted unless it has ended.
     Push(bool),
-    /// By a client, or by the range with the record: the transaction has ended so, and its intents can go.
+    /// Tells a range the transaction's outcome, so that it can resolve the intents.
     Resolve(Fate),
 }
 
-/// What a range answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// This is what there was.
     Values(Seen),
-    /// Something was written at this timestamp. By another clock that may be before the transaction began.
+    /// The read found a version with this timestamp in its uncertainty interval.
     Uncertain(Hybrid),
-    /// The intents stand, at this timestamp or before it.
+    /// The intents are written. Carries their highest timestamp.
     Written(Hybrid),
-    /// All is as it was read; or not.
+    /// True if the items are unchanged.
     Refreshed(bool),
-    /// So the transaction has ended.
     Ended(Fate),
 }
 
 impl Question {
-    /// The latest reading of the sender's clock that it carries.
+    /// Returns the timestamp by which this request advances the receiver's clock.
     pub fn timestamp(&self) -> Option<Hybrid> {
         match self {
             Question::Read(_, at, ..) | Question::Write { at, .. } | Question::Refresh(_, _, at) => Some(*at),
@@ -97,7 +85,6 @@ impl Question {
 }
 
 impl Fate {
-    /// The timestamp of a commit.
     pub fn timestamp(&self) -> Option<Hybrid> {
         match self {
             Fate::Committed(at) => Some(*at),
@@ -109,23 +96,19 @@ impl Fate {
 /// An answer, with the clock of the server that gives it (§4.1).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reply {
-    /// The answer.
     pub answer: Answer,
-    /// The server's hybrid logical clock.
     pub clock: Hybrid,
 }
 
-/// A message.
 pub type Msg = GroupMsg<Question, Reply>;
 
-/// What a range writes into its log.
+/// An entry in a range's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Entry {
-    /// Intents, by their keys.
     Write(Map<Key, Intent>),
-    /// The record of a transaction: how it ended.
+    /// The transaction record. The first one in the log decides the outcome.
     Record(Txn, Fate),
-    /// Intents of a transaction that has ended become values, or vanish.
+    /// Turns a finished transaction's intents into versions, or removes them.
     Resolve(Txn, Fate),
     /// A leader takes a lease, or extends it.
     Lease(Interval),
@@ -146,7 +129,6 @@ impl fmt::Display for Entry {
 }
 
 impl Entry {
-    /// The transaction that it is about.
     pub fn txn(&self) -> Option<Txn> {
         match self {
             Entry::Write(intents) => intents.values().next().map(|intent| intent.txn),

@@ -1,32 +1,34 @@
-//! CockroachDB's transactions: serializable, with clocks that need not be good (Taft et al., *CockroachDB: The Resilient
-//! Geo-Distributed SQL Database*, SIGMOD 2020). Sections are the paper's.
+//! CockroachDB's transactions: serializable without tightly synchronized clocks (Taft et al., *CockroachDB: The
+//! Resilient Geo-Distributed SQL Database*, SIGMOD 2020). Section numbers refer to the paper.
 //!
-//! - **Ranges** of items each keep one log in a group of servers. One server has the lease, and answers clients. Here the log is
-//!   Multi-Paxos, and there it is Raft.
-//! - **Timestamps** are those of hybrid logical clocks ([`lightcone_kit::hybrid`]), which clients and servers keep (§4.1). A transaction reads
-//!   what there was at its timestamp, and writes above all that others have read or written (§3.3, `server.rs`).
-//! - **Leases** are intervals of timestamps that do not overlap (§4.3, `lease.rs`). So serializability needs no bound on clocks.
-//! - **Intents** are writes that are not committed yet. Each says where the transaction's record is, and that record decides for all of
-//!   them at once (§3.2).
-//! - **Uncertainty.** A clock can be behind by up to `max_offset`. So a value just above a transaction's timestamp may have been there
-//!   when the transaction began. Then it begins again above that value (§4.2).
+//! - **Ranges** of items are each replicated by a group of servers with one log. The leaseholder answers clients. The
+//!   log is Multi-Paxos here, and Raft in the paper.
+//! - **Timestamps** come from hybrid logical clocks ([`lightcone_kit::hybrid`]) on clients and servers (§4.1). A
+//!   transaction reads at its timestamp, and writes above all other reads and writes of the item (§3.3, `server.rs`).
+//! - **Leases** are disjoint intervals of timestamps (§4.3, `lease.rs`). So serializability needs no bound on clock
+//!   skew.
+//! - **Intents** are uncommitted writes. Each points to the transaction's record, which commits or aborts them all at
+//!   once (§3.2).
+//! - **Uncertainty.** A clock can be behind by up to `max_offset`, so a value just above a transaction's timestamp may
+//!   have been written before the transaction began. The transaction then restarts above that value (§4.2).
 //!
-//! Nobody waits for a timestamp to pass, as in Spanner. Therefore the order of timestamps is not always that of real time:
-//! transactions are serializable, and not strictly so. A reader can see a later transaction and not an earlier one, if both have
-//! written different items (Matei, [*CockroachDB's consistency model*](https://www.cockroachlabs.com/blog/consistency-model/), 2021).
-//! Each item alone is linearizable, as long as clocks keep to `max_offset`.
+//! Unlike Spanner, there is no commit wait. Timestamp order can therefore differ from real-time order: transactions are
+//! serializable, but not strictly serializable. A reader can see a later transaction and miss an earlier one if the two
+//! wrote different items (Matei, [*CockroachDB's consistency
+//! model*](https://www.cockroachlabs.com/blog/consistency-model/), 2021). Each single item is linearizable as long as
+//! clocks stay within `max_offset`.
 //!
-//! # What is different from the paper
+//! # Differences from the paper
 //!
-//! - Intents are laid when the transaction commits, and its record is written after them. *Parallel commits* (§3.1) write both at once,
-//!   and save one round.
-//! - A transaction that has to read at a later timestamp begins again from its first step; there it first tries to keep what it has
-//!   read (§3.4). When it commits, it does so here, too. Its intents stay meanwhile, as there.
-//! - Of two writers that are in each other's way, the older one aborts the younger. There, a detector looks for circles of
-//!   transactions that wait for each other.
-//! - A transaction for which others wait is given up after `idle`, also if its client still thinks.
-//! - Questions, answers and log entries carry timestamps that advance the receiver's clock. There, every message does.
-//! - A server whose clock is far off keeps running. There, it stops itself (§4.3).
+//! - Intents are written at commit, followed by the record. The paper's *parallel commits* (§3.1) write both at once,
+//!   and save a round trip.
+//! - A transaction that must read at a later timestamp restarts from its first step. In the paper it first tries to
+//!   refresh its reads (§3.4); here it does so only at commit. In both, its intents stay in place meanwhile.
+//! - When two writers conflict, the older aborts the younger. The paper uses deadlock detection.
+//! - A transaction that blocks others is aborted after `idle`, even if its client is alive.
+//! - Requests, answers and log entries carry timestamps that advance the receiver's clock. In the paper, every message
+//!   does.
+//! - A server whose clock is far off keeps running. In the paper, it shuts down (§4.3).
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
@@ -52,7 +54,6 @@ mod scenarios;
 pub mod server;
 pub mod store;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Cockroach {
     params: Params,
@@ -76,33 +77,28 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
-        /// Reads do not look at what was written just above their timestamps.
+        /// Reads ignore the uncertainty interval above their timestamp.
         NoUncertainty,
-        /// Nobody remembers what was read. So others write below that.
+        /// Reads are not recorded in the timestamp cache, so a later write can land below them.
         NoTimestampCache,
-        /// A transaction that commits later than it has read does not look whether that has changed.
+        /// A transaction that commits above its read timestamp does not revalidate its reads.
         NoRefresh,
         /// A new lease starts by its holder's own clock, and not where the last one ends.
         LeasesOverlap,
     }
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something of a log.
     Log(multi::Timer),
-    /// A range asks again how the transactions have ended for which others wait.
+    /// A range retries its blocked requests, pushing the transactions that block them.
     Push,
-    /// Something of a client.
     Client(runner::Timer),
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 scaffold::grouped!(Cockroach);

@@ -1,4 +1,4 @@
-//! Scenarios worth opening. Messages take 10 ms there.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -8,11 +8,11 @@ use lightcone_sim::time::Ns;
 use super::Cockroach;
 use crate::groups;
 
-/// Clocks of clients are wrong by up to 20 ms.
+/// The clients' clocks are off by up to 20 ms.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Cockroach::NAME, nodes) };
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
@@ -24,7 +24,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// These transactions, by time and client. The clocks of clients are wrong by so many milliseconds.
+/// Builds a scenario from the clients' clock offsets in ms, and (time in ms, client, transaction).
 fn script(clocks: [i64; 3], ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Cockroach::NAME, 6) };
     scenario.workload.clients = 3;
@@ -41,9 +41,8 @@ fn script(clocks: [i64; 3], ops: &[(u64, u16, &str)]) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
-    // c3 reads x, then c1 writes x, and after that c2 writes y. c3 sees what c2 has written, and not what c1 has.
+    // c3 reads x, then c1 writes x, then c2 writes y. c3 sees c2's write, but not c1's earlier one.
     let reverse = [(200, 2, "txn r x, wait 200ms, r y"), (230, 0, "txn w x 1"), (330, 1, "txn w y 2")];
     // Messages take 2 ms: the second transaction begins soon after the first has ended.
     let late = |clocks| {

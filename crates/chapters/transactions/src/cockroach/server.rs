@@ -17,62 +17,53 @@ use super::{Cockroach, Timer, Variant};
 use crate::groups::Replica;
 use crate::groups::asking::{Call, GroupMsg, Leaders, colour};
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Its part in the log.
     pub replica: Replica,
-    /// What the log says.
     pub store: Store,
-    /// What only a leaseholder knows.
     pub lease: Lease,
-    /// Who holds the leases of other ranges.
     pub leaders: Leaders,
     /// Questions that cannot be answered yet, oldest first.
     pub waiting: Vec<Waiting>,
-    /// Its hybrid logical clock.
     pub(super) clock: Hybrid,
 }
 
-/// What only a leaseholder knows.
+/// The leaseholder's unreplicated state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lease {
     pub(super) ballot: Option<Ballot>,
-    /// What was read, and when last: nobody writes below that (§3.3, the *timestamp cache*).
+    /// The timestamp cache (§3.3): the latest reads of each item. Other transactions must write above them.
     read: Map<Items, LastRead>,
-    /// Nobody writes below this, since an earlier leaseholder may have read there.
+    /// Writes must be above this timestamp, since an earlier leaseholder may have served reads up to it.
     pub(super) start: Hybrid,
-    /// The end of the lease that it has last proposed.
+    /// The end of the most recently proposed lease.
     pub(super) proposed: Option<Hybrid>,
-    /// When it began to lead, by its monotonic clock.
+    /// The monotonic time at which this server became leader.
     pub(super) led_since: Ns,
-    /// Entries under way, by transaction, and the items that they write.
+    /// The transactions with a log entry in flight, and the keys that each entry writes.
     under_way: Map<Txn, Vec<Key>>,
-    /// When an intent was first in somebody's way.
+    /// For each blocking transaction: the time of the first push if its record is in this range, and otherwise of the
+    /// last push sent.
     since: Map<Txn, Ns>,
-    /// Which of them were asked to make way for an older transaction.
+    /// The blocking transactions already pushed on behalf of an older one.
     urged: Set<Txn>,
-    /// Whether the timer is set that asks again how transactions have ended.
+    /// Whether `Timer::Push` is set.
     is_pushing: bool,
 }
 
-/// Who has read some items last.
+/// An entry of the timestamp cache.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct LastRead {
     at: Hybrid,
     by: Txn,
-    /// When anybody else has done so.
+    /// The latest read by any transaction other than `by`.
     others: Hybrid,
 }
 
-/// A question that waits.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Waiting {
-    /// Who asks.
     pub from: NodeId,
-    /// Which question it is.
     pub call: Call,
-    /// What.
     pub question: Question,
 }
 
@@ -85,7 +76,8 @@ impl Lease {
         self.under_way.values().flatten().any(|key| items.has(key))
     }
 
-    /// The greatest timestamp at which anybody but this transaction has read an item.
+    /// Returns the latest timestamp at which another transaction may have read `key`. Never less than the lease's
+    /// start.
     fn last_read(&self, key: &Key, txn: Txn) -> Hybrid {
         let reads = self.read.iter().filter(|(items, _)| items.has(key));
         let others = reads.map(|(_, last)| if last.by == txn { last.others } else { last.at });
@@ -105,7 +97,6 @@ impl Lease {
     }
 }
 
-/// One activation of a server.
 pub(super) struct Step<'a, 'c> {
     pub cockroach: &'a Cockroach,
     pub server: &'a mut Server,
@@ -147,13 +138,12 @@ impl Step<'_, '_> {
             }
             Event::Timer(Timer::Log(timer)) => self.server.replica.on_timer(self.cockroach, timer, self.ctx),
             Event::Timer(Timer::Push) => self.server.lease.is_pushing = false,
-            // Clients are asked nothing, and answer nothing.
             Event::Message { .. } | Event::Timer(_) | Event::Op { .. } => return,
         }
         self.settle();
     }
 
-    /// Does all that can be done.
+    /// Applies chosen log entries, maintains the lease, and retries blocked requests.
     fn settle(&mut self) {
         self.server.clock = self.server.clock.max(Hybrid { wall: self.ctx.now(), count: 0 });
         loop {
@@ -189,7 +179,8 @@ impl Step<'_, '_> {
         let at = match entry {
             Entry::Write(intents) => intents.values().map(|intent| intent.at).max(),
             Entry::Record(_, fate) | Entry::Resolve(_, fate) => fate.timestamp(),
-            // Its end lies in the future. This is the holder's clock when it proposed the lease.
+            // The lease's end is in the future. Subtract the span to get the holder's clock at the time of the
+            // proposal.
             Entry::Lease(lease) => Some(lease.end.later(-self.cockroach.lease_span())),
         };
         if let Some(at) = at {
@@ -202,7 +193,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Writes into the range's log. Until it is agreed on, nobody reads or writes these items.
+    /// Proposes a log entry. Reads and writes of `keys` block until it is applied.
     fn write(&mut self, txn: Txn, keys: Vec<Key>, entry: Entry) {
         self.server.lease.under_way.insert(txn, keys);
         let record = Record::new(entry, Some(colour(txn.client)));
@@ -214,7 +205,7 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Answers a question, or says that it cannot be answered yet.
+    /// Handles a request. Returns false if the request must wait.
     fn answer(&mut self, Waiting { from, call, question }: &Waiting) -> bool {
         if self.server.replica.is_taking_office() {
             return false;
@@ -251,8 +242,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// §3.3 and §4.2: a read waits for intents below its timestamp. A value just above it may have been there when the transaction
-    /// began, by another clock: then the transaction has to begin again above that value.
+    /// Serves a read (§3.3, §4.2). It waits for other transactions' intents up to `limit`. A version between `at` and
+    /// `limit` may predate the transaction, which must then restart above it. Returns false if the read must wait.
     fn read(
         &mut self,
         from: NodeId,
@@ -281,7 +272,8 @@ impl Step<'_, '_> {
         self.reply(from, call, Answer::Values(seen))
     }
 
-    /// §3.3: a write goes above all that was read and committed there.
+    /// Writes intents at a timestamp above all committed versions and other transactions' reads of the keys (§3.3).
+    /// Returns false if the request must wait.
     fn lay_intents(
         &mut self,
         from: NodeId,
@@ -294,8 +286,9 @@ impl Step<'_, '_> {
             let why = AbortReason::Other("an older transaction was in the way".to_owned());
             return self.reply(from, call, Answer::Ended(Fate::Aborted(why)));
         }
-        // Where the transaction begins again, its intents stay, so that nobody gets ahead of it. They get other values.
-        // Each attempt has a timestamp above the intents of the last, so a late write of an earlier attempt replaces nothing.
+        // A restarted transaction keeps its intents, so that no other writer overtakes it, and overwrites their values.
+        // Each attempt's timestamp is above the previous attempt's intents, so a late write from an earlier attempt
+        // replaces nothing.
         let mine = |key: &Key| {
             let intent = server.store.intents.get(key)?;
             (intent.txn == txn && intent.at >= at).then_some(intent.at)
@@ -328,7 +321,7 @@ impl Step<'_, '_> {
         let intent = |value: &Option<_>| Intent { txn, age, at, anchor, value: value.clone() };
         let intents = writes.iter().map(|(key, value)| (key.clone(), intent(value))).collect();
         self.write(txn, keys, Entry::Write(intents));
-        // The answer follows when the range has agreed on it.
+        // Keep the request waiting. It is answered once the entry is applied.
         false
     }
 
@@ -352,7 +345,7 @@ impl Step<'_, '_> {
         self.reply(from, call, Answer::Refreshed(is_fresh))
     }
 
-    /// A client ends its transaction, unless others have done so.
+    /// Writes the transaction record unless one exists, and answers with the recorded outcome once it is applied.
     fn end(&mut self, from: NodeId, call: &Call, fate: &Fate) -> bool {
         let txn = call.txn();
         if let Some(fate) = self.server.store.records.get(&txn).cloned() {
@@ -364,11 +357,11 @@ impl Step<'_, '_> {
         false
     }
 
-    /// An intent is in the way of a transaction; of this age, if it has intents or lays them. Asks the range with the record how the other one ends.
-    /// Always `false`: it has to wait.
+    /// Asks the anchor range for the outcome of the transaction that owns a blocking intent. `age` is the blocked
+    /// transaction's age, if it writes. Always returns false: the request must wait.
     fn push(&mut self, intent: &Intent, age: Option<Age>) -> bool {
         let Intent { txn, anchor, .. } = *intent;
-        // Two that have intents could wait for each other. So the younger one has to give way.
+        // Two transactions with intents could deadlock, so the older aborts the younger.
         let question = Question::Push(age.is_some_and(|age| age < intent.age));
         if anchor == self.cockroach.groups.of(self.ctx.me()) {
             self.pushed(None, txn, question == Question::Push(true));
@@ -376,7 +369,7 @@ impl Step<'_, '_> {
         }
         let (now, patience) = (self.ctx.monotonic(), self.cockroach.params.patience);
         let since = self.server.lease.since.get(&txn).copied();
-        // An older one need not wait because a younger one has asked just before.
+        // An older transaction's first push bypasses the rate limit.
         let is_urgent = question == Question::Push(true) && self.server.lease.urged.insert(txn);
         if !is_urgent && since.is_some_and(|since| now < since + patience) {
             return false;
@@ -386,7 +379,7 @@ impl Step<'_, '_> {
             let leader = self.server.leaders.of(anchor, &self.cockroach.groups);
             self.ctx.send(leader, GroupMsg::Ask(Call::about(txn), question));
         } else {
-            // Somebody else may lead there by now.
+            // Retry at all replicas, since the leader may have changed.
             for server in self.cockroach.groups.members(anchor) {
                 self.ctx.send(server, GroupMsg::Ask(Call::about(txn), question.clone()));
             }
@@ -394,7 +387,8 @@ impl Step<'_, '_> {
         false
     }
 
-    /// Somebody waits for a transaction whose record is here. It is aborted for one that is older, or if it has not ended for long.
+    /// Handles a push of a transaction whose record belongs in this range. Aborts it if the waiter is older, or if it
+    /// has blocked others for `idle`. Returns false if the push must wait for the log.
     fn pushed(&mut self, from: Option<NodeId>, txn: Txn, is_older: bool) -> bool {
         if let Some(fate) = self.server.store.records.get(&txn).cloned() {
             if let Some(from) = from {

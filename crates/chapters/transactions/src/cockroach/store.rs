@@ -14,22 +14,19 @@ use crate::versions::Versions;
 /// A replica's data. All of it comes from the log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Store {
-    /// Each version of each item, by its timestamp.
     pub versions: Versions<Hybrid>,
-    /// At most one intent an item.
     pub intents: Map<Key, Intent>,
-    /// How transactions have ended that have their records here.
+    /// The outcomes of the transactions anchored in this range.
     pub records: TreeMap<Txn, Fate>,
-    /// How transactions have ended whose intents here are gone. Those that come late are not laid any more.
+    /// The transactions whose intents have been resolved here. Their late writes are rejected.
     pub resolved: TreeMap<Txn, Fate>,
-    /// The last one of them.
+    /// The most recent entry of `resolved`, for the invariants.
     pub last: Option<(Txn, Fate)>,
-    /// The latest lease.
     pub(super) lease: Interval,
 }
 
 impl Store {
-    /// Takes the next entry of the log. What was written twice counts once.
+    /// Applies the next log entry. Duplicates have no effect.
     pub fn take(&mut self, entry: &Entry) {
         match entry {
             Entry::Write(intents) => {
@@ -76,7 +73,7 @@ impl Store {
         }
     }
 
-    /// The first intent of another transaction on some items, up to a timestamp.
+    /// Returns the first intent on `items`, at or below `until`, that does not belong to `txn`.
     pub fn intent(&self, items: &Items, until: Hybrid, txn: Txn) -> Option<&Intent> {
         let mut intents = self.intents.iter().filter(|(key, _)| items.has(key)).map(|(_, intent)| intent);
         intents.find(|intent| intent.txn != txn && intent.at <= until)

@@ -11,10 +11,8 @@ use super::{GlobalGroup, Timer};
 use crate::calvin::schedule::obstacle;
 use crate::groups::asking::{GroupMsg, PendingRequests};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
     asking: PendingRequests<Question>,
 }
@@ -56,7 +54,7 @@ impl Client {
                 self.finish(Ret::Aborted(AbortReason::Other(why.to_owned())), ctx);
                 continue;
             }
-            // The number is on disk before it is used, so no group takes this transaction for an earlier one.
+            // Persist the transaction number before using it, so that it is not reused after a crash.
             ctx.persist(|disk| disk.begun += 1);
             self.asking.round.begin([(protocol.group_for(&op), Question::Run(op))]);
             protocol.ask(&self.asking, ctx.stable().begun, ctx);
@@ -71,7 +69,7 @@ impl Client {
 }
 
 impl GlobalGroup {
-    /// Sends the questions that have no answer yet, and waits.
+    /// Sends the unanswered requests and starts the retry timer.
     pub(super) fn ask(&self, asking: &PendingRequests<Question>, txn: u32, ctx: &mut Ctx<'_, GlobalGroup>) {
         asking.send(txn, &self.groups, ctx);
         ctx.set_timer_after(Timer::Patience, self.params.patience);

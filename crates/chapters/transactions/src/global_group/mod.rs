@@ -1,8 +1,11 @@
-//! Shards with one global group for the transactions that cross them, after VoltDB (Stonebraker and Weisberg, *The VoltDB Main
+//! Shards with one global group for the transactions that cross them, after VoltDB (Stonebraker and Weisberg, *The
+//! VoltDB Main
 //! Memory DBMS*, 2013).
 //!
-//! Servers stand in groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). The last group is the **global group**,
-//! and has no items. The others are shards. A transaction on one shard runs there, as in [`crate::shards`]. Any other transaction goes
+//! Servers form groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). The last group is the **global
+//! group**,
+//! and has no items. The others are shards. A transaction on one shard runs there, as in [`crate::shards`]. Any other
+//! transaction goes
 //! into the global group's log, whose leader runs one at a time:
 //!
 //! | to | message | effect |
@@ -11,8 +14,10 @@
 //! | every shard | `Apply` | the shard stores the writes, and continues |
 //! | its own log | `Finished` | the client gets its answer, and the next transaction begins |
 //!
-//! Shards log both messages, and keep what they read for the latest transaction. So a new leader can begin that transaction again,
-//! and comes to the same writes. All transactions are strictly serializable. But those across shards run one at a time, however many
+//! Shards log both messages, and keep what they read for the latest transaction. So a new leader can begin that
+//! transaction again,
+//! and comes to the same writes. All transactions are strictly serializable. But those across shards run one at a time,
+//! however many
 //! shards there are, and each stops all shards.
 //!
 //! # What is different from VoltDB
@@ -45,7 +50,6 @@ mod describe;
 mod scenarios;
 pub mod server;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct GlobalGroup {
     params: Params,
@@ -63,28 +67,22 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
         /// A shard keeps running its own transactions between `Hold` and `Apply`.
         NoHold,
     }
 }
 
-/// Protocol messages.
 pub type Msg = GroupMsg<Question, Answer>;
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A timer of the group's log.
     Log(multi::Timer),
-    /// No answer came.
     Patience,
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 impl GlobalGroup {

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -22,7 +22,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
         scenario.params.insert("replicas".to_owned(), replicas.into());
     }
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
     let ops = ["txn r x, w x -1, r y, w y +1", "txn r x, w x +1", "txn r x, r y"];
@@ -30,7 +30,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let mut deposit = Scenario { until: Ns::s(1), ..usual(9) };
     (deposit.workload.clients, deposit.workload.ops) = (2, Vec::new());

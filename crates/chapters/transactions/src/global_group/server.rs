@@ -18,27 +18,24 @@ use crate::calvin::server::run;
 use crate::groups::Replica;
 use crate::groups::asking::{Call, GroupMsg, PendingRequests, colour};
 
-/// What a group is asked, and writes into its log. In `Hold` and `Apply`, the call's `txn` is the global transaction's number.
+/// A request to a group, which is also its log entry. For `Hold` and `Apply`, `Call::txn` is the global transaction's
+/// number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// From a client: run this.
     Run(Op),
-    /// To a shard: stop, and read your items of this transaction.
+    /// Tells a shard to pause, and to return its values for this transaction.
     Hold(Op),
     /// To a shard: store these writes, and continue.
     Apply(Seen),
-    /// The global group to itself: all shards have applied this call's transaction, which has this result.
+    /// Logged by the global group once all shards have applied the transaction. Holds the result.
     Finished(Ret),
 }
 
-/// What a group answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// To a client.
     Done(Ret),
     /// The shard has stopped, with these values.
     Values(Seen),
-    /// The shard has the writes.
     Applied,
 }
 
@@ -54,29 +51,26 @@ impl fmt::Display for Entry {
     }
 }
 
-/// How far the global group's leader is with the first transaction of the queue.
+/// The global leader's progress on the first transaction in the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Phase {
-    /// It collects the shards' values.
+    /// Collecting the shards' values.
     Holding(TreeMap<Key, Value>),
-    /// It has run the transaction, and sends the writes.
+    /// Waiting for the shards to apply the writes.
     Applying(Ret),
 }
 
-/// A server's memory. All but `phase` and `asking` follows from its group's log.
+/// All fields but `replica`, `phase` and `asking` are derived from the group's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Its part in the log.
     pub replica: Replica,
-    /// Its shard's items.
     pub items: TreeMap<Key, Value>,
-    /// Transactions that wait for their turn.
     pub queue: VecDeque<Task>,
-    /// Whether its shard has stopped for a global transaction.
+    /// Whether this shard is paused for a global transaction.
     pub is_held: bool,
-    /// The number of the last global transaction that its shard stopped for, or that the global group finished.
+    /// The number of the last global transaction that this shard paused for or, in the global group, that finished.
     pub number: u32,
-    /// What its shard read for that transaction.
+    /// The values that this shard read for global transaction `number`, kept to answer a repeated `Hold`.
     values: Seen,
     /// Each client's last call, and its result once it has run.
     sessions: Map<NodeId, (Call, Option<Ret>)>,
@@ -153,7 +147,7 @@ impl Server {
         }
     }
 
-    /// Executes what the group has agreed on. Then the global group's leader begins the next transaction, if it is free.
+    /// Applies chosen log entries. If the global group's leader is idle, it then starts the next transaction.
     fn settle(&mut self, protocol: &GlobalGroup, ctx: &mut Ctx<'_, GlobalGroup>) {
         let is_global = protocol.groups.of(ctx.me()) == protocol.global();
         while let Some((_, record)) = self.replica.next(&ctx.stable().log) {
@@ -175,7 +169,7 @@ impl Server {
         }
     }
 
-    /// An entry can be in the log twice, and takes effect the first time.
+    /// Applies a log entry. A duplicate does not change the state.
     fn execute(&mut self, call: Call, question: &Question, ctx: &mut Ctx<'_, GlobalGroup>) {
         match question {
             Question::Run(op) if self.sessions.get(&call.client).is_none_or(|(last, _)| *last < call) => {
@@ -214,14 +208,13 @@ impl Server {
         }
     }
 
-    /// Only the leader answers.
     fn answer(&self, call: Call, answer: Answer, ctx: &mut Ctx<'_, GlobalGroup>) {
         if self.replica.leads().is_some() {
             ctx.send(call.client, GroupMsg::Answer(call, answer));
         }
     }
 
-    /// The global group's leader hears from a shard.
+    /// Handles a shard's answer at the global group's leader.
     fn on_answer(
         &mut self,
         protocol: &GlobalGroup,

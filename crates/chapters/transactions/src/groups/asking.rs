@@ -13,55 +13,53 @@ use super::Groups;
 #[doc(hidden)]
 pub use crate::compat::groups_asking::*;
 
-/// Which question an answer is for.
+/// Identifies a request, so that its answer can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Call {
-    /// Who asks.
     pub client: NodeId,
-    /// Which of its transactions it is about, from 1.
+    /// The client's transaction number, from 1.
     pub txn: u32,
-    /// Which round of questions.
     pub round: u32,
-    /// Which question of this round.
+    /// The request's index within its round.
     pub part: u16,
 }
 
 impl Call {
-    /// About a transaction as a whole: what groups say to one another.
+    /// Returns the id for messages about a transaction as a whole, such as those between groups.
     pub fn about(txn: Txn) -> Call {
         Call { client: txn.client, txn: txn.number, round: 0, part: 0 }
     }
 
-    /// The transaction.
     pub fn txn(&self) -> Txn {
         Txn { client: self.client, number: self.txn }
     }
 }
 
-/// A leader is also silent while it waits for a lock or for another group. So the [`Rotation`] ignores so many time-outs.
+/// The number of timeouts before `Rotation` takes over the choice of server. Some are normal: a live leader is also
+/// silent while it waits for a lock or another group.
 const ORDINARY_TIMEOUTS: u8 = 4;
 
-/// Who leads each group, as far as is known.
+/// A cache of each group's presumed leader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Leaders {
     by_group: Map<u16, NodeId>,
-    /// The ordinary time-outs since each group's last answer, and the retries after those.
+    /// For each group: the timeouts since its last answer, up to `ORDINARY_TIMEOUTS`, and the rotation used after that.
     rotations: Map<u16, (u8, Rotation)>,
 }
 
 impl Leaders {
-    /// Whom to ask.
+    /// Returns the presumed leader of a group.
     pub fn of(&self, group: u16, groups: &Groups) -> NodeId {
         self.by_group.get(&group).copied().unwrap_or_else(|| groups.first_leader(group))
     }
 
-    /// This server leads its group, or knows that this one does.
+    /// Records `leader` as the leader of its group, and resets the group's timeout count.
     pub fn learn(&mut self, leader: NodeId, groups: &Groups) {
         self.by_group.insert(groups.of(leader), leader);
         self.rotations.remove(&groups.of(leader));
     }
 
-    /// No answer came: the next server of the group may know more.
+    /// Moves the presumed leader on to the group's next server.
     pub fn doubt(&mut self, group: u16, groups: &Groups) {
         let current = self.of(group, groups);
         let mut others = groups.members(group).skip_while(|&node| node != current).skip(1);
@@ -84,46 +82,44 @@ impl<Q> Default for Round<Q> {
 }
 
 impl<Q: Clone> Round<Q> {
-    /// Begins the next round, with these questions by group. Answers to earlier ones come too late.
+    /// Starts a new round of (group, request) pairs. Answers to earlier rounds will be ignored.
     pub fn begin(&mut self, questions: impl IntoIterator<Item = (u16, Q)>) {
         self.number += 1;
         self.waiting = (0..).zip(questions).collect();
     }
 
-    /// What has no answer yet: to which group, and what.
+    /// Returns the unanswered requests as (id, group, request).
     pub fn open(&self, client: NodeId, txn: u32) -> Vec<(Call, u16, Q)> {
         let call = |part| Call { client, txn, round: self.number, part };
         self.waiting.iter().map(|(&part, (group, what))| (call(part), *group, what.clone())).collect_vec()
     }
 
-    /// Which group was asked this, if the question is of this round and still open.
+    /// Returns the group that a request went to, if the request is still pending in this round.
     pub fn group(&self, call: &Call) -> Option<u16> {
         let (group, _) = self.waiting.get(&call.part).filter(|_| call.round == self.number)?;
         Some(*group)
     }
 
-    /// An answer has come. Tells what was asked, if it was of this round and still open.
+    /// Marks a request as answered and returns it. Returns `None` for a stale or duplicate answer.
     pub fn close(&mut self, call: &Call) -> Option<Q> {
         self.group(call)?;
         self.waiting.remove(&call.part).map(|(_, what)| what)
     }
 
-    /// Whether all is answered.
     pub fn is_over(&self) -> bool {
         self.waiting.is_empty()
     }
 }
 
-/// What nodes say where clients, or other groups, ask groups.
+/// The message type of a protocol with groups. `Q` is its request type, and `A` its answer type.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GroupMsg<Q, A> {
-    /// Within a group, for its log.
+    /// A Multi-Paxos message within a group.
     Log(multi::Msg),
-    /// To a group's leader.
+    /// A request to a group, normally sent to its leader.
     Ask(Call, Q),
-    /// From the leader.
     Answer(Call, A),
-    /// From somebody else: this one leads, if I know.
+    /// A rejection by a non-leader, with the leader if known.
     NotLeader(Call, Option<NodeId>),
 }
 
@@ -133,12 +129,10 @@ impl<Q, A> From<multi::Msg> for GroupMsg<Q, A> {
     }
 }
 
-/// Questions under way, and who has to answer them.
+/// The requests in flight, and the presumed leaders to send them to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequests<Q> {
-    /// The questions.
     pub round: Round<Q>,
-    /// Who leads each group.
     pub leaders: Leaders,
 }
 
@@ -149,7 +143,7 @@ impl<Q> Default for PendingRequests<Q> {
 }
 
 impl<Q: Clone> PendingRequests<Q> {
-    /// Sends all that has no answer.
+    /// Sends all unanswered requests.
     pub fn send<P, A>(&self, txn: u32, groups: &Groups, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Msg = GroupMsg<Q, A>>,
@@ -159,7 +153,7 @@ impl<Q: Clone> PendingRequests<Q> {
         }
     }
 
-    /// No answer came for long: other servers may know more.
+    /// After a timeout, picks the next server to try in each group that has not answered.
     pub fn doubt(&mut self, groups: &Groups) {
         let silent = self.round.waiting.values().map(|(group, _)| *group).collect_vec();
         for &group in &silent {
@@ -176,7 +170,8 @@ impl<Q: Clone> PendingRequests<Q> {
         }
     }
 
-    /// A server does not lead. Asks the one that does, if that is known.
+    /// Handles `NotLeader`: resends the request to the hinted leader. Without a hint, picks another server for the next
+    /// retry.
     pub fn redirect<P, A>(
         &mut self,
         call: &Call,
@@ -194,7 +189,7 @@ impl<Q: Clone> PendingRequests<Q> {
         match leader {
             Some(leader) => {
                 ctx.send(leader, GroupMsg::Ask(*call, what.clone()));
-                // A hint is no answer, so the rotation goes on.
+                // Do not call `learn`: a mere hint must not reset the rotation.
                 self.leaders.by_group.insert(*group, leader);
             }
             None => self.leaders.doubt(*group, groups),
@@ -202,11 +197,11 @@ impl<Q: Clone> PendingRequests<Q> {
     }
 }
 
-/// What a message says to a reader: its kind, a label, a sentence.
+/// A message's display text: (kind, label, sentence).
 pub type MessageText = (&'static str, String, String);
 
 impl<Q, A> GroupMsg<Q, A> {
-    /// A message for a reader. What belongs to a transaction has the colour of its client.
+    /// Describes a message. Requests and answers get their client's colour.
     pub fn describe(
         &self,
         groups: &Groups,
@@ -228,7 +223,7 @@ impl<Q, A> GroupMsg<Q, A> {
     }
 }
 
-/// A client has one transaction at a time: it has the colour of its client.
+/// Returns the colour of a client's transactions. One is enough, since a client runs one transaction at a time.
 pub fn colour(client: NodeId) -> u64 {
     u64::from(client.number()) + 1
 }

@@ -13,37 +13,36 @@ use lightcone_sim::time::Ns;
 use super::asking::{Call, GroupMsg, colour};
 use super::{Grouped, HasLog, Replica};
 
-/// A protocol with such groups. Clients ask a `Q`, and hear an `A`.
+/// A protocol whose groups are replicated state machines, with requests `Q` and answers `A`.
 pub trait Serves<Q, A>: Grouped + Protocol<Msg = GroupMsg<Q, A>> {
-    /// What each server of a group has.
+    /// The replicated state.
     type Items: Clone + Default + PartialEq;
 
-    /// Runs what a client asks. All servers of a group do so, in the same order.
+    /// Applies a request. All servers of a group apply the logged requests in the same order.
     fn run(&self, items: &mut Self::Items, question: &Q, ctx: &mut Ctx<'_, Self>) -> A;
 
-    /// Whether a copy of this question that arrives later could write, even if this one changes nothing. Then it needs a place in
-    /// the log, so that the group remembers its answer.
+    /// Whether a later duplicate of this request could write, even if the request changes nothing now. If so, it must
+    /// be logged so that the group remembers its answer.
     fn may_write(&self, _question: &Q) -> bool {
         false
     }
 
-    /// What a client hears that has asked something else since.
+    /// The answer to a request that is older than its client's latest. `None` ignores the request.
     fn late(&self) -> Option<A> {
         None
     }
 
-    /// Whether a group looks if it has run a question before.
+    /// Whether duplicate requests are filtered out.
     fn runs_once(&self) -> bool {
         true
     }
 
-    /// Whether a leader answers by itself although somebody else may lead by now.
+    /// Whether a leader serves reads locally even without a lease, which is unsafe.
     fn trusts_itself(&self) -> bool {
         false
     }
 }
 
-/// What stands in the log.
 #[derive(Clone, Debug, Hash)]
 struct Entry<Q> {
     call: Call,
@@ -56,21 +55,18 @@ impl<Q: Display> Display for Entry<Q> {
     }
 }
 
-/// A server's memory. All but its part in the log comes from the log.
+/// A state machine replica. All fields but `replica` are derived from the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server<I, A> {
-    /// Its part in the log.
     pub replica: Replica,
-    /// What its group has.
     pub items: I,
-    /// The last question of each client, and what it was answered.
+    /// Each client's last request and its answer, for deduplication.
     pub ended: Map<NodeId, (Call, A)>,
-    /// For readers of a run: a question that was run twice.
+    /// For the invariants: a request that was applied twice.
     pub twice: Option<Call>,
 }
 
 impl<I, A: Clone> Server<I, A> {
-    /// A server starts, or starts again.
     pub fn start<P, Q>(protocol: &P, ctx: &mut Ctx<'_, P>) -> Server<I, A>
     where
         P: Serves<Q, A, Items = I>,
@@ -83,7 +79,6 @@ impl<I, A: Clone> Server<I, A> {
         server
     }
 
-    /// A message has come.
     pub fn on_message<P, Q>(&mut self, protocol: &P, from: NodeId, msg: &GroupMsg<Q, A>, ctx: &mut Ctx<'_, P>)
     where
         P: Serves<Q, A, Items = I>,
@@ -93,13 +88,11 @@ impl<I, A: Clone> Server<I, A> {
         match msg {
             GroupMsg::Log(msg) => self.replica.on_message(protocol, from, msg, ctx),
             GroupMsg::Ask(call, question) => self.answer_client(protocol, *call, question, ctx),
-            // Servers ask nobody.
             GroupMsg::Answer(..) | GroupMsg::NotLeader(..) => return,
         }
         self.execute(protocol, ctx);
     }
 
-    /// A timer of its log has fired.
     pub fn on_timer<P, Q>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>)
     where
         P: Serves<Q, A, Items = I>,
@@ -146,7 +139,7 @@ impl<I, A: Clone> Server<I, A> {
         self.replica.write(protocol, Record::new(entry, Some(colour(call.client))), ctx);
     }
 
-    /// Runs what the group has agreed on. The leader answers.
+    /// Applies chosen log entries. Only the leader sends the answers.
     fn execute<P, Q>(&mut self, protocol: &P, ctx: &mut Ctx<'_, P>)
     where
         P: Serves<Q, A, Items = I>,

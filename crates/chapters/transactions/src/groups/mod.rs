@@ -1,8 +1,8 @@
-//! Servers in groups, each of which keeps one log by Multi-Paxos, inside a protocol that does more: shards with their replicas.
+//! Replication groups for sharded protocols. Each group of servers keeps one log with Multi-Paxos.
 //!
-//! The protocol above hands the messages and timers of logs to a [`Replica`], takes from it what its group has agreed on, and writes
-//! into the log where it leads. What Multi-Paxos does there is what it does alone: its messages are sent, its writes are on disk
-//! before them, and every fault befalls it.
+//! The outer protocol passes the log's messages and timers to a [`Replica`], reads chosen entries from it, and proposes
+//! entries while it leads. Multi-Paxos runs unchanged: it persists its state, sends real messages, and is subject to
+//! every fault.
 
 pub mod asking;
 pub mod machine;
@@ -28,7 +28,7 @@ use lightcone_sim::time::Ns;
 #[doc(hidden)]
 pub use crate::compat::groups::*;
 
-/// All groups, with as many servers in each. The first one begins with A.
+/// Equal-sized groups of consecutive servers, starting with A.
 #[derive(Clone, Debug)]
 pub struct Groups {
     logs: Vec<Multi>,
@@ -36,7 +36,7 @@ pub struct Groups {
 }
 
 impl Groups {
-    /// So many servers in groups of this size. Leaders show that they are there once in a `heartbeat`.
+    /// Splits `servers` into groups of `replicas`. The election timeouts and the lease are multiples of `heartbeat`.
     pub fn new(servers: u16, replicas: u16, heartbeat: Ns) -> Result<Groups, String> {
         if replicas == 0 || servers == 0 || !servers.is_multiple_of(replicas) {
             return Err(format!("{servers} servers do not make groups of {replicas}"));
@@ -53,7 +53,6 @@ impl Groups {
         Ok(Groups { logs: (0..servers / replicas).map(log).collect::<Result<_, _>>()?, replicas })
     }
 
-    /// How many groups there are.
     pub fn count(&self) -> u16 {
         self.logs.len() as u16
     }
@@ -63,17 +62,16 @@ impl Groups {
         node.number() / self.replicas
     }
 
-    /// A group's servers.
     pub fn members(&self, group: u16) -> impl Iterator<Item = NodeId> + use<> {
         (group * self.replicas..).take(usize::from(self.replicas)).map(NodeId::server)
     }
 
-    /// Who leads a group first: in each group another place, so that leaders are spread.
+    /// Returns a group's initial leader. Its position rotates from group to group, to spread the leaders.
     pub fn first_leader(&self, group: u16) -> NodeId {
         NodeId::server(group * self.replicas + group % self.replicas)
     }
 
-    /// The groups in which these items are. Neighbours in the alphabet are apart.
+    /// Returns the groups that may hold these items.
     pub fn having(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![key.shard(self.count())],
@@ -85,7 +83,7 @@ impl Groups {
         &self.logs[usize::from(self.of(node)).min(self.logs.len() - 1)]
     }
 
-    /// A message of a log. It has the colour of what is to be written.
+    /// Describes a Paxos message. An `Accept` gets the colour of the record that it proposes.
     pub fn describe(&self, msg: &multi::Msg) -> MsgView {
         let epoch = match msg {
             multi::Msg::Accept { proposal, .. } => match &proposal.command {
@@ -98,8 +96,8 @@ impl Groups {
     }
 }
 
-/// A scenario for a protocol with groups of three; or of one, where that does not come out even. Servers are called by an item that
-/// their group has: those of the group with x are x1, x2 and x3. So the diagram can show a group in one lane.
+/// Builds a scenario with groups of three, or of one if `servers` is not a multiple of three. Servers are named after a
+/// key that their group holds (x1, x2, x3), so that the diagram can show a group in one lane.
 pub fn scenario(protocol: &str, servers: u16) -> Scenario {
     let mut scenario = Scenario::new(protocol, servers);
     let replicas = if servers.is_multiple_of(3) { 3 } else { 1 };
@@ -118,10 +116,10 @@ pub fn scenario(protocol: &str, servers: u16) -> Scenario {
     scenario
 }
 
-/// All servers of a group learn the same.
+/// All servers of a group learn the same log.
 pub const ONE_LOG: &str = "one log a group";
 
-/// What a server's log makes true for ever. Its last entry is enough: the digest covers all before it.
+/// Returns the `ONE_LOG` milestone for a server's last chosen entry. Its digest covers all earlier entries.
 pub fn milestone(groups: &Groups, me: NodeId, disk: &multi::Stable) -> Option<Milestone> {
     let last = disk.chosen.last_index();
     let (entry, digest) = (disk.chosen.get(last)?, disk.chosen.digest_at(last)?);
@@ -130,10 +128,11 @@ pub fn milestone(groups: &Groups, me: NodeId, disk: &multi::Stable) -> Option<Mi
     Some(Milestone { property: ONE_LOG, about, is: digest.0, text })
 }
 
-/// All groups end a transaction alike.
+/// All groups agree on each transaction's outcome.
 pub const ATOMICITY: &str = "all or nothing";
 
-/// A server knows how a transaction has ended: committed at a time of which this is the digest, or aborted.
+/// Returns the `ATOMICITY` milestone for a finished transaction. `committed` is the digest of the commit timestamp, or
+/// `None` for an abort.
 pub fn ended(me: NodeId, txn: &Txn, committed: Option<u64>) -> Milestone {
     let how = if committed.is_some() { "committed" } else { "aborted" };
     let text = format!("{me} knows transaction {} of {} to be {how}", txn.number, txn.client);
@@ -142,28 +141,24 @@ pub fn ended(me: NodeId, txn: &Txn, committed: Option<u64>) -> Milestone {
 
 /// A protocol whose servers keep logs in groups.
 pub trait Grouped: Protocol<Stable: HasLog, Msg: From<multi::Msg>> {
-    /// The groups.
     fn groups(&self) -> &Groups;
-    /// After how long somebody who hears nothing asks again.
+    /// The timeout before an unanswered request is retried.
     fn patience(&self) -> Ns;
-    /// A timer of a log.
+    /// Wraps a Multi-Paxos timer in this protocol's timer type.
     fn log_timer(timer: multi::Timer) -> Self::Timer;
 }
 
-/// A disk that has a log on it.
 pub trait HasLog {
-    /// The log.
     fn log(&self) -> &multi::Stable;
-    /// The same, to be written.
     fn log_mut(&mut self) -> &mut multi::Stable;
 }
 
-/// The disk of a node that keeps nothing but a log.
+/// The durable state for protocols whose servers persist only their log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A server: its log.
+    /// Used only by servers.
     pub log: multi::Stable,
-    /// A client: how many transactions it has begun.
+    /// The number of transactions that a client has begun.
     pub begun: u32,
 }
 
@@ -177,23 +172,23 @@ impl HasLog for Disk {
     }
 }
 
-/// Transactions that show what such a protocol is for.
+/// Example operations for the sharded protocols.
 pub const OPS: &[&str] =
     &["txn r x, r y, w x -5, w y +5", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 
-/// A server's part in the log of its group.
+/// One server's Multi-Paxos instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
     paxos: multi::State,
-    /// How far the protocol above has taken what was agreed on.
+    /// The last log index consumed by `next`.
     taken: Index,
     /// The last ballot with which this server has begun to lead.
     begun: Option<Ballot>,
-    /// The last ballot whose leader has written that it leads.
+    /// The ballot of the last `TakesOffice` entry consumed by `next`.
     office: Option<Ballot>,
 }
 
-/// The first entry of each leader. Once it is agreed on, the leader knows all that was written before.
+/// Each leader's first log entry. Once the leader has applied it, it has applied all earlier entries too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct TakesOffice(Ballot);
 
@@ -203,14 +198,12 @@ impl fmt::Display for TakesOffice {
     }
 }
 
-/// What a server does to its log.
 enum LogAction<'a> {
     On(Event<'a, Multi>),
     Write(Record),
 }
 
 impl Replica {
-    /// A server starts, or starts again.
     pub fn start<P: Grouped>(protocol: &P, ctx: &mut Ctx<'_, P>) -> Replica {
         let (me, groups) = (ctx.me(), protocol.groups());
         let disk = ctx.stable().log().clone();
@@ -219,13 +212,12 @@ impl Replica {
         carry_out(done, ctx);
         let mut replica = Replica { paxos, taken: Index(0), begun: None, office: None };
         if is_first {
-            // Nobody else waits as long as nobody.
+            // The initial leader campaigns at once, without waiting for an election timeout.
             replica.act(protocol, LogAction::On(Event::Timer(multi::Timer::Leader)), ctx);
         }
         replica
     }
 
-    /// A message of its log has come.
     pub fn on_message<P: Grouped>(
         &mut self,
         protocol: &P,
@@ -236,7 +228,6 @@ impl Replica {
         self.act(protocol, LogAction::On(Event::Message { from, msg }), ctx);
     }
 
-    /// A timer of its log has fired.
     pub fn on_timer<P: Grouped>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>) {
         self.act(protocol, LogAction::On(Event::Timer(timer)), ctx);
     }
@@ -264,7 +255,7 @@ impl Replica {
         }
     }
 
-    /// The next entry on which the group has agreed, and its place.
+    /// Consumes and returns the next chosen record, with its log index. Skips internal entries.
     pub fn next(&mut self, disk: &multi::Stable) -> Option<(Index, Record)> {
         loop {
             let entry = disk.chosen.get(self.taken.next())?;
@@ -277,7 +268,7 @@ impl Replica {
         }
     }
 
-    /// The ballot with which it leads Paxos, whether or not it knows all that was written.
+    /// Returns this server's ballot if it is the Paxos leader, even if it has not caught up with the log.
     fn ballot(&self) -> Option<Ballot> {
         match &self.paxos {
             multi::State::Server(multi::Server { role: Role::Leader { ballot, .. }, .. }) => Some(*ballot),
@@ -285,39 +276,40 @@ impl Replica {
         }
     }
 
-    /// The ballot with which it leads, once it knows all that was written before.
+    /// Returns this server's ballot if it is the leader and has caught up with the log.
     pub fn leads(&self) -> Option<Ballot> {
         self.ballot().filter(|&ballot| self.office == Some(ballot))
     }
 
-    /// Whether it leads, and nobody has led the group before.
+    /// Whether this server leads under the ballot of the group's very first leader.
     pub fn is_first(&self, disk: &multi::Stable) -> bool {
         first_ballot(disk).is_some_and(|ballot| self.leads() == Some(ballot))
     }
 
-    /// The ballot of the leader that had last taken office where [`Replica::next`] stands. `None`: the group's first leader.
+    /// Returns the leader's ballot as of the last entry consumed by `next`, or `None` if that is still the group's
+    /// first leader.
     pub(crate) fn successor(&self, disk: &multi::Stable) -> Option<Ballot> {
         self.office.filter(|&ballot| first_ballot(disk) != Some(ballot))
     }
 
-    /// Whether it leads but has yet to learn what was written before.
+    /// Whether this server has been elected but has not yet caught up with the log.
     pub fn is_taking_office(&self) -> bool {
         self.ballot().is_some() && self.leads().is_none()
     }
 
-    /// Whether it leads, and nobody else will for so long, as far as clocks tell. So it can answer by itself.
+    /// Whether this server leads and its lease lasts for at least `span` more, so that it can serve reads locally.
     pub fn leads_alone<P: Grouped>(&self, protocol: &P, span: Ns, ctx: &Ctx<'_, P>) -> bool {
         let multi::State::Server(server) = &self.paxos else { return false };
         let (me, then) = (ctx.me(), ctx.monotonic() + span);
         self.leads().is_some() && server.reads_by_lease(protocol.groups().log(me), me, then)
     }
 
-    /// Whether the group has agreed on more than was taken.
+    /// Whether there are chosen entries that `next` has not consumed.
     pub fn has_next(&self, disk: &multi::Stable) -> bool {
         disk.chosen.last_index() > self.taken
     }
 
-    /// Who leads, as far as this server has heard.
+    /// Returns the leader, if this server knows of one.
     pub fn leader(&self, me: NodeId) -> Option<NodeId> {
         match &self.paxos {
             multi::State::Server(server) => match &server.role {
@@ -329,7 +321,6 @@ impl Replica {
         }
     }
 
-    /// Its lane: thick where it leads.
     pub fn status(&self) -> Status {
         let (role, weight) = match &self.paxos {
             multi::State::Server(multi::Server { role: Role::Leader { .. }, .. }) => {
@@ -344,18 +335,17 @@ impl Replica {
     }
 }
 
-/// The ballot of a group's first leader.
 fn first_ballot(disk: &multi::Stable) -> Option<Ballot> {
     let Command::Record(record) = &disk.chosen.get(Index(1))?.command else { return None };
     record.get::<TakesOffice>().map(|TakesOffice(ballot)| *ballot)
 }
 
-/// A stretch of a server's log. Other groups have other logs.
+/// Returns part of a server's log for display. It is not marked as shared, because each group has its own log.
 pub fn log_view(disk: &multi::Stable, before: u64, count: u64) -> LogView {
     LogView { shared: None, ..multi::log_view(disk, before, count) }
 }
 
-/// Does what the log did, as the protocol above.
+/// Applies the effects of a Multi-Paxos step to the outer protocol's context.
 fn carry_out<P: Grouped>(done: Vec<InnerEffect<Multi>>, ctx: &mut Ctx<'_, P>) {
     for (effect, written) in done {
         match effect {
@@ -363,10 +353,10 @@ fn carry_out<P: Grouped>(done: Vec<InnerEffect<Multi>>, ctx: &mut Ctx<'_, P>) {
                 ctx.persist(|disk| written.into_iter().for_each(|written| *disk.log_mut() = written));
             }
             Effect::Send { to, msg } => ctx.send(to, msg.into()),
-            // How long has been drawn already.
+            // The inner context has already drawn the random duration.
             Effect::SetTimer { timer, after } => ctx.set_timer_after(P::log_timer(timer), after),
             Effect::Cancel(timer) => ctx.cancel(P::log_timer(timer)),
-            // Clients speak with the protocol above.
+            // Only the outer protocol replies to clients.
             Effect::Reply { .. } => {}
             Effect::Note(why) => ctx.note(|| why),
         }

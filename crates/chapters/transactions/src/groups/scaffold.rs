@@ -1,23 +1,20 @@
-//! What the protocols on groups have alike in their `impl Protocol`.
+//! Shared `impl Protocol` boilerplate for protocols with groups.
 
 use lightcone_consensus::multi;
 
 /// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node<S, C> {
-    /// Of a server.
     Server(Box<S>),
-    /// Of a client.
     Client(Box<C>),
 }
 
-/// What a timer of a group's log is called.
 pub(crate) fn timer_name(timer: &multi::Timer) -> &'static str {
     if *timer == multi::Timer::Leader { "no leader heard" } else { "heartbeat" }
 }
 
 /// The items of `impl Protocol` that follow from a module's `Params`, `State`, `Disk`, `Msg` and `Timer`, and from its
-/// submodules `scenarios` and `describe`. It takes the usual number of servers.
+/// submodules `scenarios` and `describe`. `servers` is the default number of servers.
 macro_rules! protocol_items {
     (servers: $servers:literal) => {
         type Params = Params;
@@ -38,7 +35,7 @@ macro_rules! protocol_items {
             scenarios::examples()
         }
 
-        /// Each transaction has the colour of its client.
+        /// Epochs only colour transactions by client, so they have no names.
         fn epoch_name(&self, _: u64) -> String {
             String::new()
         }

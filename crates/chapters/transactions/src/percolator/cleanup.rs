@@ -24,7 +24,8 @@ impl Step<'_, '_> {
         });
     }
 
-    /// The other transaction has not ended. Who only reads waits. Who writes gives up: two of them could wait for each other.
+    /// Handles a lock whose owner may be alive. A read backs off and retries. A prewrite aborts, because two waiting
+    /// writers could deadlock.
     pub(super) fn on_alive(&mut self) {
         let Some(running) = &mut self.client.running else { return };
         let Phase::Status(key, lock, then) = running.phase.clone() else { return };

@@ -13,71 +13,56 @@ use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Times
 use super::{ORACLE, Percolator, Variant};
 use crate::program::{Next, Program};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// Who it is.
     pub me: NodeId,
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    /// The one under way.
     pub running: Option<Running>,
-    /// The last one that it committed: its start timestamp, and what it wrote.
+    /// For the invariants: the start timestamp and written keys of the transaction that just committed.
     pub committed: Option<(Timestamp, Vec<Key>)>,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Running {
-    /// Its steps.
     pub program: Program,
-    /// Its start timestamp; 0: it has none yet.
+    /// 0 until the oracle assigns it.
     pub start: Timestamp,
-    /// Its commit timestamp; 0: it has none yet.
+    /// 0 until the oracle assigns it.
     pub commit: Timestamp,
-    /// What it is doing.
     pub phase: Phase,
-    /// How many rounds of requests it has sent.
     round: u32,
     /// The requests of this round that have no answer.
     waiting: Map<u16, (NodeId, Request)>,
-    /// What this round has read so far.
     seen: Seen,
-    /// All that it has read at its start timestamp.
+    /// All of the transaction's reads, for the snapshot invariant.
     pub snapshot: Vec<(Items, Seen)>,
 }
 
-/// What a transaction is doing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// It gets its start timestamp.
+    /// Waiting for the start timestamp.
     Start,
-    /// It waits, as its text says.
+    /// Pausing for a `wait` step.
     Think,
-    /// It reads.
     Read(Items),
-    /// It looks whether it can lock the primary, or the other items.
+    /// Checking for conflicts before a prewrite. Used only when `conditional` is off.
     Check(Part),
-    /// It locks the primary, or the other items.
     Prewrite(Part),
-    /// It gets its commit timestamp.
     CommitTimestamp,
-    /// It commits the primary.
+    /// Committing the primary.
     Commit,
-    /// It has met another's lock, and asks how that transaction ended. Then it goes on as before.
+    /// Asking for the outcome of the transaction that holds a blocking lock. The boxed phase resumes afterwards.
     Status(Key, Lock, Box<Phase>),
-    /// It finishes there what the other one has left.
+    /// Rolling another transaction's lock forward or back. The boxed phase resumes afterwards.
     Clean(Key, Lock, Fate, Box<Phase>),
-    /// The other one may be alive: it waits, and tries again.
+    /// Waiting to retry the boxed phase, because the blocking lock's owner may be alive.
     Backoff(Box<Phase>),
 }
 
-/// Some of the items that a transaction writes.
+/// Selects a transaction's first written key (the primary), or all its other written keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
-    /// The first one.
     Primary,
-    /// All others.
     Rest,
 }
 
@@ -106,7 +91,7 @@ impl Running {
         self.program.writes.keys().next()
     }
 
-    /// What this phase asks servers for.
+    /// Returns the current phase's requests, each with its destination.
     fn requests(&self, percolator: &Percolator, me: NodeId) -> Vec<(NodeId, Request)> {
         let at = |key: &Key, request| (percolator.tablet(key), request);
         let writes = |part: Part| {
@@ -147,7 +132,6 @@ impl Running {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub percolator: &'a Percolator,
     pub client: &'a mut Client,
@@ -182,7 +166,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Its number is on disk before it is used: so no answer from before a crash is taken for one of this transaction.
+    /// Persists a new transaction number first, so that answers from before a crash cannot match this transaction.
     fn begin(&mut self, program: Program) {
         self.ctx.persist(|disk| disk.begun += 1);
         self.client.committed = None;
@@ -204,7 +188,7 @@ impl Step<'_, '_> {
         self.ask_again();
     }
 
-    /// Sends what has no answer.
+    /// Sends the unanswered requests and starts the retry timer.
     fn ask_again(&mut self) {
         let Some(running) = &self.client.running else { return };
         let (txn, round, client) = (self.ctx.stable().begun, running.round, self.client.me);
@@ -245,7 +229,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A transaction has ended at an item: this one, or one that has left a lock.
+    /// Handles an `Ended` answer. During lock cleanup it concerns the lock's owner, and otherwise this transaction.
     fn on_fate(&mut self, fate: Fate) {
         let Some(running) = &self.client.running else { return };
         match (running.phase.clone(), fate) {
@@ -259,7 +243,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// All answers of a phase have come.
     fn on_all_answered(&mut self) {
         let is_early = self.percolator.is(Variant::EarlyCommitTimestamp);
         let Some(running) = &mut self.client.running else { return };
@@ -282,7 +265,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Takes the next steps of the transaction.
     fn run(&mut self) {
         let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {
             return;
@@ -323,7 +305,8 @@ impl Step<'_, '_> {
         self.end();
     }
 
-    /// Finishes the transaction at these items. Nobody waits for the answers: a lock that stays is found by others.
+    /// Commits or rolls back the locks on `keys`. This is best effort: other transactions clean up any locks left
+    /// behind.
     fn finish_others(&mut self, keys: &[Key], fate: Fate) {
         let Some(running) = &self.client.running else { return };
         let (txn, client) = (self.ctx.stable().begun, self.client.me);
@@ -334,7 +317,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The transaction has no effect. Locks that it may have are removed.
+    /// Aborts the transaction and rolls back any locks that it may hold.
     pub(super) fn give_up(&mut self, why: AbortReason) {
         let Some(running) = &self.client.running else { return };
         let mut phase = &running.phase;
@@ -349,7 +332,7 @@ impl Step<'_, '_> {
         self.reply(&TxnOutcome::Aborted(why));
     }
 
-    /// The transaction is committed. After a `commit` in the middle, the rest is another one.
+    /// Finishes a committed transaction. Any steps after an explicit `commit` run as a new transaction.
     fn end(&mut self) {
         let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {
             return;

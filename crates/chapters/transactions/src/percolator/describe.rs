@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for Percolator's nodes and messages.
 
 use lightcone_kit::txn::items::{Items, Key, Value};
 use lightcone_kit::txn::outcome::{listed, shown};
@@ -10,10 +10,10 @@ use super::messages::{Answer, Body, Fate, Lock, Msg, Request};
 use super::{Cell, Client, Disk, Phase, State};
 use crate::pictures::if_any;
 
-/// How many committed versions of an item are shown.
+/// The number of committed versions shown per item.
 const SHOWN: usize = 3;
 
-/// A client has one transaction at a time: its colour is its client's.
+/// Returns the epoch that colours a client's transactions.
 fn epoch(client: NodeId) -> u64 {
     u64::from(client.number()) + 1
 }
@@ -39,7 +39,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// An item as in the paper's Figure 4, the latest first.
+/// Adds an item's columns to the view as in the paper's Figure 4, newest write first.
 fn columns(mut view: View, (key, cell): (&Key, &Cell)) -> View {
     for write in cell.write.iter().rev().take(SHOWN) {
         let value = shown(cell.data.get(&write.start));
@@ -97,7 +97,7 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     if_any("timestamps", given.map(|(name, at)| Item::new(format!("{name} {at}")))).into_iter().collect()
 }
 
-/// The value that waits under a lock, and the last one that was committed.
+/// Returns the table rows for an item's locked value and its latest committed value.
 fn rows(key: &Key, cell: &Cell) -> Vec<Vec<String>> {
     let data = |start| format!("{key}={} @{start}", shown(cell.data.get(&start)));
     let locked = cell.lock.as_ref().map(|lock| {

@@ -11,16 +11,13 @@ use lightcone_sim::time::Ns;
 
 use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
 
-/// Where a client knows that its transaction is committed, each item that it wrote has the write, or still the lock.
+/// Once a client knows that its transaction committed, each item that it wrote has either the commit or the lock.
 const ATOMICITY: &str = "all or nothing";
-/// What a transaction has read is all that is committed up to its start timestamp, also in the end (§2.1).
+/// A transaction's reads always match the values committed up to its start timestamp (§2.1).
 const SNAPSHOT: &str = "snapshot";
-/// A transaction is committed.
 const COMMITTED: &str = "a transaction commits";
-/// A client finishes what another one has left.
 const CLEANED: &str = "a transaction is rolled back";
 
-/// All items with their columns, of all servers.
 fn cells<'a>(world: &'a World<'_, Percolator>) -> impl Iterator<Item = (&'a Key, &'a Cell)> {
     world.nodes.iter().flat_map(|(_, local)| local.stable.cells.iter())
 }
@@ -107,7 +104,7 @@ impl Modelled for Percolator {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// Clocks stand still here, and locks are old at once: who meets one may always take its client for dead.
+    /// Clocks do not advance in the explorer, so `system` sets `lock_ttl` to 0: any lock's owner may be presumed dead.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] = &[
         (&[("variant", 1)], ATOMICITY),
         (&[("variant", 2), ("duplicates", 1)], ATOMICITY),

@@ -1,4 +1,4 @@
-//! Client requests to servers.
+//! Messages and timers.
 
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
 use lightcone_sim::ids::NodeId;
@@ -7,104 +7,86 @@ use lightcone_sim::time::LocalNs;
 /// A timestamp of the oracle.
 pub type Timestamp = u64;
 
-/// A lock on an item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
-    /// The transaction, by its start timestamp.
+    /// The owning transaction's start timestamp.
     pub start: Timestamp,
-    /// Whose it is, for readers of a run.
+    /// The owning client, for display only.
     pub client: NodeId,
     /// The item with the primary lock.
     pub primary: Key,
-    /// When it was locked, by the clock of its server.
+    /// The tablet's local time when the lock was taken.
     pub since: LocalNs,
 }
 
-/// How a transaction ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Fate {
-    /// It is committed at this timestamp.
     Committed(Timestamp),
-    /// It was rolled back.
     RolledBack,
 }
 
-/// What a client asks a server for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// A timestamp.
     Timestamp,
-    /// To read what was committed up to a timestamp.
+    /// Reads the values committed up to a timestamp.
     Get(Items, Timestamp),
     /// Whether an item can be locked by the transaction with this start timestamp.
     Check(Key, Timestamp),
-    /// To lock an item and to write the value beside it.
+    /// Locks an item and stores its uncommitted value.
     Prewrite(Key, Option<Value>, Lock),
-    /// To replace the lock of this transaction by a `write`, or to remove it.
+    /// Commits or rolls back the lock of the transaction with this start timestamp.
     Finish(Key, Timestamp, Fate),
-    /// How the transaction ended that has its primary lock here. If it has not, and its lock is old, it is rolled back.
+    /// Asks the primary key's tablet for a transaction's outcome. An undecided transaction is rolled back if its lock
+    /// has expired.
     Status(Key, Timestamp),
 }
 
-/// What a server answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// A timestamp.
     Timestamp(Timestamp),
-    /// What was committed.
     Values(Seen),
-    /// Another transaction has locked this.
     Locked(Key, Lock),
     /// The item can be locked.
     Free,
     /// The item is locked, and the value written.
     Prewritten,
-    /// Another transaction has committed a write of this since the start timestamp.
+    /// Another transaction has committed a write to this key since the start timestamp.
     Conflict(Key),
-    /// How the transaction has ended at this item.
+    /// The transaction's outcome at this item.
     Ended(Fate),
-    /// It has not ended, and its client may be alive.
+    /// The transaction is undecided, and its primary lock has not expired.
     Alive,
 }
 
-/// Which request an answer is for.
+/// Identifies a request, so that its answer can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Call {
-    /// Which of its client's transactions, from 1.
+    /// The client's transaction number, from 1.
     pub txn: u32,
-    /// Which round of requests.
     pub round: u32,
-    /// Which request of this round.
+    /// The request's index within its round.
     pub part: u16,
-    /// Whose.
     pub client: NodeId,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Msg {
-    /// What it belongs to.
     pub call: Call,
-    /// What it says.
     pub body: Body,
 }
 
-/// What a message says.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// By a client.
     Ask(Request),
-    /// By a server.
     Answer(Answer),
 }
 
-/// What a client's timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// No answer came: it asks again.
+    /// Retries unanswered requests.
     Again,
-    /// The transaction waits, as its text says.
+    /// Ends a `wait` step.
     Think,
-    /// It has waited for a lock, and reads again.
+    /// Retries a read that a lock blocked.
     Backoff,
 }

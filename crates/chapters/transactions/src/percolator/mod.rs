@@ -1,5 +1,7 @@
-//! Percolator (Peng and Dabek, *Large-scale Incremental Processing Using Distributed Transactions and Notifications*, OSDI 2010):
-//! transactions over many servers, none of which knows what a transaction is. TiDB works like this. Section numbers are the paper's.
+//! Percolator (Peng and Dabek, *Large-scale Incremental Processing Using Distributed Transactions and Notifications*,
+//! OSDI 2010):
+//! transactions over many servers, none of which knows what a transaction is. TiDB works like this. Section numbers are
+//! the paper's.
 //!
 //! # The idea
 //!
@@ -13,27 +15,32 @@
 //!
 //! The client does the work (Figure 6):
 //!
-//! 1. It gets a start timestamp from the **oracle**, and reads what was committed before. Its writes stay with the client.
-//! 2. **Prewrite**: it locks all items that it writes, the primary first. If another transaction has committed a write since the
+//! 1. It gets a start timestamp from the **oracle**, and reads what was committed before. Its writes stay with the
+//!    client.
+//! 2. **Prewrite**: it locks all items that it writes, the primary first. If another transaction has committed a write
+//!    since the
 //!    start timestamp, or holds a lock, it gives up.
-//! 3. It gets a commit timestamp. Then it replaces the primary lock by a `write`. This one step of one server is the **commit
+//! 3. It gets a commit timestamp. Then it replaces the primary lock by a `write`. This one step of one server is the
+//!    **commit
 //!    point**. The other locks follow.
 //!
 //! # When a client crashes
 //!
-//! Its locks stay. Who meets such a lock asks the server of the primary (§2.2). If the primary was committed, the lock is **rolled
-//! forward**, and else **rolled back**. While the client may still live, others wait: a lock that is younger than `lock_ttl` counts.
+//! Its locks stay. A client that finds such a lock asks the server of the primary (§2.2). If the primary was committed,
+//! the lock is **rolled
+//! forward**, and else **rolled back**. A primary lock younger than `lock_ttl` is left alone, since its client may be
+//! alive.
 //!
-//! Messages here can come late and twice. So who rolls a lock back leaves a record of this, as TiKV does: a prewrite that comes
-//! later finds it.
+//! Messages can be delayed and duplicated. So a rollback leaves a record, as in TiKV, which rejects any late prewrite.
 //!
 //! # What is assumed
 //!
-//! A is the oracle, and the others store items. Each has a disk that lasts: in the paper, Bigtable and GFS see to that. Observers
+//! A is the oracle, and the others store items. Disks are never lost: in the paper, Bigtable and GFS ensure that.
+//! Observers
 //! and notifications (§2.4) are left out.
 //!
-//! Where to find what: `client.rs` has a transaction's way, `cleanup.rs` what it does when it meets a lock, `tablet.rs` what a
-//! server does with its three columns.
+//! `client.rs` runs a transaction, `cleanup.rs` resolves other transactions' locks, and `tablet.rs` is the storage
+//! server.
 
 mod cleanup;
 mod client;
@@ -63,7 +70,7 @@ pub use tablet::{Cell, Disk, Write};
 /// The timestamp oracle.
 pub const ORACLE: NodeId = NodeId::server(0);
 
-/// How many timestamps the oracle takes from its disk at once (§2.3).
+/// The number of timestamps that the oracle reserves with one disk write (§2.3).
 const RANGE: Timestamp = 100;
 
 params! {
@@ -85,13 +92,12 @@ params! {
 }
 
 variants! {
-    /// Percolator, or Percolator without one of its rules.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// All rules hold.
         Correct,
-        /// Who meets an old lock removes it, and does not look at the primary.
+        /// A client removes any lock that blocks it, without checking the primary.
         IgnorePrimary,
-        /// Who rolls back leaves no record of it.
+        /// A rollback leaves no record, so a late prewrite can still succeed.
         NoRollbackRecord,
         /// Reads do not wait for locks.
         ReadPastLocks,
@@ -102,21 +108,18 @@ variants! {
     }
 }
 
-/// The protocol, with its parameters.
 #[derive(Clone, Debug)]
 pub struct Percolator {
     params: Params,
     servers: u16,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// The oracle: the last timestamp that it gave out.
     Oracle(Timestamp),
-    /// Storage keeps all on disk.
+    /// A storage server, whose state is all on disk.
     Tablet,
-    /// A client.
     Client(Box<Client>),
 }
 
@@ -125,17 +128,17 @@ impl Percolator {
         self.params.variant == variant
     }
 
-    /// All servers that store items.
     fn tablets(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..self.servers).map(NodeId::server)
     }
 
-    /// Where an item is stored: with two such servers, `x` is at B and `y` at C.
+    /// Returns the server that stores a key. With two tablets, `x` is at B and `y` at C.
     fn tablet(&self, key: &Key) -> NodeId {
         NodeId::server(1 + key.shard(self.servers - 1))
     }
 
-    /// Timestamps ascend, also after a crash: the disk holds one that is above all that were given out (§2.3).
+    /// Issues the next timestamp. Timestamps increase even across crashes, because the disk holds an upper bound on
+    /// those issued (§2.3).
     fn next_timestamp(&self, last: &mut Timestamp, ctx: &mut Ctx<'_, Percolator>) -> Answer {
         if *last == ctx.stable().reserved {
             if self.is(Variant::ForgetfulOracle) {
@@ -209,7 +212,7 @@ impl Protocol for Percolator {
         describe::status(state)
     }
 
-    /// Each transaction has the colour of its client.
+    /// Epochs only colour transactions by client, so they have no names.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening. Messages take 10 ms there, so that a request and its answer take 20.
+//! The default scenario and the examples. Messages take 10 ms in the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 
 use super::Percolator;
 
-/// Three clients read one of two items and write the other, each time another value, so that a checker can tell who has read what.
+/// Three clients read and write two items. Written values are unique, so that a checker can match reads to writes.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Percolator::NAME, nodes) };
     scenario.workload.clients = 3;
@@ -18,7 +18,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// These transactions, by time and client.
+/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Percolator::NAME, 3) };
     scenario.workload.clients = 2;
@@ -30,7 +30,6 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let transfer = "txn r x, r y, w x -7, w y +7";
     let crash = |at: u64| {

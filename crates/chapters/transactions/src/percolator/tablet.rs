@@ -9,14 +9,12 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Answer, Fate, Lock, Request, Timestamp};
 use super::{Percolator, Variant};
 
-/// A node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// The oracle: no timestamp above this was given out.
+    /// The oracle's upper bound on the timestamps that it has issued.
     pub reserved: Timestamp,
-    /// Storage: its items.
     pub cells: Map<Key, Cell>,
-    /// A client: how many transactions it has begun.
+    /// The number of transactions that a client has begun.
     pub begun: u32,
 }
 
@@ -25,9 +23,8 @@ pub struct Disk {
 pub struct Cell {
     /// Values, by the start timestamps of their transactions.
     pub data: TreeMap<Timestamp, Value>,
-    /// The lock, if there is one.
     pub lock: Option<Lock>,
-    /// What is committed, in the order of commit timestamps.
+    /// Commit records, ordered by commit timestamp.
     pub write: List<Write>,
     /// The start timestamps of transactions that were rolled back.
     pub rolled_back: List<Timestamp>,
@@ -36,20 +33,19 @@ pub struct Cell {
 /// Records that a transaction's value is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Its commit timestamp.
     pub commit: Timestamp,
-    /// Its start timestamp, under which its value stands in `data`.
+    /// The start timestamp, which is the value's key in `Cell::data`.
     pub start: Timestamp,
 }
 
 impl Cell {
-    /// The value that was committed last up to a timestamp.
+    /// Returns the latest value committed at or before `at`.
     pub fn as_of(&self, at: Timestamp) -> Option<&Value> {
         let write = self.write.iter().rev().find(|write| write.commit <= at)?;
         self.data.get(&write.start)
     }
 
-    /// How a transaction ended here; `None`: it did not, or it never came here.
+    /// Returns a transaction's outcome at this item, or `None` if it is pending or unknown here.
     pub fn fate(&self, start: Timestamp) -> Option<Fate> {
         let write = self.write.iter().rev().find(|write| write.start == start);
         let is_rolled_back = || self.rolled_back.iter().any(|other| *other == start);
@@ -58,14 +54,12 @@ impl Cell {
             .or_else(|| is_rolled_back().then_some(Fate::RolledBack))
     }
 
-    /// Whether this transaction has locked it.
     pub fn is_locked_by(&self, start: Timestamp) -> bool {
         self.lock.as_ref().is_some_and(|lock| lock.start == start)
     }
 }
 
 impl Percolator {
-    /// Answers a client.
     pub(super) fn serve(&self, request: &Request, ctx: &mut Ctx<'_, Percolator>) -> Answer {
         match request {
             Request::Get(items, at) => self.get(items, *at, ctx),
@@ -73,12 +67,12 @@ impl Percolator {
             Request::Prewrite(key, value, lock) => prewrite(key, value.as_ref(), lock, ctx),
             Request::Finish(key, start, fate) => Answer::Ended(self.finish(key, *start, *fate, ctx)),
             Request::Status(key, start) => self.status_of(key, *start, ctx),
-            // Nobody asks storage for that.
+            // Unreachable: clients send this request only to the oracle.
             Request::Timestamp => Answer::Alive,
         }
     }
 
-    /// A lock from before the timestamp may still become a committed write from before it. So a read has to wait.
+    /// Reads at timestamp `at`. An older lock blocks the read, because its transaction could still commit before `at`.
     fn get(&self, items: &Items, at: Timestamp, ctx: &Ctx<'_, Percolator>) -> Answer {
         let mut seen = Seen::default();
         for (key, cell) in ctx.stable().cells.iter().filter(|(key, _)| items.has(key)) {
@@ -94,7 +88,7 @@ impl Percolator {
         Answer::Values(seen)
     }
 
-    /// Replaces a lock by a `write`, or removes it. Says how the transaction has really ended here.
+    /// Commits or rolls back a lock. Returns the actual outcome at this item, which may differ from `fate`.
     fn finish(&self, key: &Key, start: Timestamp, fate: Fate, ctx: &mut Ctx<'_, Percolator>) -> Fate {
         let cell = ctx.stable().cells.get(key);
         if let Some(known) = cell.and_then(|cell| cell.fate(start)) {
@@ -107,7 +101,7 @@ impl Percolator {
                 cell.write.push_back(Write { commit, start });
                 cell.lock = None;
             }),
-            // Its lock is gone, so others have rolled it back.
+            // The lock is gone, so another client has rolled the transaction back.
             Fate::Committed(_) => return Fate::RolledBack,
             Fate::RolledBack => {
                 let leaves_record = !self.is(Variant::NoRollbackRecord);
@@ -124,7 +118,8 @@ impl Percolator {
         fate
     }
 
-    /// Somebody has met a lock of the transaction whose primary lock is here.
+    /// Reports the outcome of the transaction whose primary is `key`. Rolls it back if it is undecided and its lock is
+    /// expired or missing.
     fn status_of(&self, key: &Key, start: Timestamp, ctx: &mut Ctx<'_, Percolator>) -> Answer {
         let cell = ctx.stable().cells.get(key);
         let lock = cell.and_then(|cell| cell.lock.as_ref()).filter(|lock| lock.start == start);
@@ -141,7 +136,8 @@ impl Percolator {
     }
 }
 
-/// Why a transaction cannot lock an item, if there is a reason; or that it has done so already.
+/// Returns `None` if the transaction can lock `key` now, and otherwise the answer to send (`Prewritten` if it already
+/// holds the lock).
 fn obstacle(key: &Key, start: Timestamp, ctx: &Ctx<'_, Percolator>) -> Option<Answer> {
     let cell = ctx.stable().cells.get(key)?;
     if let Some(fate) = cell.fate(start) {

@@ -43,7 +43,7 @@ impl Saga {
         }
     }
 
-    /// What is undone after the step of this server.
+    /// Returns the phase that undoes the step before `from`'s, or ends the saga if there is none.
     fn back(&self, from: NodeId) -> Phase {
         match NodeId::server(from.number() - 1) {
             COORDINATOR => Phase::Ended(Ret::Undone),
@@ -51,13 +51,14 @@ impl Saga {
         }
     }
 
-    /// Writes down how far a saga is, and goes on from there.
+    /// Persists a saga's phase, and then sends that phase's message.
     fn enter(&self, id: OpId, no: Option<NodeId>, phase: Phase, ctx: &mut Ctx<'_, Saga>) {
         ctx.persist(|disk| {
             disk.sagas.insert(id, (no, phase));
         });
         send(id, no, phase, ctx);
-        // All sagas share one timer. If each step set it again, busy sagas would keep a stuck one from being repeated.
+        // All sagas share one retry timer. Resetting it at every step would let busy sagas postpone a stuck one's retry
+        // for ever.
         if ctx
             .stable()
             .sagas
@@ -68,7 +69,7 @@ impl Saga {
         }
     }
 
-    /// Sends again what has no answer: the coordinator was down, or somebody is silent.
+    /// Resends the pending request of each unfinished saga, after a restart or a timeout.
     pub(super) fn proceed(&self, ctx: &mut Ctx<'_, Saga>) {
         let sagas = ctx.stable().sagas.clone();
         for (id, (no, phase)) in sagas.iter().filter(|(_, (_, phase))| !matches!(phase, Phase::Ended(_))) {

@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for the saga's nodes and messages.
 
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};

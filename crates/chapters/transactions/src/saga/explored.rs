@@ -8,7 +8,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{COORDINATOR, Params, Phase, Ret, Saga, Step, Variant};
 
-/// Where the coordinator says that a saga has ended, all its steps are done, or none is.
+/// Once a saga has ended, all of its steps are in effect if it was booked, and none otherwise.
 const ATOMICITY: &str = "all or nothing in the end";
 const BOOKED: &str = "a saga succeeds";
 const UNDONE: &str = "a saga is undone";
@@ -61,7 +61,7 @@ impl Modelled for Saga {
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1)], ATOMICITY), (&[("final", 1)], ATOMICITY)];
 
-    /// One journey for which all is there, and one for which the last service says no.
+    /// One saga succeeds, and one fails at the last service.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Saga>, String> {
         let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let servers = set("nodes");

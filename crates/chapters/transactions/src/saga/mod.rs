@@ -1,15 +1,16 @@
-//! Sagas: a long transaction as a row of short ones, each of which can be undone (Garcia-Molina and Salem, *Sagas*, SIGMOD 1987).
+//! Sagas: a long transaction as a sequence of short ones, each of which can be undone (Garcia-Molina and Salem,
+//! *Sagas*, SIGMOD 1987).
 //!
-//! A is the coordinator. Each other server does one step: B books the flight, C the hotel, D the car. Every step is committed at
-//! once, so nothing stays locked. If a step fails, those before it are undone in reverse order by **compensations**.
+//! A is the coordinator. Each other server does one step: B books the flight, C the hotel, D the car. Every step
+//! commits at once, so nothing stays locked. If a step fails, **compensations** undo the earlier ones in reverse order.
 //!
-//! - The coordinator writes down how far it is before it goes on. So it can finish every saga after a crash.
-//! - Steps and compensations are repeated until they are answered, and done once. A compensation that comes before its step makes
-//!   sure that the step is never done.
-//! - Others see what is half done. And a step that cannot be undone has to come last (`final_step`).
+//! - The coordinator persists its progress before each step, so it can finish every saga after a crash.
+//! - Steps and compensations are idempotent, and are retried until answered. A compensation that arrives before its
+//!   step prevents that step.
+//! - There is no isolation: other clients can see a half-finished saga.
+//! - A step that cannot be undone must come last (`final_step`).
 //!
-//! - [`coordinator`]: the saga's way forward and back;
-//! - [`service`]: a step, and its compensation.
+//! `coordinator.rs` drives a saga forward and back. `service.rs` performs a step or its compensation.
 
 mod coordinator;
 mod describe;
@@ -30,10 +31,9 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
-/// The server that leads all sagas. All others do steps, in their order.
+/// The server that coordinates all sagas. Each other server does one step, in node order.
 pub const COORDINATOR: NodeId = NodeId::server(0);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Saga {
     params: Params,
@@ -50,21 +50,19 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
-        /// A service does not remember what it has undone. A copy of the step that comes late does it again.
+        /// A service keeps no record of a compensation, so a late duplicate redoes the step.
         ForgetUndone,
     }
 }
 
-/// What clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// A saga, in which this server says no.
+    /// Runs a saga. The given server, if any, fails its step.
     Book(Option<NodeId>),
-    /// How many bookings a server has.
+    /// Counts a server's bookings.
     Look,
 }
 
@@ -96,14 +94,12 @@ impl fmt::Display for Op {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// All steps are done.
     Booked,
     /// All steps that were done are undone.
     Undone,
-    /// So many bookings are there.
     Bookings(u32),
 }
 
@@ -118,58 +114,48 @@ impl fmt::Display for Ret {
     }
 }
 
-/// Protocol messages. A saga has the name of its client's call.
+/// A saga is identified by the `OpId` of its client's call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks the coordinator, or a service.
     Ask(OpId, Op),
-    /// The answer.
     Answer(OpId, Ret),
-    /// Do your step, or say no.
+    /// Asks a service to do its step. If the flag is false, the step must fail.
     Do(OpId, bool),
-    /// It is done, or it cannot be.
+    /// The answer to `Do`: true if the step succeeded.
     Did(OpId, bool),
-    /// Undo your step.
     Undo(OpId),
-    /// It has no effect any more; `false`: it cannot be undone.
+    /// The answer to `Undo`: false if the step cannot be undone.
     Undid(OpId, bool),
 }
 
-/// How far a saga is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// Its steps are done, one after another. This server's is next.
+    /// Waiting for this server to do its step.
     Forward(NodeId),
-    /// Its steps are undone. This server's is next.
+    /// Waiting for this server to undo its step.
     Back(NodeId),
-    /// It has ended.
     Ended(Ret),
 }
 
-/// What has become of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
-    /// It is done.
     Done,
-    /// It was undone, or will never be done.
+    /// The step was compensated, or was cancelled before it ran.
     Undone,
 }
 
-/// What is on a node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// Of the coordinator: each saga, who says no in it, and how far it is.
+    /// The coordinator's sagas: the server that is told to fail, if any, and the phase.
     pub sagas: TreeMap<OpId, (Option<NodeId>, Phase)>,
-    /// Of a service: its steps.
+    /// A service's step in each saga.
     pub steps: TreeMap<OpId, Step>,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server. All that it knows is on its disk.
+    /// A server keeps all of its state on disk.
     Server,
-    /// A client.
     Client(Calls<Op>),
 }
 
@@ -197,7 +183,7 @@ impl Protocol for Saga {
     type State = State;
     type Stable = Disk;
     type Msg = Msg;
-    /// No answer came.
+    /// The only timer is the retry timeout.
     type Timer = ();
     type Op = Op;
     type Ret = Ret;
@@ -225,7 +211,7 @@ impl Protocol for Saga {
         }
     }
 
-    /// Two journeys: for the second one there is no car.
+    /// Two bookings. The second fails at its last step.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.network.latency = Latency::Constant(Ns::ms(10));

@@ -11,23 +11,16 @@ use super::server::{Answer, Piece};
 use super::{Shards, Timer};
 use crate::groups::asking::{GroupMsg, PendingRequests};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    /// The one under way.
     pub running: Option<Running>,
-    /// The question under way.
     pub asking: PendingRequests<Piece>,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Running {
-    /// Whose it is.
     pub me: NodeId,
-    /// How far it is.
     pub progress: Progress,
 }
 
@@ -37,7 +30,6 @@ impl Default for Client {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub shards: &'a Shards,
     pub client: &'a mut Client,
@@ -73,7 +65,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Its number is on disk before it is used: so no shard takes it for an earlier one.
+    /// Persists a new transaction number first, so that no shard mistakes this transaction for a duplicate.
     fn start_next(&mut self) {
         if self.client.calls.start_next().is_some() {
             self.ctx.persist(|disk| disk.begun += 1);
@@ -82,7 +74,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Takes the next steps: here, or on the shard whose item comes next.
+    /// Runs local steps until one needs a key, and then sends the transaction to that key's shard.
     fn run(&mut self) {
         loop {
             let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {

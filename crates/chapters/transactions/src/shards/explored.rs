@@ -11,7 +11,6 @@ use crate::groups::{ONE_LOG, milestone};
 
 /// No shard runs a piece twice.
 const RUN_ONCE: &str = "run once";
-/// A shard has run something.
 const RUN: &str = "a shard runs a transaction";
 
 impl Explored for Shards {
@@ -52,7 +51,7 @@ impl Modelled for Shards {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// A leader that reads by itself breaks nothing unless it is replaced: random runs find that.
+    /// `read-at-once` is not listed: it needs a change of leader, so random runs test it instead.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1), ("duplicates", 1)], RUN_ONCE)];
 

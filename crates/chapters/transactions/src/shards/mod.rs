@@ -1,16 +1,19 @@
-//! Shards that know nothing of one another: each is a replicated log, and runs transactions on its own items one after another.
+//! Shards that know nothing of one another: each is a replicated log, and runs transactions on its own items one after
+//! another.
 //!
-//! This is half of what VoltDB does (Stonebraker and Weisberg, *The VoltDB Main Memory DBMS*, 2013): a transaction on one shard runs
-//! there as a whole, without any lock, because nothing else runs meanwhile. The other half is missing on purpose: nobody coordinates
-//! a transaction on several shards. Its client runs it **piece by piece**, one shard after another. Each piece is atomic, and the
-//! whole is not.
+//! This is half of what VoltDB does (Stonebraker and Weisberg, *The VoltDB Main Memory DBMS*, 2013): a transaction on
+//! one shard runs there as a whole, without any lock, because nothing else runs meanwhile. The other half is missing on
+//! purpose: nobody coordinates a transaction on several shards. Its client runs it **piece by piece**, one shard after
+//! another. Each piece is atomic, and the whole is not.
 //!
-//! - **Servers** stand in groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). What stands in the log
-//!   runs in this order on each server of the group ([`server`]).
-//! - **A client** asks the leader of one shard after another, and repeats a question until it has an answer ([`client`]).
+//! - **Servers** form groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). Each server of the group
+//!   applies the log in order ([`server`]).
+//! - **A client** asks the leader of one shard after another, and retries each request until it has an answer
+//!   ([`client`]).
 //!
-//! So a shard is strictly serializable, and so is everything in which each transaction stays on one shard. A transfer between two
-//! shards is **torn**: others can see the first half alone, and if the client crashes in between, it stays that way.
+//! So a shard is strictly serializable, and so is everything in which each transaction stays on one shard. A transfer
+//! between two shards is **torn**: others can see the first half alone, and if the client crashes in between, it stays
+//! that way.
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
@@ -34,7 +37,6 @@ pub mod server;
 
 pub(crate) use describe::items;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Shards {
     params: Params,
@@ -53,32 +55,26 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
-        /// A shard does not look whether it has run a piece before.
+        /// A shard does not filter out duplicate requests.
         RunTwice,
-        /// A leader reads by itself, although it may have been replaced.
+        /// A leader serves reads without a lease, although it may have been replaced.
         ReadAtOnce,
     }
 }
 
-/// Protocol messages.
 pub type Msg = GroupMsg<Piece, Answer>;
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something of a log.
     Log(multi::Timer),
-    /// No answer came.
     Patience,
-    /// A transaction waits, as its text says.
+    /// Ends a `wait` step.
     Think,
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 scaffold::grouped!(Shards);

@@ -1,4 +1,4 @@
-//! Scenarios worth opening. Messages take 10 ms there.
+//! The default scenario and the examples. Messages take 10 ms in the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -8,11 +8,11 @@ use lightcone_sim::time::Ns;
 use super::Shards;
 use crate::groups;
 
-/// Two clients move money between two shards, and a third one looks at both accounts.
+/// Three clients transfer money between two shards, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Shards::NAME, nodes) };
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
@@ -24,7 +24,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// These transactions, by time and client.
+/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Shards::NAME, 6) };
     scenario.workload.clients = 2;
@@ -37,7 +37,6 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let begin = [(100, 0, "txn w x 10"), (100, 1, "txn w y 2")];
     let transfer = (200, 0, "txn r x, w x -7, r y, w y +7");

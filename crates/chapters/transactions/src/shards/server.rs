@@ -12,12 +12,10 @@ use lightcone_sim::protocol::Ctx;
 use super::{Shards, Variant};
 use crate::groups::machine::{self, Serves};
 
-/// What a client asks a shard for: to run a transaction from here on, as far as it is about this shard's items.
+/// A request to continue a transaction from `progress`, for as long as its steps use the receiving shard's keys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Piece {
-    /// The whole transaction.
     pub op: Op,
-    /// How far it is.
     pub progress: Progress,
 }
 
@@ -27,24 +25,22 @@ impl fmt::Display for Piece {
     }
 }
 
-/// What the shard answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// It has done its part. So far is the transaction.
+    /// The shard has run its steps.
     Done(Progress),
-    /// A condition was not met, and this shard has changed nothing. What others have done stays.
+    /// A condition failed, so this piece had no effect. Earlier pieces are not undone.
     GaveUp(Progress),
-    /// The client has lost count: it has had later transactions.
+    /// The shard has already run a later request from this client.
     Late,
 }
 
-/// A server's memory: its items, and who has asked for what.
 pub type Server = machine::Server<TreeMap<Key, Value>, Answer>;
 
 impl Serves<Piece, Answer> for Shards {
     type Items = TreeMap<Key, Value>;
 
-    /// Runs the steps that come next, as far as they are about this shard's items. All of them happen, or none.
+    /// Atomically runs the next steps, for as long as they use this shard's keys.
     fn run(&self, items: &mut TreeMap<Key, Value>, piece: &Piece, ctx: &mut Ctx<'_, Shards>) -> Answer {
         let (mut progress, mut now) = (piece.progress.clone(), items.clone());
         let group = self.groups.of(ctx.me());
@@ -87,7 +83,6 @@ impl Serves<Piece, Answer> for Shards {
 }
 
 impl Shards {
-    /// On which shard an item is.
     pub(super) fn shard(&self, key: &Key) -> u16 {
         key.shard(self.groups.count())
     }

@@ -1,4 +1,4 @@
-//! A client: reads from the database in its memory, and sends the writer what is to be written.
+//! The client reads from its in-memory database, and sends writing transactions to the writer.
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::Op;
@@ -9,29 +9,25 @@ use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Database, Msg, STORAGE, SingleWriter, Timer, Topic, Variant};
 
-/// Its memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// Its transactions. They go to the server that writes, as far as it knows.
+    /// The pending transactions, and the presumed writer.
     pub calls: Calls<Op>,
-    /// The newest database that it has heard of. `None`: it has just started.
+    /// The newest database received. `None` just after boot.
     pub database: Option<Database>,
-    /// The transaction under way.
     pub running: Option<Running>,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Running {
     progress: Progress,
-    /// The database that it reads, whatever happens meanwhile. `None`: it waits for one.
+    /// The snapshot that the transaction reads. `None` while waiting for the storage.
     pub snapshot: Option<Database>,
-    /// Whether the writer has to do the rest.
+    /// Whether the remaining steps have been sent to the writer.
     is_sent: bool,
 }
 
 impl Client {
-    /// A client that was asked for nothing and knows nothing.
     pub(super) fn new() -> Client {
         let writer = NodeId::server(STORAGE.number() + 1);
         Client { calls: Calls::new(writer), database: None, running: None }
@@ -46,7 +42,7 @@ impl SingleWriter {
         ctx: &mut Ctx<'_, SingleWriter>,
     ) {
         match event {
-            // There is one writer, so nobody can choose a server.
+            // Ignore the requested server: there is only one writer.
             Event::Op { id, op, .. } => client.calls.submit(Call { id, op, at: None }),
             Event::Message { msg: Msg::Is(record, about), .. } => {
                 if client.database.is_none() {
@@ -71,10 +67,10 @@ impl SingleWriter {
         }
     }
 
-    /// Chooses what to read: the database in memory, or, with `sync`, what the storage has.
+    /// Takes the transaction's snapshot from memory or, with `sync`, requests it from the storage.
     fn take_snapshot(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
-        // The writer has the last database anyway.
+        // Writing transactions need no sync: the writer runs them on the latest database.
         let asks = self.params.sync && call.op.writes_nothing();
         if asks {
             ctx.send(STORAGE, Msg::Look(Some(call.id)));
@@ -84,7 +80,7 @@ impl SingleWriter {
         self.proceed(client, ctx);
     }
 
-    /// The storage has answered: no later database can have been there when the transaction began.
+    /// Resumes a `sync` read. The storage's answer includes every commit from before the transaction began.
     fn on_answer(&self, client: &mut Client, about: Topic, ctx: &mut Ctx<'_, SingleWriter>) {
         let is_waited_for = client.calls.current().is_some_and(|call| about == Topic::Transaction(call.id));
         let Some(running) =
@@ -97,7 +93,7 @@ impl SingleWriter {
         self.proceed(client, ctx);
     }
 
-    /// Goes on with a transaction. What it reads is here; the writer does what writes, from there to the end.
+    /// Runs reads against the local snapshot. If the operation writes, sends its last transaction to the writer.
     fn proceed(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
         let op = &call.op;
@@ -120,7 +116,7 @@ impl SingleWriter {
                     running.snapshot.clone_from(&client.database)
                 }
                 Request::Commit => break TxnOutcome::Committed,
-                // What writes is the writer's.
+                // Only the writer can execute writes.
                 Request::Abort | Request::Write(..) | Request::Append(..) => {
                     break TxnOutcome::Aborted(AbortReason::Wanted);
                 }
@@ -130,14 +126,14 @@ impl SingleWriter {
         self.finish(client, ret, ctx);
     }
 
-    /// Sends the writer what is left of the transaction.
+    /// Sends the transaction's remaining steps to the writer.
     fn transact(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &client.running) else { return };
         ctx.send(client.calls.server(), Msg::Transact(call.id, call.op.clone(), running.progress.clone()));
         ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 
-    /// Looks for its transaction in the database: how it ended stands there.
+    /// Completes the current call if the latest database records its result.
     fn finish_what_is_stored(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let is_sent = client.running.as_ref().is_some_and(|running| running.is_sent);
         let (Some(call), Some(database)) = (client.calls.current(), &client.database) else { return };
@@ -154,7 +150,7 @@ impl SingleWriter {
         }
     }
 
-    /// Somebody else writes than it thought: a transaction that waits goes there.
+    /// If the writer has changed, resends the pending transaction to the new one.
     fn on_writer_known(&self, client: &mut Client, writer: Option<NodeId>, ctx: &mut Ctx<'_, SingleWriter>) {
         if client.calls.redirect(writer, ctx.server_count())
             && client.running.as_ref().is_some_and(|running| running.is_sent)
@@ -163,7 +159,7 @@ impl SingleWriter {
         }
     }
 
-    /// No answer came. Perhaps another server writes: the storage knows.
+    /// Retries after a timeout. Also asks the storage, in case the writer has changed.
     fn ask_again(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
         match &client.running {
             Some(running) if running.is_sent => {

@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for this protocol's nodes and messages.
 
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;

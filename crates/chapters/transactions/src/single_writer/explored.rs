@@ -9,7 +9,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
 
-/// The n-th transaction is the same one, wherever somebody has heard of it.
+/// The storage and all clients agree on which transaction is the n-th.
 const ONE_HISTORY: &str = "one history";
 /// No transaction is run twice.
 const RUN_ONCE: &str = "run once";
@@ -19,7 +19,7 @@ const FORWARD: &str = "readers go forward";
 const STORED: &str = "a transaction is stored";
 const REPLACED: &str = "another server takes over";
 
-/// The database that a node shows to others or to its user.
+/// Returns the database of a client or of the storage, and `None` for a writer.
 fn database(me: NodeId, local: &Local<SingleWriter>) -> Option<&Database> {
     match &local.state {
         Some(State::Client(client)) => client.database.as_ref(),
@@ -92,7 +92,7 @@ impl Modelled for SingleWriter {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// Random runs find what the other variants break.
+    /// The other variants are tested by random runs.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 3), ("duplicates", 1)], RUN_ONCE), (&[("variant", 4)], FORWARD)];
 

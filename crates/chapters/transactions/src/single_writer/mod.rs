@@ -1,21 +1,22 @@
 //! A database with a single writer, and values that never change: the architecture of Datomic.
 //!
-//! - **Storage**, A, holds one record: the database, and who writes. It changes the record only if nobody else has done so since
-//!   ([`storage`]).
-//! - **One writer**, the *transactor*, runs all transactions that write, one after another, and stores each new database before
-//!   anybody hears of it ([`writer`]). The other servers stand by.
-//! - **Readers**, the *peers*, are the clients. Each has a whole database in its memory, and answers itself from that. It never
-//!   waits, and what it reads may be old ([`client`]).
+//! - **Storage**, A, holds one record: the database and its current writer. Updates use compare-and-swap
+//!   (`storage.rs`).
+//! - **One writer**, the *transactor*, runs all transactions that write, one after another, and stores each new
+//!   database before announcing it ([`writer`]). The other servers stand by.
+//! - **Readers**, the *peers*, are the clients. Each has a whole database in its memory, and reads from that. Reads
+//!   never wait, but may be stale ([`client`]).
 //!
-//! So transactions that write are strictly serializable. A client that only reads sees them in the same order, perhaps later. If
-//! it wants to see all that has been committed, it must ask the storage first (`sync`).
+//! So transactions that write are strictly serializable. A client that only reads sees them in the same order, perhaps
+//! later. If it wants to see all that has been committed, it must ask the storage first (`sync`).
 //!
-//! Sources: Datomic's documentation, [*ACID*](https://docs.datomic.com/transactions/acid.html) and
-//! [*High Availability*](https://docs.datomic.com/operation/ha.html); Kingsbury, [*Jepsen: Datomic Pro
+//! Sources: Datomic's documentation, [*ACID*](https://docs.datomic.com/transactions/acid.html) and [*High
+//! Availability*](https://docs.datomic.com/operation/ha.html); Kingsbury, [*Jepsen: Datomic Pro
 //! 1.0.7075*](https://jepsen.io/analyses/datomic-pro-1.0.7075) (2024), §1.
 //!
-//! **What is different from Datomic.** The steps of a transaction see one another, as in SQL. With `sync` a client asks the storage,
-//! and not the transactor: one that was replaced would not know it. The storage is one server, whose disk is never lost.
+//! **What is different from Datomic.** The steps of a transaction see one another, as in SQL. With `sync` a client asks
+//! the storage, and not the transactor: one that was replaced would not know it. The storage is one server, whose disk
+//! is never lost.
 
 use std::fmt;
 
@@ -50,7 +51,6 @@ pub mod writer;
 /// The server that holds the record. All others can write.
 pub const STORAGE: NodeId = NodeId::server(0);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct SingleWriter {
     params: Params,
@@ -70,36 +70,33 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
-        /// The storage takes each new database, whatever it was made from. So one of two writers overwrites what the other has done.
+        /// The storage skips the compare-and-swap, so one writer can overwrite another's transactions.
         NoCompare,
-        /// The writer answers before its new database is stored. After a crash nobody knows of it.
+        /// The writer answers before the new database is stored, so a crash can lose the transaction.
         AnswerEarly,
-        /// The writer does not look whether it has run a transaction before.
+        /// The writer does not filter out duplicate requests.
         RunTwice,
         /// Readers take each database that comes, even if it is older than theirs.
         AnySnapshot,
     }
 }
 
-/// A database as it was at one moment. It never changes: a transaction makes another one.
+/// An immutable snapshot of the database. Each transaction produces a new one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Database {
-    /// How many transactions have made it (the *basis t*).
+    /// The number of transactions applied (Datomic's *basis t*).
     pub t: u32,
-    /// The last of them.
+    /// The last transaction applied.
     pub last: Option<OpId>,
-    /// All items.
     pub items: TreeMap<Key, Value>,
-    /// Each transaction, and what its client is told.
+    /// The result of each applied transaction.
     pub ended: TreeMap<OpId, Ret>,
 }
 
 impl Database {
-    /// What some of its items are.
     pub fn read(&self, items: &Items) -> Seen {
         items.among(&self.items)
     }
@@ -108,73 +105,64 @@ impl Database {
 /// The storage's one record.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// How often another server has begun to write.
+    /// Incremented at each takeover.
     pub epoch: u32,
-    /// Who writes. `None`: nobody has ever done so.
+    /// The current writer. `None` before the first takeover.
     pub writer: Option<NodeId>,
-    /// How often that one has shown that it is there.
+    /// The writer's heartbeat count.
     pub beats: u32,
-    /// The database.
     pub database: Database,
 }
 
 impl Record {
-    /// Whether it was written after another.
     fn is_newer_than(&self, other: &Record) -> bool {
         let age = |record: &Record| (record.epoch, record.database.t, record.beats);
         age(self) > age(other)
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// To the storage: what is there? From the writer it is also a sign of life. A client that must know for a transaction names it.
+    /// Asks the storage for its record. From the writer, it also counts as a heartbeat. A client's `sync` read includes
+    /// its transaction id.
     Look(Option<OpId>),
-    /// To the storage: I write from here on, if nobody has shown up since this epoch and beat.
+    /// Asks the storage to make the sender the writer, if the record still has this epoch and heartbeat count.
     TakeOver(u32, u32),
-    /// To the storage: this is the next database, if nobody else has made one.
+    /// Asks the storage to install the next database, unless another writer got there first.
     Store(Database),
-    /// From the storage: this is there. And what it was asked about.
+    /// The storage's answer: its current record, and the topic of the request.
     Is(Record, Topic),
-    /// To the writer: run this transaction, of which so much is done.
+    /// Asks the writer to run the remaining steps of a transaction.
     Transact(OpId, Op, Progress),
-    /// From the writer, after a transaction: this is the database.
+    /// The writer announces the database after a transaction.
     News(Database),
-    /// From the writer, from time to time: this is still the database.
+    /// The writer periodically repeats the current database.
     Heartbeat(Database),
 }
 
-/// What the storage was asked about.
+/// The kind of request that a `Msg::Is` answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Topic {
-    /// Nothing in particular.
     Anything,
-    /// Who writes.
     Writer,
-    /// A transaction: what to read, or whether it is stored.
+    /// A `sync` read or a `Store` for this transaction.
     Transaction(OpId),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A server other than the storage: the next heartbeat.
     Heartbeat,
-    /// The writer has worked on its transaction, or a client has thought.
+    /// Ends the writer's processing time, or a client's `wait` step.
     Work,
-    /// No answer came.
     Patience,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of the storage, which has all on its disk.
+    /// The storage keeps all of its state on disk.
     Storage,
-    /// Of a server that writes or stands by.
+    /// The active writer or a standby.
     Writer(Writer),
-    /// Of a client.
     Client(Client),
 }
 

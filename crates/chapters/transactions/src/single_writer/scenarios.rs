@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -7,7 +7,8 @@ use lightcone_sim::time::Ns;
 
 use super::SingleWriter;
 
-/// A storage, two servers that can write, and three clients. Each value is written once, so that a checker can tell who read what.
+/// A storage, two servers that can write, and three clients. Written values are unique, so that a checker can match
+/// reads to writes.
 pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(SingleWriter::NAME, nodes.unwrap_or(3)) };
     scenario.workload.clients = 3;

@@ -1,10 +1,10 @@
-//! The storage: one record, which changes only if nobody else has changed it since (*compare and set*).
+//! The storage: a single record, updated by compare-and-swap.
 
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Msg, Params, SingleWriter, Topic, Variant};
 
-/// The storage answers every question with its record, after what the question changes.
+/// Applies a request, and answers with the resulting record.
 pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<'_, SingleWriter>) {
     let Event::Message { from, msg } = event else { return };
     let record = ctx.stable().clone();

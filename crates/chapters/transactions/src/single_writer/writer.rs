@@ -1,4 +1,4 @@
-//! A server that writes, or stands by to do so.
+//! The writer and its standbys.
 
 use lightcone_kit::list::List;
 use lightcone_kit::txn::language::Op;
@@ -9,42 +9,36 @@ use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Database, Msg, Record, STORAGE, SingleWriter, Timer, Topic, Variant};
 
-/// Its memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Writer {
-    /// The storage's record, as far as it knows.
+    /// The newest record received from the storage.
     pub record: Record,
-    /// Whether it is the writer, as far as it knows.
+    /// Whether this server believes that it is the writer.
     pub writes: bool,
-    /// How many heartbeats the writer has missed, as one sees that stands by.
+    /// On a standby: the number of consecutive heartbeats that the writer has missed.
     pub missed: u32,
-    /// The record at its last heartbeat.
+    /// The record's (epoch, beats) at the previous heartbeat timer.
     before: (u32, u32),
-    /// Transactions that wait for their turn.
     pub queue: List<Task>,
-    /// The one under way.
     pub current: Option<Current>,
 }
 
-/// A transaction that a client wants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Task {
-    /// Which.
     pub id: OpId,
     op: Op,
-    /// What of it the client has done itself.
+    /// The steps that the client has already run locally.
     progress: Progress,
 }
 
-/// A transaction under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Current {
-    /// As it came, should it have to be run again.
+    /// The original request, kept in case the transaction must be rerun.
     pub task: Task,
     progress: Progress,
-    /// The database that it makes.
+    /// The database with this transaction's changes.
     pub next: Database,
-    /// Whether it is on its way to the storage.
+    /// Whether `next` has been sent to the storage.
     pub is_sent: bool,
 }
 
@@ -68,7 +62,7 @@ impl SingleWriter {
         }
     }
 
-    /// A client wants a transaction. One that has been run is not run again.
+    /// Queues a client's transaction, unless it is a duplicate. A standby redirects the client.
     fn on_transact(&self, writer: &mut Writer, from: NodeId, task: Task, ctx: &mut Ctx<'_, SingleWriter>) {
         if !writer.writes {
             return ctx.send(from, Msg::Is(writer.record.clone(), Topic::Writer));
@@ -83,16 +77,15 @@ impl SingleWriter {
         }
     }
 
-    /// Whether the database says how a transaction ended.
     fn has_run(&self, writer: &Writer, id: OpId) -> bool {
         writer.record.database.ended.contains_key(&id) && self.params.variant != Variant::RunTwice
     }
 
-    /// Begins the next transaction when the one before has ended: there is never more than one.
+    /// Starts the next queued transaction if none is running.
     fn start_next(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         while writer.current.is_none() {
             let Some(task) = writer.queue.pop_front() else { return };
-            // Another server may have written for a while, and have run it.
+            // Another writer may have run the task in the meantime.
             if !self.has_run(writer, task.id) {
                 self.start(writer, task, ctx);
             }
@@ -108,7 +101,7 @@ impl SingleWriter {
         self.run(writer, ctx);
     }
 
-    /// Runs the transaction on the database, up to its end or to a pause.
+    /// Runs the current transaction until it ends or reaches a `wait` step.
     fn run(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         let Some(current) = writer.current.as_mut().filter(|current| !current.is_sent) else { return };
         let outcome = loop {
@@ -128,7 +121,7 @@ impl SingleWriter {
         if outcome != TxnOutcome::Committed {
             next.items = writer.record.database.items.clone();
         }
-        // How it ended belongs to the database, too: a copy of the request may come later.
+        // Store the result in the database, even for an abort, so that a duplicate request is recognised.
         next.t += 1;
         next.last = Some(task.id);
         next.ended.insert(task.id, progress.clone().end(&outcome));
@@ -139,21 +132,20 @@ impl SingleWriter {
         self.store(writer, ctx);
     }
 
-    /// Brings the new database to the storage.
+    /// Sends the new database to the storage and starts the retry timer.
     fn store(&self, writer: &Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         let Some(current) = writer.current.as_ref().filter(|current| current.is_sent) else { return };
         ctx.send(STORAGE, Msg::Store(current.next.clone()));
         ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 
-    /// Tells all clients what the database is.
     fn publish(&self, news: &Msg, ctx: &mut Ctx<'_, SingleWriter>) {
         for client in (0..self.nodes.clients).map(NodeId::client) {
             ctx.send(client, news.clone());
         }
     }
 
-    /// The storage has answered. Perhaps the new database is there, perhaps another writer was faster.
+    /// Handles a record from the storage: updates this server's role, and completes or reruns the current transaction.
     fn on_record(&self, writer: &mut Writer, record: &Record, ctx: &mut Ctx<'_, SingleWriter>) {
         let me = ctx.me();
         let is_first = record.writer.is_none() && me == NodeId::server(STORAGE.number() + 1);
@@ -196,7 +188,8 @@ impl SingleWriter {
         }
     }
 
-    /// Shows that it is there. One that stands by looks whether the writer still does so.
+    /// The writer sends heartbeats. A standby polls the storage, and tries to take over after too many missed
+    /// heartbeats.
     fn on_heartbeat(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         ctx.set_timer_after(Timer::Heartbeat, self.params.heartbeat);
         let Record { epoch, beats, ref database, .. } = writer.record;

@@ -1,5 +1,5 @@
-//! A client runs its transaction, and has the groups commit it. It speaks to each of them itself, which saves a trip over long distances
-//! (§4.2.1).
+//! The client runs a transaction and drives its two-phase commit. It contacts each group directly, which saves a
+//! wide-area hop (§4.2.1).
 
 use itertools::Itertools;
 use lightcone_kit::synod::Ballot;
@@ -16,40 +16,38 @@ use crate::groups::Groups;
 use crate::groups::asking::{self, GroupMsg, Leaders};
 use crate::runner::{self, Parts, Phase, Runner, Runs};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// What it does.
     pub runner: Runner<Question>,
     /// The transaction under way, or the last one.
     pub txn: Txn,
-    /// Whom it asks for reads in the past: the nearest replicas. While it does so, whom it asks otherwise.
+    /// The inactive set of contacts: the leaders if `is_near`, and otherwise the nearest replicas, which serve stale
+    /// reads. Swapped with the runner's set when `is_near` changes.
     others: Leaders,
     is_near: bool,
-    /// How many transactions it knows to have ended, and the timestamp of the last one, if that was committed.
+    /// The number of finished calls, and the last one's timestamp if it committed.
     pub told: (u32, Option<Timestamp>),
-    /// Whether that one only read. Its timestamp may not have passed.
+    /// Whether the last committed transaction was read-only. Those skip commit wait, so the timestamp may not have
+    /// passed.
     pub has_only_read: bool,
-    /// The greatest timestamp of its transactions. Where its own clock is wrong, it still sees what it has written.
+    /// The highest timestamp of this client's transactions. Lets it read its own writes even if its clock is wrong.
     known: Timestamp,
 }
 
-/// What is special about a transaction here.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Txn {
-    /// How old it is.
     age: Option<Age>,
-    /// If it only reads: the timestamp at which it does so.
+    /// The snapshot timestamp of a read-only transaction; `None` for a read-write one.
     pub at: Option<Timestamp>,
-    /// Where it has locked something, and who led the group then.
+    /// The groups where the transaction holds locks, with the ballot of the leader that granted them.
     touched: Map<u16, Ballot>,
-    /// All that it has read at its timestamp.
+    /// All of the transaction's reads, for the snapshot invariant.
     pub snapshot: Vec<(Items, Seen)>,
 }
 
 impl Client {
     pub(super) fn new(me: NodeId, groups: &Groups) -> Client {
-        // Each place has a replica of each group. The first client is where the first replicas are, and so on.
+        // Client n is nearest to replica n (modulo the group size) of each group.
         let mut others = Leaders::default();
         for group in 0..groups.count() {
             let members = groups.members(group).collect_vec();
@@ -60,7 +58,6 @@ impl Client {
     }
 }
 
-/// One activation of a client.
 pub(super) struct Step<'a, 'c> {
     pub spanner: &'a Spanner,
     pub client: &'a mut Client,
@@ -83,7 +80,7 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
         self.ctx.persist(|disk| disk.begun += 1);
         let behind = self.spanner.params.behind;
         let only_reads = self.client.runner.calls.current().is_some_and(|call| call.op.writes_nothing());
-        // Whatever was acknowledged before has a timestamp below TT.now().latest (§4.2.2).
+        // Every commit acknowledged so far has a timestamp below TT.now().latest (§4.2.2).
         let latest = self.ctx.interval().1.max(self.client.known);
         let at = only_reads.then(|| latest - behind.0 as Timestamp);
         let age = Some((self.ctx.now(), self.client.runner.me));
@@ -108,7 +105,8 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
         self.ask(questions);
     }
 
-    /// All groups that the transaction has touched take part. The first one coordinates.
+    /// Starts two-phase commit among all groups that were read or written. The lowest group coordinates. A read-only
+    /// transaction commits at once.
     fn commits(&mut self) {
         let (groups, txn) = (&self.spanner.groups, &self.client.txn);
         let (Some(program), Some(age), None) = (&self.client.runner.program, txn.age, txn.at) else {
@@ -129,7 +127,7 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
         self.ask(questions);
     }
 
-    /// Tells the groups to release its locks. A group that does not hear this releases them after `idle`.
+    /// Asks the groups to release the transaction's locks. If the message is lost, the locks expire after `idle`.
     fn gives_up(&mut self) {
         let runner = &self.client.runner;
         if runner.phase == Phase::Commit {
@@ -172,7 +170,7 @@ impl Step<'_, '_> {
                 self.client.txn.touched.insert(group, *ballot);
                 seen
             }
-            // The coordinator speaks for all.
+            // Only the coordinator answers a commit, so do not wait for the other groups.
             Answer::Ended(Fate::Committed(at)) => return self.committed_at(Some(*at)),
             Answer::Ended(Fate::Aborted(why)) => return self.give_up(why.clone()),
         };

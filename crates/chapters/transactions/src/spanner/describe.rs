@@ -1,4 +1,4 @@
-//! Nodes and messages for a reader.
+//! Display text for Spanner's nodes and messages.
 
 use itertools::Itertools;
 use lightcone_kit::readings::ms;
@@ -14,7 +14,6 @@ use super::{Disk, State};
 use crate::groups::asking::MessageText;
 use crate::pictures::{committed, if_any, pending};
 
-/// How many versions are shown.
 const SHOWN: usize = 6;
 
 pub(super) fn status(state: &State) -> Status {

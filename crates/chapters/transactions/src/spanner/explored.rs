@@ -15,9 +15,8 @@ use super::{Params, Spanner, State, Variant};
 use crate::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::versions::has_whole_log;
 
-/// Nothing that was read at a timestamp changes later at that timestamp.
+/// The result of a snapshot read never changes afterwards.
 const SNAPSHOT: &str = "snapshot";
-/// A transaction is committed.
 const COMMITTED: &str = "a transaction commits";
 
 fn servers<'a>(world: &'a World<'_, Spanner>) -> impl Iterator<Item = (NodeId, &'a Server)> {
@@ -34,14 +33,14 @@ fn clients<'a>(world: &'a World<'_, Spanner>) -> impl Iterator<Item = &'a Client
     })
 }
 
-/// Looks at what clients have read at a timestamp, where a replica knows all up to that timestamp.
+/// Checks the clients' snapshot reads against each replica whose data is final at the read timestamp.
 fn snapshot(world: &World<'_, Spanner>) -> Result<(), Broken> {
     for client in clients(world) {
         let Some(at) = client.txn.at else { continue };
         for (items, seen) in &client.txn.snapshot {
             for (node, Server { store, office, replica, .. }) in servers(world) {
                 let there = store.versions.as_of(items, at);
-                // A deposed leader's promise is worth nothing: its successor may have committed more.
+                // Do not trust a deposed leader: its successor may have committed more.
                 let leads = replica.leads().is_some() && has_whole_log(world, &world.protocol.groups, node);
                 let is_promised = leads && office.last >= at && !office.may_write(items, at);
                 let is_known = (store.safe >= at || is_promised) && !store.may_change(items, at);
@@ -105,7 +104,7 @@ impl Modelled for Spanner {
         ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
-    /// Clocks stand still here, so nobody can wait for a timestamp to pass. Random runs look at what that is for.
+    /// Clocks do not advance in the explorer, so commit wait is off there. Random runs test it instead.
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1)], SNAPSHOT), (&[("variant", 2), ("clients", 3)], SNAPSHOT)];
 

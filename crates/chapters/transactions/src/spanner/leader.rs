@@ -18,42 +18,42 @@ use crate::groups::asking::{Call, GroupMsg};
 #[doc(hidden)]
 pub use crate::compat::spanner_leader::*;
 
-/// What only a leader knows. Its successor begins with what the log says.
+/// The leader's unreplicated state. A new leader starts with only the locks of prepared transactions, taken from the
+/// log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LeaderState {
-    /// With which ballot it leads.
+    /// `None` while this server is not the leader.
     ballot: Option<Ballot>,
-    /// The greatest timestamp that it has given, or promised to leave alone.
+    /// The highest timestamp assigned, or reserved by a read. New timestamps are above it.
     pub last: Timestamp,
-    /// Who has locked what.
     pub locks: Locks,
-    /// Entries under way, by transaction, with their timestamps.
+    /// The transactions with a log entry in flight, and the timestamp assigned (`MAX` if the entry assigns none).
     pending_entries: Map<Txn, Timestamp>,
     /// Transactions that this group coordinates.
     pub deciding: Map<Txn, UndecidedTxn>,
-    /// By client: which of its transactions has lost its locks here.
+    /// For each client, the highest transaction number whose locks were released here. Transactions up to it are
+    /// rejected.
     lost_locks: Map<NodeId, u32>,
-    /// When it last heard of a transaction that has locks.
+    /// The monotonic time at which each transaction last acquired a lock.
     last_contact: Map<Txn, Ns>,
-    /// Whether the timer is set by which forgotten transactions are found.
+    /// Whether `Timer::Tidy` is set.
     is_cleanup_timer_set: bool,
-    /// As a follower: up to which timestamp it wants to be able to read.
+    /// On a follower: the highest safe time requested from the leader, to avoid repeating the request.
     pub asked: Timestamp,
 }
 
-/// A transaction that is not decided yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct UndecidedTxn {
-    /// What its client has asked for, and what this group is to write.
+    /// The client's commit request, once its write locks are held. Votes can arrive earlier.
     commit: Option<(Call, Commit)>,
-    /// Which groups are prepared, and at which timestamps.
+    /// The prepare timestamp of each group that has voted yes.
     pub votes: Map<u16, Timestamp>,
-    /// Since when.
+    /// The monotonic time at which coordination began.
     since: Ns,
 }
 
 impl LeaderState {
-    /// Whether something under way may write one of these items at this timestamp or before it.
+    /// Whether a log entry in flight may write one of `items` at or before `at`.
     pub fn may_write(&self, items: &Items, at: Timestamp) -> bool {
         let writes = |txn: &Txn| {
             let held = self.locks.0.get(txn);
@@ -67,7 +67,7 @@ impl LeaderState {
         self.last
     }
 
-    /// A transaction has lost its locks, and cannot commit any more.
+    /// Releases a transaction's locks, and bars it from taking new ones.
     fn forget(&mut self, txn: Txn) {
         self.locks.0.remove(&txn);
         self.last_contact.remove(&txn);
@@ -77,14 +77,14 @@ impl LeaderState {
 }
 
 impl Step<'_, '_> {
-    /// It begins to lead, or leads no more.
+    /// Resets the leader state when this server gains or loses leadership.
     pub(super) fn update_leadership(&mut self) {
         let ballot = self.server.replica.leads();
         if ballot == self.server.office.ballot {
             return;
         }
         let store = &self.server.store;
-        // Timestamps only grow, also those that an earlier leader has promised to leave alone.
+        // Start above every timestamp that an earlier leader may have assigned or served reads at.
         let last = store.safe.max(store.newest).max(self.latest());
         let held = |prepared: &Prepared| HeldLocks {
             age: prepared.age,
@@ -126,7 +126,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Why a transaction cannot go on here, if it cannot.
+    /// Returns the abort reason if the transaction has lost its locks in this group.
     fn obstacle(&self, txn: Txn, again: Option<Ballot>) -> Option<AbortReason> {
         let office = &self.server.office;
         let is_gone = office.lost_locks.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
@@ -141,7 +141,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Locks items for a transaction, or says that it has to wait.
+    /// Acquires locks, wounding younger holders. Returns false if the transaction must wait.
     fn lock(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> bool {
         loop {
             match self.server.office.locks.take(txn, age, items, to_write) {
@@ -160,7 +160,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// An older transaction needs what this one has locked. Tells whether it is free: who is prepared cannot let go by itself.
+    /// Wounds `txn` on behalf of the older `by`. Returns true if its locks were released at once. A prepared
+    /// transaction keeps them until its coordinator decides.
     fn wound(&mut self, txn: Txn, by: Txn) -> bool {
         let (mine, client) = (self.spanner.groups.of(self.ctx.me()), by.client);
         if let Some(prepared) = self.server.store.prepared.get(&txn) {
@@ -200,7 +201,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// A client wants to commit. A participant prepares; the coordinator waits for all of them.
+    /// Handles a commit request: a participant prepares, and the coordinator collects votes. Returns false if the
+    /// request must wait.
     fn commit(&mut self, call: &Call, commit: &Commit) -> bool {
         let (txn, mine) = (call.txn(), self.spanner.groups.of(self.ctx.me()));
         let is_coordinator = commit.coordinator == mine;
@@ -220,7 +222,7 @@ impl Step<'_, '_> {
         }
         if let Some(why) = self.obstacle(txn, commit.again) {
             if is_coordinator {
-                // The client is answered when that is in the log.
+                // Keep the request waiting. It is answered once the abort is in the log.
                 self.give_up(txn, why);
                 return false;
             }
@@ -240,8 +242,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// A participant promises to commit, if the coordinator wants it. Its timestamp is above all that this leader has given, so that
-    /// timestamps ascend in the log (§4.2.1).
+    /// Logs a participant's prepare record. Its timestamp is above all that this leader has assigned, to keep
+    /// timestamps monotonic (§4.2.1).
     fn prepare(&mut self, txn: Txn, commit: &Commit) {
         let at = self.server.office.next_timestamp();
         let reads = self.server.office.locks.0.get(&txn).map(|held| held.reads.clone());
@@ -277,8 +279,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Commits, if all are prepared. The timestamp is no less than any at which a participant is prepared, and above TT.now().latest and
-    /// all that this leader has given (§4.2.1).
+    /// Commits once all groups are prepared. The commit timestamp is at least every prepare timestamp, and above both
+    /// TT.now().latest and every timestamp that this leader has assigned (§4.2.1).
     fn decide(&mut self, txn: Txn) {
         let mine = self.spanner.groups.of(self.ctx.me());
         let Some(UndecidedTxn { commit: Some((_, commit)), votes, .. }) =
@@ -303,7 +305,7 @@ impl Step<'_, '_> {
         self.write(Entry::End(txn, Fate::Committed(at), writes));
     }
 
-    /// Aborts a transaction that this group coordinates, if it can still do so.
+    /// Aborts a transaction that this group coordinates, unless a decision is already proposed or logged.
     fn give_up(&mut self, txn: Txn, why: AbortReason) {
         if !self.server.office.pending_entries.contains_key(&txn)
             && !self.server.store.ended.contains_key(&txn)
@@ -314,7 +316,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The coordinator has decided.
+    /// Handles the coordinator's decision at a participant.
     fn end(&mut self, txn: Txn, fate: &Fate) {
         if self.server.store.prepared.contains_key(&txn) {
             if !self.server.office.pending_entries.contains_key(&txn) {
@@ -326,7 +328,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// The group has agreed on an entry.
+    /// Does the leader's work for an applied entry: votes after a prepare, and releases locks after a decision.
     pub(super) fn on_entry(&mut self, entry: &Entry) {
         if self.server.replica.leads().is_none() || self.server.office.ballot.is_none() {
             return;
@@ -371,7 +373,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Sets the timer by which a leader finds what was forgotten, if it holds anything.
+    /// Starts the cleanup timer if this leader has any locks or undecided transactions.
     pub(super) fn plan_to_tidy(&mut self) {
         let office = &mut self.server.office;
         let has_any = !office.locks.0.is_empty() || !office.deciding.is_empty();
@@ -381,7 +383,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Asks again how prepared transactions end, and gives up those of which nobody has heard for long.
+    /// Resends the votes of prepared transactions, and aborts unprepared ones that have been inactive for `idle`.
     pub(super) fn tidy(&mut self) {
         self.server.office.is_cleanup_timer_set = false;
         if self.server.office.ballot.is_none() {
@@ -395,7 +397,7 @@ impl Step<'_, '_> {
         let prepared =
             prepared.map(|(txn, prepared)| (*txn, prepared.coordinator, prepared.at)).collect_vec();
         for (txn, coordinator, at) in prepared {
-            // Its leader may have changed: ask all servers of the group.
+            // The coordinator's leader may have changed, so send to its whole group.
             for server in self.spanner.groups.members(coordinator) {
                 self.ctx.send(server, GroupMsg::Ask(Call::about(txn), Question::Vote(mine, Ok(at))));
             }

@@ -1,5 +1,5 @@
-//! Two-phase locking with wound-wait (§4.2.1): an older transaction takes what a younger one has locked, and a younger one waits.
-//! So no two transactions wait for each other.
+//! Two-phase locking with wound-wait (§4.2.1): an older transaction aborts a younger lock holder, and a younger one
+//! waits for an older. This prevents deadlock.
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::Items;
@@ -11,14 +11,10 @@ use super::messages::Age;
 #[doc(hidden)]
 pub use crate::compat::spanner_locks::*;
 
-/// What a transaction has locked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HeldLocks {
-    /// How old it is.
     pub age: Age,
-    /// What it reads.
     pub reads: Vec<Items>,
-    /// What it writes.
     pub writes: Vec<Items>,
 }
 
@@ -29,23 +25,20 @@ impl HeldLocks {
     }
 }
 
-/// All locks of a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Locks(pub Map<Txn, HeldLocks>);
 
-/// Whether a lock can be had.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lock {
-    /// It is held.
     Held,
-    /// Others have locked it who are older.
+    /// Only older transactions hold conflicting locks.
     Wait,
-    /// These are younger, and have to go first.
+    /// These younger transactions hold conflicting locks, and must be aborted first.
     Wound(Vec<Txn>),
 }
 
 impl Locks {
-    /// Locks items for a transaction, if nobody else's lock is in the way.
+    /// Locks all of `items`, or none if another transaction holds a conflicting lock.
     pub fn take(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> Lock {
         let in_the_way = |held: &HeldLocks| items.iter().any(|items| held.meets(items, to_write));
         let others = self.0.iter().filter(|(other, held)| **other != txn && in_the_way(held));

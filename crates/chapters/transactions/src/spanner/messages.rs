@@ -11,104 +11,90 @@ use lightcone_sim::time::LocalNs;
 
 use crate::groups::asking::GroupMsg;
 
-/// A timestamp: a reading of somebody's clock.
 pub type Timestamp = LocalNs;
 
-/// How old a transaction is: the clock of its client when it began, and the client. Less is older.
+/// The wound-wait priority: the client's clock when the transaction began, with the client as tiebreaker. Smaller is
+/// older.
 pub type Age = (LocalNs, NodeId);
 
-/// What a transaction writes. `None`: the item stays absent, and only counts as written.
+/// A transaction's writes. With `None`, the item stays absent but counts as written.
 pub type Writes = Map<Key, Option<Value>>;
 
-/// What a group's leader is asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// By a client: to lock these items for reading, and to read them (§4.2.1).
+    /// A client takes read locks and reads the latest values (§4.2.1).
     Read {
-        /// How old its transaction is.
         age: Age,
-        /// What.
         items: Items,
-        /// If it has read here before: who led the group then. Another leader does not know its locks.
+        /// The leader's ballot at the transaction's previous read in this group, if any. A change of leader loses the
+        /// locks.
         again: Option<Ballot>,
     },
-    /// By a client, of each group that its transaction has touched: to commit.
+    /// A client starts two-phase commit. Sent to every participating group.
     Commit(Commit),
-    /// By a client: to forget its transaction.
+    /// A client aborts its transaction, releasing its locks.
     Abandon,
-    /// By a client: what these items were at a timestamp (§4.2.2).
+    /// A lock-free snapshot read (§4.2.2).
     ReadAt(Items, Timestamp),
-    /// By a participant, of the coordinator: this group is prepared, at this timestamp; or it cannot be.
+    /// A participant's vote: its group, and its prepare timestamp or reason to abort.
     Vote(u16, Result<Timestamp, AbortReason>),
-    /// By a group in which an older transaction waits for this one, of the coordinator: give it up, if you still can.
+    /// Asks the coordinator to abort an undecided transaction, because it blocks the given client's older one.
     Wound(NodeId),
-    /// By the coordinator, of a participant: this is how the transaction ends.
+    /// The coordinator's decision, sent to the participants.
     End(Fate),
-    /// By a replica, of its leader: promise that nothing will be committed up to this timestamp, so that it can be read there.
+    /// A follower asks its leader to advance the safe time to this timestamp, so that the follower can serve a read.
     Advance(Timestamp),
 }
 
-/// A client's commit request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Commit {
-    /// How old the transaction is.
     pub age: Age,
-    /// What it writes in this group.
+    /// The writes that belong to the receiving group.
     pub writes: Writes,
-    /// If it has read here: who led the group then.
+    /// The leader's ballot when the transaction read from this group, if it did.
     pub again: Option<Ballot>,
     /// The group that coordinates.
     pub coordinator: u16,
-    /// All groups that it has touched.
     pub groups: Vec<u16>,
 }
 
-/// What a group answers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// This is what there is, and it is locked. So leads the group.
+    /// The answer to `Read`: the values, and the ballot of the leader that granted the locks.
     Locked(Seen, Ballot),
-    /// This is what there was.
+    /// The answer to `ReadAt`.
     Values(Seen),
-    /// So the transaction has ended.
     Ended(Fate),
 }
 
-/// How a transaction ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fate {
-    /// It is committed at this timestamp.
     Committed(Timestamp),
-    /// It has no effect.
     Aborted(AbortReason),
 }
 
-/// A message.
 pub type Msg = GroupMsg<Question, Answer>;
 
-/// What a group writes into its log.
+/// An entry in a group's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Entry {
-    /// A participant is prepared.
     Prepare(Txn, Prepared),
-    /// A transaction has ended. The coordinator writes what itself has to write along with that.
+    /// A transaction's outcome. The coordinator includes its own group's writes, since it logs no `Prepare`.
     End(Txn, Fate, Writes),
-    /// Only prepared transactions can still commit up to this timestamp.
+    /// Advances the safe time: only transactions that are already prepared can still commit at or below it.
     Safe(Timestamp),
 }
 
-/// A participant's promise to commit, if the coordinator says so. It holds these locks until then.
+/// A participant's prepare record. The transaction keeps its locks until the coordinator decides.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Prepared {
-    /// No earlier than this can it be committed.
+    /// The prepare timestamp, a lower bound on the commit timestamp.
     pub at: Timestamp,
-    /// How old it is.
     pub age: Age,
-    /// What it writes here.
     pub writes: Writes,
-    /// What it has read here.
+    /// The read locks, which a new leader must restore.
     pub reads: Vec<Items>,
-    /// Who decides.
+    /// The coordinating group.
     pub coordinator: u16,
 }
 

@@ -1,4 +1,5 @@
-//! Spanner: two-phase commit between groups of servers, each with a replicated log, and timestamps that are in the order of real
+//! Spanner: two-phase commit between groups of servers, each with a replicated log, and timestamps that are in the
+//! order of real
 //! time (Corbett et al., *Spanner: Google's Globally-Distributed Database*, OSDI 2012). Sections are the paper's.
 //!
 //! | layer | what it does | where |
@@ -9,8 +10,10 @@
 //! | transactions | two-phase commit, in which each participant and the coordinator is a group | `client.rs`, `leader.rs` |
 //! | time | a clock shows an interval, `TT.now()`, that is sure to hold true time (§3) | [`Ctx::interval`] |
 //!
-//! **Commit wait.** A transaction gets a timestamp that has not passed on any clock, and nobody is told of it before the timestamp
-//! has passed on all. So if a transaction begins after another has ended, it has the greater timestamp, wherever both ran (external
+//! **Commit wait.** A transaction gets a timestamp that has not passed on any clock, and nobody is told of it before
+//! the timestamp
+//! has passed on all. So if a transaction begins after another has ended, it has the greater timestamp, wherever both
+//! ran (external
 //! consistency, §1).
 //!
 //! **Transactions that only read** lock nothing. They choose a timestamp, and read all items as they were then. With
@@ -18,13 +21,16 @@
 //!
 //! # What is different from the paper
 //!
-//! - A leader has its lease from the heartbeats of its log, and for four of them. So a replica that wants to read at a recent
-//!   timestamp asks its leader to write into the log that nothing older will be committed; in the paper the leader says so every
+//! - A leader's lease is renewed by heartbeats, and lasts four of them. A replica that wants to read at a recent
+//!   timestamp asks its leader to write into the log that nothing older will be committed; in the paper the leader says
+//!   so every
 //!   eight seconds (§4.2.4).
-//! - A transaction in which two-phase commit is under way can still be given up for an older one, until its coordinator has decided.
+//! - A transaction in which two-phase commit is under way can still be given up for an older one, until its coordinator
+//!   has decided.
 //!   The paper does not say what happens then.
-//! - Clients do not say in between that they are there: a transaction that thinks for longer than `idle` is given up.
-//! - A transaction that only reads takes its timestamp from its own clock, also if it reads in one group only. There, that group's
+//! - Clients send no keepalives: a transaction that pauses for longer than `idle` is aborted.
+//! - A transaction that only reads takes its timestamp from its own clock, even if it reads one group. In the paper,
+//!   that group's
 //!   leader gives an earlier one (§4.2.2).
 //! - There are no directories that move, and no changes of the schema.
 
@@ -54,7 +60,6 @@ mod scenarios;
 pub mod server;
 pub mod store;
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct Spanner {
     params: Params,
@@ -78,31 +83,26 @@ params! {
 }
 
 variants! {
-    /// The rule that is left out.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// None.
         Correct,
-        /// The coordinator does not look at the timestamps at which participants are prepared.
+        /// The coordinator ignores the prepare timestamps when it picks the commit timestamp.
         IgnorePrepared,
-        /// Reads in the past do not wait for transactions that are prepared.
+        /// Snapshot reads do not wait for prepared transactions.
         ReadPastPrepared,
     }
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Something of a log.
     Log(multi::Timer),
-    /// A timestamp will have passed.
+    /// Fires when the pending commit's timestamp should have passed.
     CommitWait,
-    /// A leader looks for what was forgotten.
+    /// A leader resends votes and aborts idle transactions.
     Tidy,
-    /// Something of a client.
     Client(runner::Timer),
 }
 
-/// A node's memory.
 pub type State = scaffold::Node<Server, Client>;
 
 scaffold::grouped!(Spanner);

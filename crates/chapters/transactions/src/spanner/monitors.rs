@@ -29,7 +29,7 @@ impl Monitor<Spanner> for ExternalConsistency {
         let (told, at) = client.told;
         // An aborted transaction has no timestamp. A read in the past promises no order.
         let at = at.filter(|_| seen.protocol.params.behind == Ns::ZERO).unwrap_or(Timestamp::MIN);
-        // Who only reads does not wait until its timestamp has passed. So later ones may have lower timestamps.
+        // A read-only transaction skips commit wait, so later transactions may have lower timestamps.
         let counts = if client.has_only_read { Timestamp::MIN } else { at };
         let before = self.0.acknowledged(seen.event, told, &counts);
         if let Some((earlier, event)) = before.filter(|(earlier, _)| at != Timestamp::MIN && *earlier >= at) {

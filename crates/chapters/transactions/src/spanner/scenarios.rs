@@ -1,4 +1,4 @@
-//! Scenarios worth opening. Clocks are wrong by up to 4 ms, and know it: that is usual in the paper (§3).
+//! The default scenario and the examples. Clock uncertainty is 4 ms, the paper's typical value (§3).
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use super::Spanner;
 use crate::groups;
 
-/// Clocks of all nodes: some ahead, some behind, none by more than they believe.
+/// Skews the nodes' clocks, staying within their uncertainty.
 fn with_clocks(mut scenario: Scenario) -> Scenario {
     let clients = scenario.workload.clients;
     let nodes = (0..scenario.nodes).map(NodeId::server).chain((0..clients).map(NodeId::client));
@@ -19,11 +19,11 @@ fn with_clocks(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// Two clients move money between accounts in two groups, and a third one looks at both.
+/// Three clients transfer money between accounts in two groups, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Spanner::NAME, nodes) };
     scenario.workload.clients = 3;
-    // By then, each group has a leader.
+    // Start after each group has elected a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
@@ -31,7 +31,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     with_clocks(scenario)
 }
 
-/// These transactions, by time and client.
+/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Spanner::NAME, 6) };
     scenario.workload.clients = 2;
@@ -44,14 +44,13 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     with_clocks(scenario)
 }
 
-/// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let begin = (100, 0, "txn w x 10, w y 2");
     let transfer = (300, 0, "txn r x, r y, w x -7, w y +7");
     let look = |at| (at, 1, "txn r x, r y");
     let mut crash = script(&[begin, transfer, look(1_500)]);
     crash.until = Ns::s(2);
-    // The coordinator's leader, when both groups are prepared.
+    // Crash the coordinator's leader in the middle of two-phase commit.
     crash.push(Ns::ms(375), Action::Crash { node: NodeId::server(0) });
     let mut behind = script(&[begin, transfer, look(320), look(420)]);
     behind.params.insert("behind".to_owned(), 50_000_000.into());

@@ -17,36 +17,27 @@ use super::{Spanner, Timer, Variant};
 use crate::groups::Replica;
 use crate::groups::asking::{Call, GroupMsg, Leaders, colour};
 
-/// A clock that has not come as far as it should have is looked at again after this, at the soonest.
+/// The minimum delay before commit wait checks the clock again.
 const LOOK_AGAIN: Ns = Ns::us(100);
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// Its part in the log.
     pub replica: Replica,
-    /// What the log says.
     pub store: Store,
-    /// What only a leader knows.
     pub office: LeaderState,
-    /// Who leads the other groups.
     pub leaders: Leaders,
-    /// The next entry of the log, if its timestamp may not have passed.
+    /// The next log entry, while commit wait holds it back.
     held: Option<Record>,
-    /// Whether the timer for that runs.
+    /// Whether `Timer::CommitWait` is set.
     waits: bool,
     /// Questions that cannot be answered yet, oldest first.
     pub waiting: Vec<Waiting>,
 }
 
-/// A question that waits.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Waiting {
-    /// Who asks.
     pub from: NodeId,
-    /// Which question it is.
     pub call: Call,
-    /// What.
     pub question: Question,
 }
 
@@ -60,7 +51,6 @@ impl fmt::Display for Signed {
     }
 }
 
-/// One activation of a server.
 pub(super) struct Step<'a, 'c> {
     pub spanner: &'a Spanner,
     pub server: &'a mut Server,
@@ -68,7 +58,6 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Server {
-    /// Whether it leads, and keeps an agreed commit back until its timestamp has passed.
     pub(super) fn is_in_commit_wait(&self) -> bool {
         self.held.is_some() && self.replica.leads().is_some()
     }
@@ -97,7 +86,7 @@ impl Step<'_, '_> {
             Event::Message { from, msg: GroupMsg::Ask(call, question) } => {
                 let question = Waiting { from, call: *call, question: question.clone() };
                 if self.server.waiting.contains(&question) {
-                    // Whatever this waits for may have been lost.
+                    // This is a retry. The earlier `Advance` request may have been lost, so allow it to be sent again.
                     self.server.office.asked = Timestamp::MIN;
                 } else {
                     self.server.waiting.push(question);
@@ -109,13 +98,12 @@ impl Step<'_, '_> {
             Event::Timer(Timer::Log(timer)) => self.server.replica.on_timer(self.spanner, timer, self.ctx),
             Event::Timer(Timer::Tidy) => self.tidy(),
             Event::Timer(Timer::CommitWait) => self.server.waits = false,
-            // Clients are asked nothing, and answer nothing.
             Event::Message { .. } | Event::Timer(_) | Event::Op { .. } => return,
         }
         self.settle();
     }
 
-    /// Does all that can be done.
+    /// Applies chosen log entries and retries blocked requests.
     fn settle(&mut self) {
         loop {
             self.take_log();
@@ -132,7 +120,8 @@ impl Step<'_, '_> {
         self.plan_to_tidy();
     }
 
-    /// Takes what the group has agreed on. A commit counts once its timestamp has passed: until then, nobody must see it (§4.2.1).
+    /// Applies chosen log entries. Stops at a commit whose timestamp may not have passed, so that it stays invisible
+    /// (commit wait, §4.2.1).
     fn take_log(&mut self) {
         loop {
             let next = self.server.held.take();
@@ -150,8 +139,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A record's entry, unless another leader has taken office since it was proposed. Paxos can choose such a record late. By
-    /// then its locks are gone, and others may have read above its timestamp.
+    /// Returns a record's entry, or `None` if the leader has changed since it was proposed. Paxos can choose such a
+    /// record late, when its locks are gone and reads may have been served above its timestamp.
     fn current_entry<'r>(&self, record: &'r Record) -> Option<&'r Entry> {
         match self.server.replica.successor(&self.ctx.stable().log) {
             None => record.get::<Entry>(),
@@ -161,7 +150,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Whether a timestamp may not have passed. If so, a timer is set.
+    /// Returns true, and starts the commit-wait timer, if `at` may not have passed yet.
     fn wait_for(&mut self, at: Timestamp) -> bool {
         let (earliest, _) = self.ctx.interval();
         if !self.spanner.params.commit_wait || earliest > at {
@@ -174,7 +163,7 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Answers a question, or says that it cannot be answered yet.
+    /// Handles a request. Returns false if the request must wait.
     fn answer(&mut self, Waiting { from, call, question }: &Waiting) -> bool {
         if self.server.replica.is_taking_office() {
             return false;
@@ -195,11 +184,13 @@ impl Step<'_, '_> {
         self.ctx.send(from, GroupMsg::NotLeader(*call, leader));
     }
 
-    /// A read in the past needs no lock, and any replica that knows enough can answer it (§4.1.3).
+    /// Serves a lock-free snapshot read (§4.1.3). With `behind` set, any sufficiently up-to-date replica can do so.
+    /// Returns false if the read must wait.
     fn read_at(&mut self, from: NodeId, call: &Call, items: &Items, at: Timestamp) -> bool {
         let is_hasty = self.spanner.params.variant == Variant::ReadPastPrepared;
         if self.server.replica.leads().is_some() {
-            // Nothing that it gives a timestamp to later comes before this one. That is worth as much as its lease.
+            // The leader promises to assign only timestamps above `at` from now on. That is safe only if its lease
+            // covers `at`.
             let (earliest, _) = self.ctx.interval();
             let span = Ns(at.saturating_sub(earliest).max(0) as u64);
             if !self.server.replica.leads_alone(self.spanner, span, self.ctx) {
@@ -224,7 +215,7 @@ impl Step<'_, '_> {
         true
     }
 
-    /// A replica does not know whether there will be more up to that timestamp. Its leader can promise that there will not.
+    /// Asks the leader to advance the safe time to `at`, unless this follower has already asked.
     fn ask_to_advance(&mut self, at: Timestamp) {
         let me = self.ctx.me();
         if let Some(leader) = self.server.replica.leader(me).filter(|_| self.server.office.asked < at) {
@@ -234,7 +225,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Writes into the group's log.
     pub(super) fn write(&mut self, entry: Entry) {
         let epoch = match &entry {
             Entry::Prepare(txn, _) | Entry::End(txn, ..) => Some(colour(txn.client)),
@@ -247,7 +237,6 @@ impl Step<'_, '_> {
         self.server.replica.write(self.spanner, record, self.ctx);
     }
 
-    /// Says something about a transaction to another group's leader.
     pub(super) fn send_to_leader(&mut self, group: u16, txn: Txn, question: Question) {
         let leader = self.server.leaders.of(group, &self.spanner.groups);
         self.ctx.send(leader, GroupMsg::Ask(Call::about(txn), question));

@@ -11,15 +11,12 @@ use crate::versions::Versions;
 /// A replica's data. All of it comes from the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
-    /// Each version of each item, by its timestamp.
     pub versions: Versions<Timestamp>,
-    /// Who is prepared here.
     pub prepared: Map<Txn, Prepared>,
-    /// How transactions have ended.
     pub ended: TreeMap<Txn, Fate>,
-    /// Up to this timestamp nothing will be committed, but for what is prepared.
+    /// The safe time: only transactions that are already prepared can still commit at or below it.
     pub safe: Timestamp,
-    /// The latest commit.
+    /// The highest commit timestamp.
     pub newest: Timestamp,
     /// The last transaction that has ended here.
     pub last: Option<(Txn, Fate)>,
@@ -39,7 +36,7 @@ impl Default for Store {
 }
 
 impl Store {
-    /// Takes the next entry of the log. What was written twice counts once.
+    /// Applies the next log entry. Duplicates have no effect.
     pub fn take(&mut self, entry: &Entry) {
         match entry {
             Entry::Safe(at) => self.safe = self.safe.max(*at),
@@ -71,7 +68,7 @@ impl Store {
         }
     }
 
-    /// Whether a transaction that is prepared may still write one of these items at that timestamp or before it.
+    /// Whether a prepared transaction may still write one of `items` at or before `at`.
     pub fn may_change(&self, items: &Items, at: Timestamp) -> bool {
         let writes = |prepared: &Prepared| prepared.writes.keys().any(|key| items.has(key));
         self.prepared.values().any(|prepared| prepared.at <= at && writes(prepared))

@@ -1,4 +1,4 @@
-//! Servers and messages for a reader.
+//! Display text for three-phase commit's servers and messages.
 
 use itertools::Itertools;
 use lightcone_sim::pictures::{Item, Picture, Standing};
@@ -21,7 +21,7 @@ pub(super) fn status(state: &State, disk: &Disk) -> Status {
     let State::Server(all) = state else {
         return Status { role: "client", weight: Weight::Thin, epoch: None };
     };
-    // What is furthest from its end says most.
+    // Show the state of the first undecided transaction.
     let open = all.iter().next();
     let phase = open.and_then(|(txn, _)| disk.phases.get(txn));
     let coordinates =
@@ -47,7 +47,6 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// How far a server is with its last transaction.
 pub(super) fn pictures(disk: &Disk) -> Vec<Picture> {
     let Some((_, phase)) = disk.phases.iter().next_back() else { return Vec::new() };
     let standing = if phase.is_final() { Standing::Firm } else { Standing::Tentative };

@@ -1,5 +1,5 @@
-//! State invariants, and a small system in which all schedules are searched. Messages arrive in time there: that is
-//! what the protocol assumes.
+//! State invariants, and a small system in which all schedules are searched. By default its network is synchronous, as
+//! the protocol assumes.
 
 use itertools::Itertools;
 use lightcone_kit::declare::numbered;
@@ -11,9 +11,7 @@ use super::{Params, Phase, ThreePhaseCommit, Variant};
 
 /// No two servers decide differently, and no server changes its decision (AC1 and AC2, §7.3).
 const ATOMICITY: &str = "atomicity";
-/// A transaction was committed.
 const COMMITTED: &str = "a transaction is committed";
-/// One was aborted.
 const ABORTED: &str = "a transaction is aborted";
 
 impl Explored for ThreePhaseCommit {

@@ -8,118 +8,105 @@ use lightcone_kit::client::Calls;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::{Map, Set};
 
-/// A transaction: the server that a client brought it to, and which of theirs it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Txn {
-    /// The server that began it.
+    /// The original coordinator.
     pub by: NodeId,
-    /// Its number there, from 1.
+    /// The sequence number at server `by`, from 1.
     pub number: u32,
 }
 
-/// How far a transaction is on one server.
+/// A transaction's state on one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
-    /// It has voted yes.
+    /// This server has voted yes, but does not know the other votes.
     Uncertain,
-    /// It knows that all have voted yes.
+    /// This server knows that all servers have voted yes.
     Committable,
-    /// It has committed.
     Committed,
-    /// It has aborted.
     Aborted,
 }
 
 impl Phase {
-    /// Whether there is a decision.
     pub fn is_final(self) -> bool {
         matches!(self, Phase::Committed | Phase::Aborted)
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client brings a transaction, to which these servers will say no.
+    /// A client starts a transaction. The listed servers will vote no.
     Run(OpId, Set<NodeId>),
-    /// Can you commit this? The same servers will say no.
+    /// The coordinator asks for a vote. The listed servers will vote no.
     VoteRequest(Txn, Set<NodeId>),
-    /// Yes or no.
+    /// True means yes.
     Vote(Txn, bool),
-    /// All have said yes.
+    /// The coordinator announces that all servers have voted yes.
     PreCommit(Txn),
-    /// I know that.
+    /// Acknowledges a `PreCommit`.
     Ack(Txn),
-    /// How it ends.
+    /// The decision: true to commit, false to abort.
     Decide(Txn, bool),
-    /// The servers below you are down: you coordinate.
+    /// Tells the receiver that it is the new coordinator, because all lower servers are down.
     Elected(Txn),
-    /// How far are you with this?
+    /// A new coordinator asks for the receiver's phase.
     StateRequest(Txn),
-    /// As far as this.
+    /// The answer to `StateRequest`.
     State(Txn, Phase),
-    /// I was down: how did this end?
+    /// A restarted server asks for the decision.
     HowDidItEnd(Txn),
-    /// To a client: how it ended.
     Outcome(OpId, CommitResult),
 }
 
-/// A server's disk: its transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// How far each is.
     pub phases: Map<Txn, Phase>,
-    /// How many it has begun itself.
+    /// The number of transactions that this server has started.
     pub begun: u32,
-    /// The calls that it has begun them for, so that a call that comes twice runs once.
+    /// The client calls already started, for deduplication.
     pub(super) calls: Set<OpId>,
 }
 
-/// What a server waits for, while a transaction has no decision.
+/// The messages that a server is waiting for in an undecided transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Waits {
-    /// For the coordinator.
     Coordinator(NodeId),
-    /// As the coordinator, for votes: who has said yes.
+    /// The coordinator is collecting votes. Holds the servers that have voted yes.
     Votes(Set<NodeId>),
-    /// As the coordinator that was elected, for the states of the others.
+    /// A newly elected coordinator is collecting the servers' phases.
     States(Map<NodeId, Phase>),
-    /// As the coordinator, for all to know: who does not yet.
+    /// The coordinator is collecting pre-commit acknowledgements. Holds the servers that have not sent one.
     Acks(Set<NodeId>),
-    /// It was down when others may have decided: it waits for one that knows.
+    /// A restarted server is waiting for any other to tell it the decision.
     Others,
 }
 
-/// A transaction in a server's memory.
+/// An undecided transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OpenTxn {
-    /// What it waits for.
     pub(super) waits: Waits,
     /// Servers that did not answer in time.
     pub(super) down: Set<NodeId>,
-    /// Who wants to know how it ends.
+    /// The call to answer. Set only at the original coordinator.
     pub(super) client: Option<(NodeId, OpId)>,
 }
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server, with the transactions that have no decision yet.
     Server(Map<Txn, OpenTxn>),
-    /// A client.
     Client(Calls<Run>),
 }
 
-/// What timers are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Somebody has not answered about this transaction.
+    /// A server's timeout for this transaction.
     Silence(Txn),
-    /// A client has no answer.
+    /// The client's timeout.
     Patience,
 }
 
-/// What clients ask for: a transaction to which these servers say no.
+/// The client operation: a transaction in which the listed servers vote no.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Run(pub Set<NodeId>);
 
@@ -150,12 +137,11 @@ impl fmt::Display for Run {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum CommitResult {
-    /// It is committed, or aborted.
+    /// True if committed, false if aborted.
     Decided(bool),
-    /// Nobody has said how it ended.
+    /// The client timed out.
     Unknown,
 }
 

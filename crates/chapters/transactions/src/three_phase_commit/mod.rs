@@ -1,9 +1,12 @@
-//! Three-phase commit: nobody has to wait for a server that is down (Skeen, *Nonblocking Commit Protocols*, SIGMOD 1981), as in
-//! Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.5. Section numbers are
+//! Three-phase commit: nobody has to wait for a server that is down (Skeen, *Nonblocking Commit Protocols*, SIGMOD
+//! 1981), as in
+//! Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.5. Section
+//! numbers are
 //! that book's.
 //!
-//! In two-phase commit a participant that has voted yes cannot know whether another one has already committed. Here nobody
-//! commits before all know that all have voted yes:
+//! In two-phase commit a participant that has voted yes cannot know whether another one has already committed. Here
+//! nobody
+//! commits until every live server knows that the vote was unanimous:
 //!
 //! | coordinator | participant | its state then |
 //! |---|---|---|
@@ -11,13 +14,16 @@
 //! | `pre-commit` → | ← `ack` | committable |
 //! | `commit` → | | committed |
 //!
-//! So if one server that is up is uncertain, no server has committed (§7.5.1). When the coordinator falls silent, the others elect
+//! So if one server that is up is uncertain, no server has committed (§7.5.1). When the coordinator falls silent, the
+//! others elect
 //! the lowest of them that is up (§7.5.4). It asks all for their states, and follows the termination rules (§7.5.3).
 //!
-//! This holds while servers only crash, and messages arrive in time. A cut looks like crashes to both of its sides. Each then
+//! This holds while servers only crash, and messages arrive in time. In a partition, each side thinks the other
+//! crashed. Each then
 //! decides for itself, and they may decide differently.
 //!
-//! Any server coordinates the transactions that clients bring to it. A server that comes back takes no part in decisions on what
+//! Any server coordinates the transactions that clients bring to it. A server that comes back takes no part in
+//! decisions on what
 //! it had voted for: it asks the others.
 
 mod describe;
@@ -43,10 +49,9 @@ pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, T
 #[doc(hidden)]
 pub use crate::compat::three_phase_commit::*;
 
-/// How long a client waits for the outcome.
+/// The client's timeout.
 const PATIENCE: Ns = Ns::s(1);
 
-/// The protocol.
 #[derive(Clone, Debug)]
 pub struct ThreePhaseCommit {
     params: Params,
@@ -62,9 +67,8 @@ params! {
 }
 
 variants! {
-    /// The protocol, or the protocol without one of its rules.
+    /// Selects a deliberate bug.
     pub enum Variant {
-        /// As in the book.
         Correct,
         /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
         DecideAlone,
@@ -75,10 +79,10 @@ variants! {
 
 type Transactions = Map<Txn, OpenTxn>;
 
-/// Without failures (§7.5.1).
+/// The failure-free path (§7.5.1).
 impl ThreePhaseCommit {
     fn wait(&self, open: &mut OpenTxn, txn: Txn, waits: Waits, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
-        // Who waits for a coordinator gives it the time to wait for others.
+        // A participant waits twice as long, because the coordinator may itself be waiting for a timeout.
         let times = if matches!(waits, Waits::Coordinator(_)) { 2 } else { 1 };
         open.waits = waits;
         let span = Ns(self.params.answer_within.0 * times);
@@ -91,7 +95,7 @@ impl ThreePhaseCommit {
         });
     }
 
-    /// A client brings a transaction: this server coordinates it.
+    /// Starts a client's transaction, with this server as its coordinator.
     fn begin(
         &self,
         all: &mut Transactions,
@@ -143,7 +147,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// All have voted yes: before anybody commits, all are to know that.
+    /// Starts the pre-commit phase once all servers have voted yes.
     fn count_votes(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let is_complete =
             |open: &OpenTxn| matches!(&open.waits, Waits::Votes(yes) if yes.len() == ctx.server_count());
@@ -156,7 +160,7 @@ impl ThreePhaseCommit {
         self.pre_commit(all, txn, ctx.peers().collect(), ctx);
     }
 
-    /// Tells these that all have voted yes.
+    /// Sends pre-commit to the `unaware` servers, or commits at once if there are none.
     fn pre_commit(
         &self,
         all: &mut Transactions,
@@ -175,7 +179,7 @@ impl ThreePhaseCommit {
         self.wait(open, txn, Waits::Acks(unaware), ctx);
     }
 
-    /// The coordinator decides, and tells everybody.
+    /// Records the coordinator's decision and broadcasts it.
     fn decide(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         self.end(all, txn, commits, ctx);
         for peer in ctx.peers() {
@@ -183,7 +187,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// A decision is here.
+    /// Persists a decision, and answers the client if one is waiting here.
     fn end(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         if ctx.stable().phases.get(&txn).is_some_and(|phase| phase.is_final()) {
             return;
@@ -246,7 +250,6 @@ impl ThreePhaseCommit {
     }
 }
 
-/// Clients.
 impl ThreePhaseCommit {
     fn on_client(
         &self,
@@ -328,7 +331,6 @@ impl Protocol for ThreePhaseCommit {
         describe::status(state, disk)
     }
 
-    /// The role says it all.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }
@@ -357,7 +359,7 @@ impl Protocol for ThreePhaseCommit {
     }
 
     fn promises(&self) -> Promises {
-        // A server takes another for down if its answer is late.
+        // The protocol treats a late answer as a crash, so a round trip must stay below `answer_within`.
         Promises::invariants(hunted::FAIL_STOP)
             .latency(Ns(self.params.answer_within.0 / 20 * 9))
             .sizes(&[3, 4, 5])

@@ -7,7 +7,7 @@ use lightcone_sim::sorted::Map;
 use super::{Msg, OpenTxn, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};
 
 impl ThreePhaseCommit {
-    /// Somebody has not answered in time, and so is down.
+    /// Handles a timeout. Servers that have not answered are presumed down.
     pub(super) fn on_silence(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let Some(open) = all.get_mut(&txn) else { return };
         match open.waits.clone() {
@@ -16,7 +16,7 @@ impl ThreePhaseCommit {
                 ctx.note(|| format!("{me} lacks a vote, so it aborts {txn}."));
                 self.decide(all, txn, false, ctx);
             }
-            // Those that do not know that all said yes are down. They ask when they come back.
+            // Servers that have not acknowledged are down. They will ask for the decision when they restart.
             Waits::Acks(_) => self.decide(all, txn, true, ctx),
             Waits::States(states) => self.terminate(all, txn, &states, ctx),
             Waits::Others => self.ask_how_it_ended(open, txn, ctx),
@@ -35,7 +35,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// The lowest server that is up coordinates from here on.
+    /// Elects the lowest server that is not presumed down as the new coordinator.
     fn elect(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let Some(open) = all.get_mut(&txn) else { return };
         match ctx.servers().find(|server| !open.down.contains(server)) {
@@ -47,7 +47,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// This server coordinates: how far are the others?
+    /// Starts the termination protocol as the new coordinator.
     fn ask_states(&self, open: &mut OpenTxn, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} is the lowest server that is up. As the new coordinator, it asks the others for their states."));
@@ -81,12 +81,13 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let Some(phase) = ctx.stable().phases.get(&txn).copied() else {
-            // It was never asked for its vote, so nobody can have committed. It will say no.
+            // This server has not voted, so no server can have committed and it is safe to abort.
             Self::enter(txn, Phase::Aborted, ctx);
             return ctx.send(from, Msg::State(txn, Phase::Aborted));
         };
         let Some(open) = all.get_mut(&txn) else { return ctx.send(from, Msg::State(txn, phase)) };
-        // A server that was down has missed what the others may have decided: it has no say.
+        // Only a waiting participant answers. A restarted server may have missed a decision, so its state must not
+        // count.
         if matches!(open.waits, Waits::Coordinator(_)) {
             open.down.extend(ctx.servers().filter(|server| *server < from));
             self.wait(open, txn, Waits::Coordinator(from), ctx);
@@ -110,7 +111,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// The termination rules (§7.5.3), for the states of all that are up.
+    /// Applies the termination rules (§7.5.3) to the states of the live servers.
     fn terminate(
         &self,
         all: &mut Transactions,
@@ -143,7 +144,7 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// A server that was down asks everybody, until one knows.
+    /// After a restart, asks all peers for the decision. The timer repeats this until one answers.
     pub(super) fn ask_how_it_ended(&self, open: &mut OpenTxn, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} was down during {txn}, and asks for the decision."));
@@ -153,7 +154,7 @@ impl ThreePhaseCommit {
         self.wait(open, txn, Waits::Others, ctx);
     }
 
-    /// Tells how a transaction ended, if that is known here.
+    /// Sends the decision if it is known. A server that has not voted aborts the transaction first.
     pub(super) fn send_decision(to: NodeId, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         match ctx.stable().phases.get(&txn) {
             Some(phase) if phase.is_final() => ctx.send(to, Msg::Decide(txn, *phase == Phase::Committed)),

@@ -1,4 +1,4 @@
-//! The client: runs one transaction after another, and asks again until it hears how each ended.
+//! The client: runs one transaction at a time, and retries until it learns the outcome.
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::commit::{Decision, Op};
@@ -8,10 +8,8 @@ use lightcone_sim::protocol::Ctx;
 use super::messages::{Msg, Ret, Timer, Txn};
 use super::{COORDINATOR, TwoPhaseCommit};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The transactions that it was asked to run.
     pub calls: Calls<Op>,
 }
 
@@ -22,7 +20,7 @@ impl Default for Client {
 }
 
 impl Client {
-    /// Whichever server a call names: there is one coordinator.
+    /// Submits a call to the coordinator, even if `at` names another server.
     pub(super) fn on_op(
         &mut self,
         protocol: &TwoPhaseCommit,
@@ -64,7 +62,7 @@ impl Caller<TwoPhaseCommit> for Client {
         Timeout::new(Timer::Outcome, protocol.params.client_timeout, Fallback::Same).with_jitter()
     }
 
-    /// The coordinator knows a call by its identity, so a repeated call runs once at most.
+    /// The coordinator deduplicates calls by id, so retries are safe.
     fn message(&self) -> Option<Msg> {
         let Call { id, op: Op::Run { no }, .. } = self.calls.current()?;
         Some(Msg::Run { op: *id, no: no.clone() })

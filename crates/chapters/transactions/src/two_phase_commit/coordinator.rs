@@ -1,4 +1,4 @@
-//! The coordinator: asks for votes, decides, and sees to it that everybody hears (§7.4).
+//! The coordinator: collects votes, decides, and resends the decision until all participants acknowledge it (§7.4).
 
 use itertools::Itertools;
 use lightcone_kit::commit::{Decision, Vote};
@@ -13,39 +13,25 @@ use super::{COORDINATOR, TwoPhaseCommit, Variant, log};
 #[doc(hidden)]
 pub use crate::compat::two_phase_commit_coordinator::*;
 
-/// The coordinator's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {
-    /// Transactions that are not over.
+    /// Transactions that are undecided or not yet fully acknowledged.
     pub open: Map<Txn, TxnPhase>,
-    /// What was decided.
     pub decided: TreeMap<Txn, Decision>,
-    /// What became of each client's call, so that a repeated call is not run twice.
+    /// The transaction started for each call, to deduplicate retries.
     pub by_op: TreeMap<OpId, Txn>,
 }
 
-/// How far a transaction has come.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum TxnPhase {
-    /// Participants do their work.
-    Working {
-        /// For whom.
-        op: OpId,
-        /// Who is not done.
-        missing: Set<NodeId>,
-    },
-    /// Phase one: votes were asked for.
-    Voting {
-        /// For whom.
-        op: OpId,
-        /// Who has not voted.
-        missing: Set<NodeId>,
-    },
-    /// Phase two: decided, and telling.
+    /// Waiting for the participants to finish their work.
+    Working { op: OpId, missing: Set<NodeId> },
+    /// Phase one: collecting votes.
+    Voting { op: OpId, missing: Set<NodeId> },
+    /// Phase two: announcing the decision.
     Telling {
-        /// What.
         decision: Decision,
-        /// Who has not acknowledged.
+        /// The participants that have not acknowledged the decision.
         missing: Set<NodeId>,
     },
 }
@@ -66,7 +52,6 @@ fn send_all(to: impl IntoIterator<Item = NodeId>, msg: &Msg, ctx: &mut Ctx<'_, T
 }
 
 impl TwoPhaseCommit {
-    /// What a coordinator does on each message.
     pub(super) fn coordinator_hears(
         &self,
         coordinator: &mut Coordinator,
@@ -84,7 +69,7 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// A client wants a transaction: number it, and hand out the work.
+    /// Numbers a new transaction and hands out its work. A retried call gets the existing outcome, if there is one.
     fn on_run(
         &self,
         coordinator: &mut Coordinator,
@@ -124,7 +109,7 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// Phase one: write start-2pc, then ask everybody.
+    /// Phase one: logs start-2pc, then requests the votes.
     fn request_votes(
         &self,
         coordinator: &mut Coordinator,
@@ -188,7 +173,7 @@ impl TwoPhaseCommit {
         self.decide(coordinator, txn, Decision::Abort, ctx);
     }
 
-    /// Phase two: write the decision, then tell it.
+    /// Phase two: logs the decision, then announces it.
     fn decide(
         &self,
         coordinator: &mut Coordinator,
@@ -196,9 +181,10 @@ impl TwoPhaseCommit {
         decision: Decision,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        // Broken: a crash makes the coordinator forget what others may already have carried out.
+        // Log the decision first. Otherwise a crash could lose a decision that participants have already carried out.
         if self.params.variant != Variant::DecisionNotForced {
-            // Before phase one the log does not name the call. After a crash, a copy of the call would run again, and could commit.
+            // Before phase one, no log record names the call. Persist it here, or a duplicate could run again after a
+            // crash and commit.
             let unlogged = match coordinator.open.get(&txn) {
                 Some(&TxnPhase::Working { op, .. }) => Some(op),
                 _ => None,
@@ -245,7 +231,7 @@ impl TwoPhaseCommit {
         ctx.cancel(Timer::Acks(txn));
     }
 
-    /// Some have not acknowledged: the decision or the acknowledgement was lost, or they are down.
+    /// Resends the decision to the participants that have not acknowledged it.
     pub(super) fn on_acks_timeout(
         &self,
         coordinator: &mut Coordinator,
@@ -257,7 +243,8 @@ impl TwoPhaseCommit {
         ctx.set_timer_after(Timer::Acks(txn), self.params.ack_timeout);
     }
 
-    /// Reads the log after a crash, or an empty one at the beginning.
+    /// Rebuilds the state from the log at boot. Aborts undecided transactions, and resends decisions that have no end
+    /// record.
     pub(super) fn recover_coordinator(&self, ctx: &mut Ctx<'_, TwoPhaseCommit>) -> Coordinator {
         let mut coordinator =
             Coordinator { by_op: ctx.stable().aborted_early.clone(), ..Coordinator::default() };
@@ -296,7 +283,7 @@ impl TwoPhaseCommit {
 }
 
 impl Coordinator {
-    /// An uncertain participant asks.
+    /// Answers an uncertain participant. An unknown transaction was never committed, so the answer is abort.
     fn on_decision_request(&self, from: NodeId, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         if let Some(&decision) = self.decided.get(&txn) {
             return ctx.send(from, Msg::Decision { txn, decision });

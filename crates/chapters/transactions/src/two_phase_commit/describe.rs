@@ -27,7 +27,7 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
     }
 }
 
-/// Dashed is the uncertainty window, in which a participant waits for others.
+/// A participant's lane is dashed while it is uncertain.
 fn participant_status(participant: &Participant) -> Status {
     if let Some(&txn) = participant.uncertain.keys().next() {
         let is_blocked = participant.uncertain.values().any(|uncertain| uncertain.asked > 0);
@@ -50,7 +50,7 @@ fn epoch(txn: Txn) -> Option<u64> {
     Some(txn.0).filter(|&number| number > 0)
 }
 
-/// Votes, locks and the last decision. A server that is down has what its log says.
+/// Shows votes, locks and the last decision. A crashed server is drawn from its log.
 pub(super) fn pictures(state: Option<&State>, stable: &Stable, participants: usize) -> Vec<Picture> {
     let (votes, locked, decided) = match state {
         Some(State::Client(_)) => return Vec::new(),
@@ -85,7 +85,7 @@ pub(super) fn pictures(state: Option<&State>, stable: &Stable, participants: usi
     [votes, locks, decision].into_iter().flatten().collect_vec()
 }
 
-/// The end of a long log is what matters.
+/// The number of most recent log records that the inspector shows.
 const LOG_ITEMS_MAX: u64 = 50;
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
@@ -101,7 +101,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     View { log: log_items(stable, decided, before, LOG_ITEMS_MAX), log_before: before, ..view }
 }
 
-/// A stretch of a server's log, which is its own: what it has in common with others are transactions, not indices.
+/// Returns part of a server's log. It is not marked as shared, because indices differ between servers.
 pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u64) -> LogView {
     let items = match state {
         Some(State::Coordinator(coordinator)) => log_items(stable, &coordinator.decided, before, count),
@@ -111,7 +111,7 @@ pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u6
     LogView { items, length: stable.dt_log.len() as u64, shared: None }
 }
 
-/// What the log says was decided.
+/// Returns the decisions recorded in the log.
 fn on_disk(stable: &Stable) -> TreeMap<Txn, Decision> {
     let decided = |record: &Record| match *record {
         Record::Decided { txn, decision } => Some((txn, decision)),

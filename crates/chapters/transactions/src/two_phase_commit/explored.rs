@@ -14,14 +14,12 @@ const ATOMICITY: &str = "atomicity";
 /// AC3: the commit decision can only be reached if all processes voted yes.
 const UNANIMITY: &str = "unanimity";
 
-/// A vote, as [`Milestone::about`] has it.
+/// Packs a transaction and a voter into a key for [`Milestone::about`].
 fn vote(txn: u64, node: NodeId) -> u64 {
     txn << 16 | u64::from(node.number())
 }
 
-/// Some schedule commits.
 const COMMITTED: &str = "a transaction commits";
-/// Some schedule aborts.
 const ABORTED: &str = "a transaction aborts";
 
 impl Explored for TwoPhaseCommit {
@@ -46,7 +44,7 @@ impl Explored for TwoPhaseCommit {
             Record::Yes { txn } => Some(yes(txn.0)),
             Record::Start { .. } | Record::End { .. } => None,
         };
-        // A vote counts even if the voter neglects to write it down.
+        // A vote counts even if it was not logged.
         let uncertain = match &local.state {
             Some(State::Participant(participant)) => Some(participant.uncertain.keys()),
             _ => None,
@@ -64,7 +62,7 @@ impl Explored for TwoPhaseCommit {
         local.stable.dt_log.iter().filter_map(of).collect_vec()
     }
 
-    // It looks at milestones alone.
+    // `always` reads only milestones, never local states.
     fn looks_alike(&self, _: &Local<TwoPhaseCommit>, _: &Local<TwoPhaseCommit>) -> bool {
         true
     }

@@ -21,32 +21,24 @@ impl fmt::Display for Txn {
 pub enum Record {
     /// Coordinator: votes are about to be asked for. Holds the client's call, so that it is never run twice.
     Start {
-        /// Which transaction.
         txn: Txn,
-        /// Whose call it is.
         op: OpId,
     },
-    /// Participant: it is about to vote yes.
+    /// Logged by a participant before it votes yes.
     Yes {
-        /// On which transaction.
         txn: Txn,
     },
-    /// What was decided.
     Decided {
-        /// On which transaction.
         txn: Txn,
-        /// What.
         decision: Decision,
     },
     /// Coordinator: everybody has acknowledged the decision.
     End {
-        /// On which transaction.
         txn: Txn,
     },
 }
 
 impl Record {
-    /// The transaction that it is about.
     pub fn txn(self) -> Txn {
         match self {
             Record::Start { txn, .. }
@@ -68,70 +60,55 @@ impl fmt::Display for Record {
     }
 }
 
-/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to coordinator: run a transaction.
     Run {
-        /// The client's call.
         op: OpId,
-        /// Participants at which the work cannot be committed.
+        /// The participants that will vote no.
         no: Vec<NodeId>,
     },
     /// Coordinator to participant: do your part of the transaction.
     Work {
-        /// Which.
         txn: Txn,
-        /// Whether it breaks a rule of the participant, who will vote no.
+        /// If true, the participant will vote no.
         breaks_a_rule: bool,
     },
     /// Participant to coordinator: the work is done, and can still be undone.
     Done {
-        /// Which.
         txn: Txn,
     },
     /// VOTE-REQ: can you commit?
     VoteRequest {
-        /// Which.
         txn: Txn,
     },
-    /// YES or NO.
     Vote {
-        /// On which transaction.
         txn: Txn,
-        /// What.
         vote: Vote,
     },
     /// COMMIT or ABORT: from the coordinator, or from a participant who was asked.
     Decision {
-        /// On which transaction.
         txn: Txn,
-        /// What.
         decision: Decision,
     },
     /// Participant to coordinator: the decision is carried out.
     Ack {
-        /// On which transaction.
         txn: Txn,
     },
     /// DECISION-REQ: an uncertain participant asks.
     DecisionRequest {
-        /// About which transaction.
         txn: Txn,
     },
     /// Coordinator to client.
     Outcome {
-        /// The client's call.
         op: OpId,
-        /// Which transaction it became.
         txn: Txn,
-        /// How it ended.
         decision: Decision,
     },
 }
 
 impl Msg {
-    /// What could be lied about: a vote (yes is 1) and a decision (commit is 1).
+    /// Returns the values that a Byzantine node can falsify: a vote (yes is 1) or a decision (commit is 1).
     pub(super) fn facts(&self) -> Vec<(&'static str, i64)> {
         match self {
             Msg::Vote { vote, .. } => vec![("vote", i64::from(*vote == Vote::Yes))],
@@ -142,7 +119,7 @@ impl Msg {
         }
     }
 
-    /// The message with the other vote or decision.
+    /// Returns a copy with the vote or decision replaced. An odd `value` means yes or commit.
     pub(super) fn with_fact(&self, name: &str, value: i64) -> Option<Msg> {
         let mut msg = self.clone();
         let is_yes = value.rem_euclid(2) == 1;
@@ -157,7 +134,6 @@ impl Msg {
     }
 }
 
-/// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     /// Coordinator: work or votes are missing.
@@ -172,12 +148,9 @@ pub enum Timer {
     Outcome,
 }
 
-/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Ret {
-    /// Which transaction the call became.
     pub txn: Txn,
-    /// How it ended.
     pub decision: Decision,
 }
 

@@ -11,7 +11,7 @@
 //! - AC4: if there are no failures and all processes voted yes, the decision will be to commit;
 //! - AC5: if all failures are repaired and no new ones occur for long enough, all processes will reach a decision.
 //!
-//! The protocol (§7.4) is a question and an answer. Each participant logs what it is about to say before it says it:
+//! The protocol (§7.4) has a voting phase and a decision phase. Each process logs a record before it sends:
 //!
 //! | coordinator (A) | participant (all others) | on disk first |
 //! |---|---|---|
@@ -25,10 +25,11 @@
 //! said yes and the coordinator committed; nor commit, for another may have said no. If the coordinator crashes then,
 //! the participant is **blocked**: it keeps its locks and keeps asking. That is not a flaw of this protocol alone: §7.4
 //! shows that no atomic commitment protocol can rule out blocking if communication may fail, nor let an uncertain
-//! process recover without asking. What helps sometimes is to ask the other participants as well (*cooperative
-//! termination*): one that knows tells, and one that has not voted yet can still abort for all.
+//! process recover without asking. It sometimes helps to ask the other participants as well (*cooperative
+//! termination*): one may know the decision, and one that has not voted yet can still abort.
 //!
-//! Before the first phase, participants do the transaction's work (`work`, `done`); so they know of the transaction, and
+//! Before the first phase, participants do the transaction's work (`work`, `done`); so they know of the transaction,
+//! and
 //! give up on it if no vote is asked for in time. After a crash every process reads its log (§7.4's recovery):
 //!
 //! - coordinator: start-2pc without a decision: nobody can have been told anything, so it decides abort; a decision
@@ -40,7 +41,7 @@
 //! Lindsay and Obermarck (1986) do: both decisions are forced to disk, and both are acknowledged. The one inference is
 //! that a transaction of which the coordinator's log knows nothing was never committed.
 //!
-//! Where to find what: [`coordinator`], [`participant`], [`client`], what they say in [`messages`], and [`monitors`].
+//! Start with [`coordinator`] and [`participant`]. See also [`client`], [`messages`] and [`monitors`].
 
 use lightcone_kit::client::Caller;
 use lightcone_kit::commit::Op;
@@ -72,7 +73,6 @@ pub mod monitors;
 pub mod participant;
 mod scenarios;
 
-/// The server that coordinates.
 pub const COORDINATOR: NodeId = NodeId::server(0);
 
 params! {
@@ -96,28 +96,25 @@ params! {
 variants! {
     /// Correct two-phase commit, or one of its well-known mistakes.
     pub enum Variant {
-        /// As in the book.
         Correct,
         /// An uncertain participant that hears nothing for a while aborts by itself.
         DecideAlone,
-        /// A participant says yes without having written so.
+        /// A participant votes yes without logging the vote.
         VoteNotPersisted,
-        /// The coordinator tells its decision at once, and writes it when all is over.
+        /// The coordinator announces its decision first, and logs it only after all acknowledgements.
         DecisionNotForced,
     }
 }
 
-/// Two-phase commit for one set of parameters and servers.
 #[derive(Clone, Debug)]
 pub struct TwoPhaseCommit {
     params: Params,
     servers: u16,
 }
 
-/// What a server keeps on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The distributed transaction log (§7.4), of which nothing is ever changed or taken away.
+    /// The append-only distributed transaction log (§7.4).
     pub dt_log: List<Record>,
     /// Coordinator: the last number given to a transaction, so that no two share one.
     pub last_txn: Txn,
@@ -125,25 +122,20 @@ pub struct Stable {
     aborted_early: TreeMap<OpId, Txn>,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Server A.
     Coordinator(Coordinator),
-    /// Any other server.
     Participant(Participant),
-    /// A client.
     Client(Client),
 }
 
 impl TwoPhaseCommit {
-    /// All participants: every server but the coordinator.
     pub fn participants(&self) -> Set<NodeId> {
         (0..self.servers).map(NodeId::server).filter(|&node| node != COORDINATOR).collect()
     }
 }
 
-/// Writes a record to the log, on disk before anything that follows.
+/// Appends a log record, which is durable before any later effect of this step.
 fn log(record: Record, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
     ctx.persist(|disk| disk.dt_log.push_back(record));
 }
@@ -229,7 +221,7 @@ impl Protocol for TwoPhaseCommit {
             (State::Client(client), Event::Message { msg: Msg::Outcome { op, txn, decision }, .. }) => {
                 client.on_outcome(self, *op, *txn, *decision, ctx);
             }
-            // Whatever else arrives is for a role that this node does not play.
+            // Any other event is meant for a different role.
             _ => {}
         }
     }

@@ -23,7 +23,6 @@ impl Searched for TwoPhaseCommit {
     };
 }
 
-/// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let variant = context.variant(&Variant::ALL)?;
     let params = Params { variant, ..Params::default() };

@@ -10,14 +10,14 @@ use super::messages::{Record, Txn};
 use super::participant::Uncertain;
 use super::{State, TwoPhaseCommit};
 
-/// How much of each process's log was read.
+/// A monitor's read position in each process's log.
 #[derive(Clone, Debug, Default)]
 struct Reading {
     read: Map<NodeId, usize>,
 }
 
 impl Reading {
-    /// What a process has written since last time. A log that was lost begins anew.
+    /// Returns the records that a process has logged since the last call. The position resets if the log is lost.
     fn new_records(&mut self, seen: &Seen<'_, TwoPhaseCommit>) -> Vec<Record> {
         let log = &seen.stable.dt_log;
         let read = self.read.insert(seen.event.node, log.len()).unwrap_or(0);
@@ -27,8 +27,8 @@ impl Reading {
 
 /// AC1 and AC2: *all processes that reach a decision reach the same one*, and none reverses its own.
 ///
-/// A decision is reached when it is written, and then for ever, even if the disk is lost. One that was only in a memory
-/// shows in what those write who were told of it.
+/// A decision counts from the moment it is logged, even if the disk is later lost. An unlogged decision is detected
+/// through the logs of the processes that received it.
 #[derive(Clone, Debug, Default)]
 pub struct Atomicity {
     reading: Reading,
@@ -62,7 +62,7 @@ impl Monitor<TwoPhaseCommit> for Atomicity {
 
 /// AC3: *the commit decision can only be reached if all processes voted yes*.
 ///
-/// A vote counts even if the voter neglects to write it down.
+/// A vote counts even if it was not logged.
 #[derive(Clone, Debug, Default)]
 pub struct Unanimity {
     reading: Reading,
@@ -72,7 +72,7 @@ pub struct Unanimity {
 }
 
 impl Unanimity {
-    /// Takes note of who is newly uncertain.
+    /// Records a yes vote for each transaction about which `node` has become uncertain.
     fn note_votes(&mut self, node: NodeId, uncertain: &Map<Txn, Uncertain>) {
         let last = self.uncertain.or_default(node);
         if last == uncertain {
@@ -96,7 +96,7 @@ impl Monitor<TwoPhaseCommit> for Unanimity {
             self.note_votes(node, &participant.uncertain);
         }
         for record in self.reading.new_records(&seen) {
-            // Who crashes with its vote on its way is seen by its log alone.
+            // If a participant crashes during the step in which it votes, only its log shows the vote.
             if let Record::Yes { txn } = record {
                 self.yes.or_default(txn).insert(node);
             }

@@ -10,33 +10,32 @@ use lightcone_sim::time::LocalNs;
 use super::messages::{Msg, Record, Timer, Txn};
 use super::{COORDINATOR, TwoPhaseCommit, Variant, log};
 
-/// A participant's memory. A transaction is in at most one of these.
+/// Each transaction is in at most one of the three maps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Participant {
-    /// Work that was done and can still be undone; whether it breaks a rule.
+    /// Transactions whose work is done but not voted on. True means that the vote will be no.
     pub working: Map<Txn, bool>,
-    /// Voted yes, and knows no decision.
+    /// Transactions with a yes vote but no known decision.
     pub uncertain: Map<Txn, Uncertain>,
-    /// What was decided.
     pub decided: TreeMap<Txn, Decision>,
 }
 
-/// The uncertainty window: neither to commit nor to abort is safe, and locks are held.
+/// A transaction in its uncertainty window: the participant can neither commit nor abort, and holds its locks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Uncertain {
-    /// Since when, by its own clock.
+    /// The local time of the yes vote, or of the last restart.
     pub since: LocalNs,
-    /// How often it has asked in vain: once it has to, it is blocked.
+    /// The number of times that the participant has asked for the decision. Above 0, it counts as blocked.
     pub asked: u32,
 }
 
 impl Participant {
-    /// Whether it still could abort by itself, for it has not voted yes.
+    /// Whether this participant has neither voted nor decided, and so may still abort on its own.
     fn has_not_voted(&self, txn: Txn) -> bool {
         !self.uncertain.contains_key(&txn) && !self.decided.contains_key(&txn)
     }
 
-    /// Writes what was decided, and is done with the transaction.
+    /// Logs the decision and cancels the transaction's timer.
     fn decide(&mut self, txn: Txn, decision: Decision, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         log(Record::Decided { txn, decision }, ctx);
         self.decided.insert(txn, decision);
@@ -50,7 +49,6 @@ impl Participant {
 }
 
 impl TwoPhaseCommit {
-    /// What a participant does on each message.
     pub(super) fn participant_hears(
         &self,
         participant: &mut Participant,
@@ -68,7 +66,7 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// The transaction's part here. Nothing of it is on disk: a crash undoes it.
+    /// Does this participant's share of the work. Nothing is persisted, so a crash undoes it.
     fn on_work(
         &self,
         participant: &mut Participant,
@@ -84,7 +82,6 @@ impl TwoPhaseCommit {
         ctx.set_timer_after(Timer::VoteRequest(txn), self.params.vote_request_timeout);
     }
 
-    /// Can this participant commit?
     fn on_vote_request(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         if let Some(&decision) = participant.decided.get(&txn) {
             let vote = if decision == Decision::Commit { Vote::Yes } else { Vote::No };
@@ -108,13 +105,13 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// YES: from here on this participant is uncertain. It can give its word only for what is on its disk.
+    /// Votes yes, which starts the uncertainty window.
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| {
             format!("{me} votes yes on {txn}. It is uncertain: it may neither commit nor abort on its own.")
         });
-        // Broken: a crash makes the participant forget its word and its work.
+        // Log the vote first. Otherwise a crash would lose both the vote and the work.
         if self.params.variant != Variant::VoteNotPersisted {
             log(Record::Yes { txn }, ctx);
         }
@@ -129,7 +126,7 @@ impl TwoPhaseCommit {
         ctx.set_timer_after(Timer::Decision(txn), self.params.decision_timeout);
     }
 
-    /// Nobody asked for a vote in time. Not having voted, it is free to abort.
+    /// No vote request arrived in time. The participant has not voted, so it may abort.
     pub(super) fn on_vote_request_timeout(
         &self,
         participant: &mut Participant,
@@ -145,7 +142,7 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// No decision in time: this participant is blocked. All it can do is to ask.
+    /// No decision arrived in time. The participant is blocked, and can only ask for it.
     pub(super) fn on_decision_timeout(
         &self,
         participant: &mut Participant,
@@ -153,7 +150,7 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         let Some(uncertain) = participant.uncertain.get_mut(&txn) else { return };
-        // Broken: everybody else may have committed.
+        // This variant is unsafe: the others may have committed.
         if self.params.variant == Variant::DecideAlone {
             let me = ctx.me();
             ctx.note(|| format!("{me} times out waiting for the decision, and aborts {txn} on its own."));
@@ -169,7 +166,8 @@ impl TwoPhaseCommit {
         self.ask(txn, ctx);
     }
 
-    /// The termination protocol: ask the coordinator; the cooperative one: and all the others.
+    /// The termination protocol: asks the coordinator for the decision and, with `cooperative`, the other participants
+    /// too.
     fn ask(&self, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         let cooperative = self.params.cooperative;
         for node in ctx.peers().filter(|&node| node == COORDINATOR || cooperative) {
@@ -178,7 +176,7 @@ impl TwoPhaseCommit {
         self.wait_for_decision(txn, ctx);
     }
 
-    /// Reads the log after a crash, or an empty one at the beginning.
+    /// Rebuilds the state from the log at boot, and asks for the decision on each uncertain transaction.
     pub(super) fn recover_participant(&self, ctx: &mut Ctx<'_, TwoPhaseCommit>) -> Participant {
         let mut participant = Participant::default();
         for &record in &ctx.stable().dt_log.clone() {
@@ -202,7 +200,7 @@ impl TwoPhaseCommit {
     }
 }
 
-/// NO: that settles it, so this participant aborts without waiting for anyone.
+/// Votes no and aborts at once, since a single no rules out a commit.
 fn vote_no(participant: &mut Participant, txn: Txn, why: &str, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
     let me = ctx.me();
     ctx.note(|| format!("{me} votes no on {txn}: {why}. It aborts at once."));
@@ -210,7 +208,7 @@ fn vote_no(participant: &mut Participant, txn: Txn, why: &str, ctx: &mut Ctx<'_,
     ctx.send(COORDINATOR, Msg::Vote { txn, vote: Vote::No });
 }
 
-/// The decision, from the coordinator or from another participant. The coordinator hears in any case that it came.
+/// Applies a decision from the coordinator or another participant. The acknowledgement always goes to the coordinator.
 fn on_decision(
     participant: &mut Participant,
     txn: Txn,
@@ -221,7 +219,7 @@ fn on_decision(
         participant.decide(txn, decision, ctx);
     } else if participant.has_not_voted(txn) {
         if decision == Decision::Commit {
-            // Never said yes, and yet it is to commit: its disk has lost the vote, and the work with it.
+            // A commit implies an earlier yes vote, so this participant must have lost both the vote and its work.
             let me = ctx.me();
             ctx.note(|| format!("{me} is told to commit {txn}, but has lost its vote and its work."));
         }
@@ -230,7 +228,8 @@ fn on_decision(
     ctx.send(COORDINATOR, Msg::Ack { txn });
 }
 
-/// Another participant is blocked and asks. Who knows, tells; who has not voted, aborts for all.
+/// Cooperative termination: sends the decision to a blocked peer, if it is known. A participant that has not voted
+/// aborts, and sends that decision.
 fn on_decision_request(
     participant: &mut Participant,
     from: NodeId,

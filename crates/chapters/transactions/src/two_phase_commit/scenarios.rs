@@ -1,8 +1,8 @@
-//! Scenarios worth opening.
+//! The default scenario and the examples.
 //!
-//! In the examples every message takes 20 ms, so that one timetable serves all: c1 calls at 100 ms; A hands out the work
-//! at 120; B and C have done it at 140; A asks for votes at 160 (`A:4`); they vote at 180; A decides at 200 (`A:6`:
-//! writes the decision, tells B, tells C, tells c1); B and C hear at 220.
+//! In the examples every message takes 20 ms, so that one timetable serves all: c1 calls at 100 ms; A hands out the
+//! work at 120; B and C have done it at 140; A asks for votes at 160 (`A:4`); they vote at 180; A decides at 200
+//! (`A:6`: writes the decision, tells B, tells C, tells c1); B and C hear at 220.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -14,7 +14,7 @@ use super::{TwoPhaseCommit, Variant};
 const A: NodeId = NodeId::server(0);
 const C: NodeId = NodeId::server(2);
 
-/// The coordinator's activation that decides.
+/// The event in which the coordinator decides.
 const DECIDES: EventId = EventId { node: A, index: 6 };
 
 /// A transaction every two seconds, and now and then one to which B says no.
@@ -68,7 +68,7 @@ fn with(mut scenario: Scenario, variant: Variant) -> Scenario {
     scenario
 }
 
-/// The coordinator has all votes, and crashes after so many effects of its decision.
+/// The coordinator crashes in the step that decides, once `after` of its effects have happened.
 fn crash_while_deciding(after: u32, recover: Option<Ns>, until: Ns) -> Scenario {
     let mut scenario = call("run", until);
     scenario.push(Ns::ms(200), Action::CrashInside { event: DECIDES, after });
@@ -83,12 +83,12 @@ fn down(scenario: &mut Scenario, node: NodeId, from_ms: u64, to_ms: u64) {
     scenario.push(Ns::ms(to_ms), Action::Recover { node });
 }
 
-/// It is on A's disk that t1 commits, and nobody was told: B and C are blocked until A is back.
+/// A logs the commit and crashes before announcing it. B and C are blocked until A is back.
 fn crash_after_the_votes() -> Scenario {
     crash_while_deciding(1, Some(Ns::s(3)), Ns::s(5))
 }
 
-/// All voted yes, but that is not on A's disk: it comes back and aborts.
+/// All vote yes, but A crashes before logging the decision. It aborts on recovery.
 fn crash_before_the_decision() -> Scenario {
     crash_while_deciding(0, Some(Ns::s(3)), Ns::s(5))
 }
@@ -122,12 +122,12 @@ fn amnesia() -> Scenario {
     scenario
 }
 
-/// A has committed on its disk; B and C are tired of waiting.
+/// A logs the commit and crashes. B and C time out and abort.
 fn decides_alone() -> Scenario {
     with(crash_while_deciding(1, Some(Ns::s(2)), Ns::s(4)), Variant::DecideAlone)
 }
 
-/// C says yes, crashes, and knows nothing of it when it is told to commit.
+/// C votes yes and crashes. It has forgotten the vote when the commit arrives.
 fn vote_forgotten() -> Scenario {
     with(participant_down(190, 210), Variant::VoteNotPersisted)
 }

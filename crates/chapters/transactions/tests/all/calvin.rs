@@ -1,4 +1,4 @@
-//! Calvin tests: first the order, then the work.
+//! Tests of Calvin.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
@@ -7,7 +7,7 @@ use lightcone_story::clients::answers;
 use lightcone_story::*;
 use lightcone_transactions::calvin::Calvin;
 
-/// How long the last transaction took.
+/// Returns the latency of the last transaction.
 fn took(story: &Story) -> Ns {
     let op = *story.session().trace().ops().last().unwrap();
     let at = |index| story.session().trace().event(EventId { node: op.id.client, index }).unwrap().at();
@@ -47,7 +47,7 @@ fn a_transaction_that_only_gives_up_has_given_up() {
 
 #[test]
 fn a_client_goes_to_the_sequencer_in_its_own_place_whichever_items_it_needs() {
-    // c2 is in the second place, where E leads the group with y. That group has no x.
+    // c2 shares a site with E, the leader of y's group. That group does not hold x.
     for (text, answer) in [("txn r x, w x 1", "r x nil, w x 1"), ("txn r x, w y 1", "r x nil, w y 1")] {
         let op = Action::Op { client: NodeId::client(1), op: text.to_owned(), node: None };
         let story = play::<Calvin>(with_script(quiet::<Calvin>(), [(Ns::ms(100), op)]));

@@ -29,7 +29,7 @@ fn the_examples_show_what_their_titles_say() {
 
 #[test]
 fn it_need_not_be_strictly_serializable() {
-    // The causal reverse takes clocks that differ, and three clients at the right moments.
+    // The causal reverse anomaly needs skewed clocks and three precisely timed clients.
     let reverse = play::<Cockroach>(example::<Cockroach>("The later one is seen, the earlier one is not"));
     assert_eq!(holds(&reverse, Data::RwRegister, Model::Serializable), Some(true));
     assert_eq!(holds(&reverse, Data::RwRegister, Model::StrictSerializable), Some(false));
@@ -57,7 +57,7 @@ fn quick() -> Scenario {
 #[test]
 fn an_answer_to_what_was_asked_before_it_began_again_commits_nothing() {
     let mut scenario = quiet::<Cockroach>();
-    // One range is slow to say that all is as it was.
+    // Delay one range's answers, so that its successful refresh arrives after the restart.
     scenario.network.links = vec![LinkSpec {
         latency: Some(Latency::Constant(Ns::ms(35))),
         ..LinkSpec::usual(NodeId::server(4), NodeId::client(0))

@@ -55,8 +55,8 @@ fn more_shards_do_not_speed_up_transactions_across_shards() {
     }
 }
 
-/// c2 pays into x and then moves 1 to y, while something befalls c1's transfer. Each must count once.
-/// No value is written twice, so that the checker can tell what a transfer without an answer wrote.
+/// Asserts that c1's transfer and c2's deposit and transfer each apply exactly once, despite the faults in `trouble`.
+/// Written values are unique, so that the checker can identify the writes of an unanswered transfer.
 fn assert_all_count_once(trouble: &[(Ns, Action)]) {
     let later = [
         op(345, 1, "txn r x, w x +2"),
@@ -75,7 +75,7 @@ fn a_leader_that_is_deposed_or_restarts_during_a_transfer_repeats_nothing() {
         let group = (0..3).map(|place| NodeId::server(node.number() / 3 * 3 + place));
         let others: Vec<_> = group.filter(|&other| other != node).collect();
         let (at, back) = (Ns::ms(ms), Ns::ms(1_800));
-        // Cut off from its group, it still talks to all others.
+        // The leader is cut off from its own group, but still reaches all other nodes.
         assert_all_count_once(&[cut(ms, [&[node], &others], 1_800)]);
         assert_all_count_once(&[(at, Action::Pause { node, vm: false }), (back, Action::Resume { node })]);
         assert_all_count_once(&[(at, Action::Crash { node }), (at + Ns::ms(2), Action::Recover { node })]);
@@ -105,7 +105,7 @@ fn a_transfer_survives_the_restart_of_all_servers_or_of_its_client() {
     }
 }
 
-/// The transfer without an answer writes 3, and so does c2's.
+/// c1's unanswered transfer writes x = 3, and so does c2's transfer.
 #[test]
 fn a_value_that_an_unanswered_transfer_may_have_written_too_raises_no_alarm() {
     let story = play::<GlobalGroup>(transfer([
@@ -117,7 +117,7 @@ fn a_value_that_an_unanswered_transfer_may_have_written_too_raises_no_alarm() {
     assert_eq!((answers(&story)[4].as_str(), failure(&story)), ("r x 3, r y 8", None));
 }
 
-/// The transfer without an answer writes 10, which x was before c2's deposit.
+/// c1's unanswered transfer writes x = 10, the value from before c2's deposit.
 #[test]
 fn an_overwritten_value_that_an_unanswered_transfer_writes_again_raises_no_alarm() {
     let story = play::<GlobalGroup>(transfer([
@@ -128,7 +128,7 @@ fn an_overwritten_value_that_an_unanswered_transfer_writes_again_raises_no_alarm
     assert_eq!((answers(&story)[3].as_str(), failure(&story)), ("r x 10, r y 7", None));
 }
 
-/// The first transfer never arrives, and c2's writes what it would have written.
+/// c1's transfer never arrives, and c2's writes the same values that c1's would have.
 #[test]
 fn a_read_that_an_earlier_write_explains_is_judged_despite_an_unanswered_transfer() {
     let others: Vec<_> = (0..9).map(NodeId::server).collect();

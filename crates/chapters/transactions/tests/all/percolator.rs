@@ -1,4 +1,4 @@
-//! Percolator tests: a client commits by itself, and others finish what it has left when it crashes.
+//! Tests of Percolator, including lock cleanup after a client crash.
 
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
@@ -21,7 +21,8 @@ fn a_forgotten_transaction_is_rolled_back_before_its_commit_point_and_forward_af
     assert!(back.broken().is_empty() && forward.broken().is_empty());
 }
 
-/// §2.3 and §2.5: two timestamps for a transaction; for each item two requests before the commit point, or one, and one after it.
+/// §2.3 and §2.5: a transaction needs two timestamps. Each item needs a prewrite and a commit, plus a check if there
+/// are no conditional mutations.
 #[test]
 fn a_transaction_costs_as_many_requests_as_the_paper_counts() {
     let op = Action::Op { client: NodeId::client(0), op: "txn w x 1, w y 1, w z 1".to_owned(), node: None };

@@ -1,4 +1,4 @@
-//! The pictures of state follow what the protocols do.
+//! Tests that the state pictures match the protocols' behaviour.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::ProtocolEntry;

@@ -1,4 +1,4 @@
-//! Tests of sagas: all steps are done in the end, or none is, and meanwhile others see a part of them.
+//! Tests of sagas: eventually atomic, but not isolated.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

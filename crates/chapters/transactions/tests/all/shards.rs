@@ -1,4 +1,4 @@
-//! Tests of independent shards: each is a log of its own, and nobody holds a transaction on two of them together.
+//! Tests of independent shards, where cross-shard transactions are not atomic.
 
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
@@ -45,7 +45,7 @@ fn a_shard_goes_on_when_its_leader_crashes_and_the_other_shard_does_not_notice()
             Some(at(op.returned?)?.since(at(op.invoked)?))
         })
         .collect();
-    // There and back to the leader, and from it to the others and back.
+    // Two round trips: client to leader, and leader to followers.
     assert_eq!((took[0], took[2]), (Ns::ms(40), Ns::ms(40)));
     assert!(took[1] > Ns::ms(200), "{took:?}");
 }
@@ -56,7 +56,7 @@ fn transactions_across_shards_are_not_serializable() {
     assert!(can_violate::<Shards>(Shards::scenario(None), &ops, Model::Serializable));
 }
 
-/// A leads x, and is cut off from B and C. A client that still reaches it reads, after another one has written elsewhere.
+/// A leads x's shard, and is cut off from B and C. c2 writes at the new leader, and then c1 reads from A.
 fn read_from_the_old_leader(variant: &str) -> Vec<String> {
     let mut scenario = with(quiet::<Shards>(), "variant", variant);
     scenario.workload.clients = 2;
@@ -80,7 +80,7 @@ fn a_deposed_leader_must_not_read_at_once() {
     assert_eq!(read_from_the_old_leader("read-at-once"), ["w x 1", "r x 1", "w x 2"]);
 }
 
-/// The second write finds x = 1 already. A lease must not answer it: a late copy of the request would write once more.
+/// The second write finds x = 1 already. It must still be logged, or a late duplicate of it would overwrite x = 2.
 #[test]
 fn a_group_logs_a_write_that_changes_nothing() {
     const C1: NodeId = NodeId::client(0);

@@ -16,7 +16,7 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-/// How long each answered call took.
+/// Returns the latency of each answered call.
 fn delays(story: &Story) -> Vec<Ns> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).map(|event| event.at());

@@ -28,7 +28,7 @@ fn a_transfer_is_seen_as_a_whole() {
     }
 }
 
-/// How long a client waits for one transaction on one group, where clocks are wrong by up to so much.
+/// Returns the latency of a single-group write, with a clock uncertainty of `bound` ms.
 fn takes(bound: u64, commit_wait: bool) -> Ns {
     let mut scenario = with(quiet::<Spanner>(), "commit_wait", commit_wait);
     for node in (0..6).map(NodeId::server).chain([NodeId::client(0)]) {
@@ -44,14 +44,14 @@ fn takes(bound: u64, commit_wait: bool) -> Ns {
 /// §4.2.1: the expected wait is at least twice the average error, and "is typically overlapped with Paxos communication".
 #[test]
 fn commit_wait_is_hidden_behind_replication_unless_clocks_are_bad() {
-    // To the leader, to a quorum and back, and to the client: 40 ms. Within the 20 ms in the middle, 2 × 4 ms pass unnoticed.
+    // Two round trips take 40 ms. The commit wait of 2 × 4 ms overlaps the 20 ms of replication.
     assert_eq!(takes(4, true), Ns::ms(40));
     assert_eq!(takes(4, false), Ns::ms(40));
     assert!(takes(25, true) > Ns::ms(70) && takes(25, true) < Ns::ms(72), "{}", takes(25, true));
     assert_eq!(takes(25, false), Ns::ms(40));
 }
 
-/// How long a client waits on average for a transaction that writes in so many groups, in ms.
+/// Returns the mean latency in ms of a transaction that writes to `participants` groups.
 fn mean_with(participants: u16) -> f64 {
     let mut scenario = quiet::<Spanner>();
     scenario.nodes = 30;
@@ -71,7 +71,7 @@ fn mean_with(participants: u16) -> f64 {
     waits.iter().map(|wait| wait.0 as f64 / 1e6).sum::<f64>() / waits.len() as f64
 }
 
-/// Table 4: two groups take longer than one, since they have to agree. Each one more adds less and less.
+/// The paper's Table 4: two groups take longer than one, but further groups add little.
 #[test]
 fn heavy_many_participants_take_little_longer_than_two() {
     // Corbett et al., *Spanner* (OSDI 2012): the mean latency of two-phase commit is 17.0 ms with one participant.
@@ -103,7 +103,8 @@ fn reads_in_the_past_can_be_old() {
     ));
 }
 
-/// Two transactions, one after the other, by the leaders of two groups: one clock is 80 ms fast, the other as much slow.
+/// Whether external consistency holds for two consecutive transactions in different groups. One leader's clock is 80 ms
+/// fast, and the other's 80 ms slow.
 fn one_after_the_other(bound: u64, commit_wait: bool) -> bool {
     let mut scenario = with(quiet::<Spanner>(), "commit_wait", commit_wait);
     for (leader, offset) in [(0, 80_000_000), (4, -80_000_000)] {
@@ -136,15 +137,16 @@ fn call(ms: u64, client: u16, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None })
 }
 
-/// Cuts these nodes off from the rest of six servers and so many clients.
+/// Partitions `nodes` from the rest of a system of six servers and `clients` clients.
 pub fn cut_off(ms: u64, nodes: Vec<NodeId>, clients: u16, until: Option<Ns>) -> (Ns, Action) {
     let all = (0..6).map(NodeId::server).chain((0..clients).map(NodeId::client));
     let rest = all.filter(|node| !nodes.contains(node)).collect();
     (Ns::ms(ms), Action::Partition { groups: vec![nodes, rest], until, one_way: false })
 }
 
-/// A is cut off with seven writers, and proposes their writes to nobody. Its successor fills the first of these slots, serves a
-/// read of z, and crashes. The third leader finds A's proposals for the other slots, and has Paxos choose them.
+/// A is cut off with seven writers, so its proposals of their writes reach no follower. Its successor fills the first
+/// of these slots, serves a read of z, and crashes. The third leader finds A's proposals for the other slots, and has
+/// Paxos choose them.
 pub fn chosen_late<P: Registered>() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(7), ..quiet::<P>() };
     scenario.workload.clients = 8;
@@ -171,7 +173,7 @@ fn an_old_leaders_commit_that_paxos_chooses_late_changes_no_snapshot() {
 
 #[test]
 fn a_deposed_leader_raises_no_false_alarm() {
-    // A still has x = 1 when c2's commit makes it give a timestamp above c1's read.
+    // The deposed leader A still has x = 1 when it assigns c2's commit a timestamp above c1's read.
     let script = [
         call(100, 0, "txn w x 1"),
         cut_off(200, vec![A, NodeId::client(1)], 2, None),

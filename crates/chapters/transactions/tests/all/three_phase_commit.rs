@@ -1,4 +1,4 @@
-//! Three-phase commit tests: crashes stop nobody, and a cut splits the decision.
+//! Tests of three-phase commit: crashes do not block it, but a partition can split the decision.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -14,7 +14,7 @@ fn run(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) })
 }
 
-/// How the last transaction stands with each server that is up, A first.
+/// Returns the last transaction's phase on each live server, in node order.
 fn last(story: &Story) -> String {
     let scenario = story.session().scenario();
     let all = (0..scenario.nodes).map(NodeId::server);
@@ -22,7 +22,7 @@ fn last(story: &Story) -> String {
     up.flat_map(|node| story.field(node, scenario.until, "last")).collect::<Vec<_>>().join(" ")
 }
 
-/// Transactions while servers crash for good, at any moment. Every message arrives in time.
+/// One transaction with random, permanent server crashes. Every message arrives in time.
 fn crashes(seed: u64) -> Scenario {
     let mut dice = Dice::new(seed);
     let mut scenario = Scenario { seed, until: Ns::s(4), ..quiet::<ThreePhaseCommit>() };
@@ -30,10 +30,10 @@ fn crashes(seed: u64) -> Scenario {
     let op = ["run", "run", "run no=C"][dice.roll(3) as usize];
     let (at, action) = run(100, 0, op, NodeId::server(dice.roll(4) as u16));
     scenario.push(at, action);
-    // At most three of the four.
+    // Crash at most three of the four servers.
     for _ in 0..dice.roll(4) {
         let node = NodeId::server(dice.roll(4) as u16);
-        // Inside a step, some messages still leave.
+        // A crash in mid-step lets only some of the step's messages out.
         let event = EventId { node, index: 2 + dice.roll(8) as u32 };
         let crash = match dice.roll(2) {
             0 => Action::Crash { node },

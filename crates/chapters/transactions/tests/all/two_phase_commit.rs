@@ -1,4 +1,4 @@
-//! Two-phase commit tests: given this scenario, this happens.
+//! Scripted tests of two-phase commit.
 
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
@@ -13,7 +13,6 @@ fn story_of(title: &str) -> Story {
     play::<TwoPhaseCommit>(example::<TwoPhaseCommit>(title))
 }
 
-/// What a node's log says at a moment.
 fn log(story: &Story, node: NodeId, at: Ns) -> Vec<String> {
     let view = story.session().node(node, Key::end_of(at)).and_then(|node| node.view);
     view.into_iter().flat_map(|view| view.log).map(|item| item.text).collect()
@@ -90,7 +89,7 @@ fn cooperation_does_not_help_if_nobody_knows() {
 
 #[test]
 fn a_participant_that_has_not_voted_aborts_for_one_that_asks() {
-    // A asks B for its vote, not C; B says yes, and A is gone.
+    // A's vote request reaches B but not C. A crashes, and B votes yes.
     let mut scenario = Scenario { script: Vec::new(), ..example::<TwoPhaseCommit>("A participant votes no") };
     scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: None });
     scenario.push(Ns::ms(150), Action::Cut { from: A, to: C, until: None });
@@ -190,7 +189,7 @@ fn what_cannot_be_is_refused_with_a_reason() {
     assert!(refused(with(usual, "decision_timeout", 0)).contains("decision_timeout"));
 }
 
-/// Trouble for a transaction every 200 ms.
+/// A scenario with random faults and a transaction every 200 ms.
 fn troubled(seed: u64) -> Scenario {
     let usual = TwoPhaseCommit::scenario(Some(2 + (seed % 4) as u16));
     let mut scenario = trouble(seed, usual, Ns::s(40));

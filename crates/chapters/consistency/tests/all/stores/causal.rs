@@ -11,7 +11,7 @@ use super::{ask, history};
 
 const SEEDS: u64 = 500;
 
-/// Three clients write and read two keys, each at its own replica. Replicas hear of one another after 1 to 200 ms.
+/// Three clients write and read two keys, each at its own replica. Messages between replicas take 1 to 200 ms.
 fn busy(seed: u64) -> Scenario {
     let mut scenario = Scenario { seed, until: Ns::s(3), ..quiet::<Causal>() };
     scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(200) };
@@ -31,7 +31,7 @@ fn busy(seed: u64) -> Scenario {
     scenario
 }
 
-/// The same while replicas are cut off from one another now and then; their clients are not.
+/// Like `busy`, with two random partitions between replicas. Clients still reach their replicas.
 fn parted(seed: u64) -> Scenario {
     let (mut scenario, mut dice) = (busy(seed), Dice::new(seed));
     for _ in 0..2 {
@@ -44,8 +44,8 @@ fn parted(seed: u64) -> Scenario {
     scenario
 }
 
-/// Clients that go from replica to replica: each asks twice in a row, and the second time it may have to wait for a replica that
-/// has not heard yet. Before the next two all have heard.
+/// Clients pick a random replica for each call. Calls come in close pairs, so the second may have to wait for
+/// replication. Replicas catch up between pairs.
 fn restless(seed: u64) -> Scenario {
     let (mut scenario, mut dice) = (busy(seed), Dice::new(seed));
     scenario.workload.ops.clear();
@@ -61,7 +61,7 @@ fn restless(seed: u64) -> Scenario {
     scenario
 }
 
-/// In how many of these runs what clients saw is as each model has it.
+/// Counts, for each model, the runs whose histories satisfy it.
 fn hold(models: &[Model], scenario: impl Fn(u64) -> Scenario) -> Vec<u64> {
     let mut held = vec![0; models.len()];
     for seed in 1..=SEEDS {
@@ -115,7 +115,7 @@ fn every_replica_answers_while_all_are_cut_off_from_one_another() {
         let at = |index: u32| lane.events[index as usize - 1].at();
         assert!(at(op.returned.expect("an answer")) <= at(op.invoked) + Ns::ms(4), "there and back");
     }
-    // And when it is over they agree.
+    // The replicas converge after the partition heals.
     let [a, b, c] = [A, B, C].map(|node| story.field(node, Ns::s(3), "store"));
     assert!(a == b && b == c && a.len() == 2, "{a:?} {b:?} {c:?}");
     assert_eq!(story.broken(), [""; 0]);

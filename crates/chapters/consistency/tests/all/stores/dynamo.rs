@@ -1,4 +1,4 @@
-//! N, R and W: what a quorum promises, and what is left of it when others stand in.
+//! Dynamo tests: the guarantees of strict and sloppy quorums.
 
 use std::collections::BTreeSet;
 
@@ -13,13 +13,12 @@ use lightcone_story::*;
 
 use super::{C1, C2, D, E, ask, cut_off, history};
 
-/// N servers of five keep x, and so many answer.
 fn quorums(scenario: Scenario, (n, r, w): (u16, u16, u16), sloppy: bool) -> Scenario {
     let scenario = with(with(with(scenario, "n", n), "r", r), "w", w);
     with(scenario, "sloppy", sloppy)
 }
 
-/// c1 writes x = 1, 2, 3, … and c2 reads it, each at whichever server. One message in five comes twice.
+/// c1 writes x = 1, 2, 3, … and c2 reads x, each at random servers. One message in five is duplicated.
 fn one_writes_another_reads(seed: u64) -> Scenario {
     let mut scenario = Scenario { seed, until: Ns::s(4), ..quiet::<Dynamo>() };
     scenario.network.latency = Latency::Exponential { min: Ns::ms(1), mean: Ns::ms(15) };
@@ -34,7 +33,7 @@ fn one_writes_another_reads(seed: u64) -> Scenario {
     scenario
 }
 
-/// How many reads were answered, and how many of them with less than what had been written before they began.
+/// Returns the number of successful reads, and how many of them missed a write that had completed before they began.
 fn stale(history: &History) -> (usize, usize) {
     let number =
         |value: &serde_json::Value| value.as_str().map_or(0, |text| text.parse::<u64>().expect("a number"));
@@ -74,7 +73,7 @@ fn with_a_sloppy_quorum_r_plus_w_beyond_n_reads_what_is_old() {
     assert_eq!(story.broken(), ["no stale read"]);
     let told = |story: &Story| story.answers().into_iter().flatten().collect::<Vec<_>>();
     assert_eq!(told(&story), ["ok", "ok", "old", "new"], "and after the handoff it is found");
-    // Strictly, the write is refused instead.
+    // With a strict quorum, the write is not acknowledged.
     let story = play::<Dynamo>(with(scenario, "sloppy", false));
     assert_eq!(story.broken(), [""; 0]);
     assert_eq!(told(&story), ["ok", "no answer", "old", "old"]);
@@ -93,7 +92,7 @@ fn who_stands_in_keeps_the_write_apart_and_hands_it_over() {
     assert_eq!(story.answers(), [Some("ok".to_owned()), Some("1".to_owned())]);
 }
 
-/// What the servers that keep x have of it in the end.
+/// Returns the distinct final stores among the replicas of x.
 fn copies(story: &Story, n: usize) -> BTreeSet<Vec<String>> {
     let until = story.session().scenario().until;
     ring("x", 5).take(n).map(|node| story.field(node, until, "store")).collect()
@@ -139,7 +138,7 @@ fn a_read_repairs_who_was_behind_and_so_does_an_exchange() {
     assert_eq!(copies(&play::<Dynamo>(scenario.clone()), 3).len(), 2, "C stays behind");
     let scenario = with(scenario, "exchange", Ns::ms(200).0);
     assert_eq!(copies(&play::<Dynamo>(scenario.clone()), 3).len(), 1);
-    // With Merkle trees, only those speak of keys who differ.
+    // With Merkle trees, servers send keys only when their hashes differ.
     let story = play::<Dynamo>(with(Scenario { until: Ns::s(5), ..scenario }, "merkle", true));
     assert_eq!(copies(&story, 3).len(), 1);
     let (hashes, differ) = (story.labels_of("hashes").len(), story.labels_of("differ").len());
@@ -151,7 +150,7 @@ fn what_one_disk_alone_has_is_lost_with_it() {
     let lose = |w: u16| {
         let mut scenario = quorums(quiet::<Dynamo>(), (3, 1, w), true);
         for other in [B, C, D, E] {
-            // What A coordinates comes to nobody else for now.
+            // Keep A's write from reaching any other server.
             scenario.push(Ns::ms(40), Action::Cut { from: A, to: other, until: Some(Ns::ms(300)) });
         }
         ask(&mut scenario, Ns::ms(50), C1, "put x 1", A);

@@ -1,4 +1,5 @@
-//! Highly available transactions: each guarantee is kept whatever is cut, the next stronger one is not, and everybody is served.
+//! Tests of highly available transactions: under partitions, each guarantee holds, the next stronger one does not, and
+//! every call is answered.
 
 use lightcone_check::{Data, Model, Question, judge};
 use lightcone_consistency::hat::Hat;
@@ -11,7 +12,7 @@ use super::{C1, C2, ask, cut_off, history};
 
 const SEEDS: u64 = 200;
 
-/// Three clients that go to any server while servers are cut off from one another, and hear of one another after up to 150 ms.
+/// Three clients call random servers while A is temporarily cut off from B and C. Messages take up to 150 ms.
 fn restless(guarantee: &str, ops: &[&str], seed: u64) -> Scenario {
     let mut scenario = with(quiet::<Hat>(), "guarantee", guarantee);
     let mut dice = Dice::new(seed);
@@ -19,7 +20,7 @@ fn restless(guarantee: &str, ops: &[&str], seed: u64) -> Scenario {
     scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(150) };
     for number in 0..30_u16 {
         let (client, server) = (NodeId::client(number % 3), NodeId::server(dice.roll(3) as u16));
-        // Each value is written once: by this call, as its first or second write.
+        // Replace `#` with a number that is unique to this call, so that each read identifies its write.
         let op = ops[dice.roll(ops.len() as u64) as usize].replace('#', &(number + 10).to_string());
         scenario.push(Ns::ms(20 + u64::from(number) * 60), Action::Op { client, op, node: Some(server) });
     }
@@ -33,7 +34,7 @@ const TRANSACTIONS: &[&str] =
     &["txn w x #1, w y #1", "txn r x, r y", "txn r y, r x", "txn w x #1, wait 90ms, w x #2"];
 const CALLS: &[&str] = &["put x #", "put y #", "get x", "get y"];
 
-/// In how many runs what clients saw is as a model allows.
+/// Counts the runs whose histories satisfy `model`.
 fn held(guarantee: &str, (data, ops): (Data, &[&str]), model: Model) -> u64 {
     let holds = |seed: &u64| {
         let story = play::<Hat>(restless(guarantee, ops, *seed));

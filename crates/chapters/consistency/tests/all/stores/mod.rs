@@ -1,4 +1,4 @@
-//! Tests of small real systems: a store with partial quorums, one that keeps causes before effects, and a search over shards.
+//! Tests of Dynamo, the causal store, highly available transactions and the sharded search.
 
 mod causal;
 mod dynamo;
@@ -19,17 +19,14 @@ const E: NodeId = NodeId::server(4);
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
-/// What clients asked and were told in a whole run.
 fn history(story: &Story) -> History {
     history_of(story.session(), Key::end_of(story.session().scenario().until)).history
 }
 
-/// A client asks a server.
 fn ask(scenario: &mut Scenario, at: Ns, client: NodeId, op: &str, node: NodeId) {
     scenario.push(at, Action::Op { client, op: op.to_owned(), node: Some(node) });
 }
 
-/// These nodes are cut off from all others for a while.
 fn cut_off(scenario: &mut Scenario, nodes: &[NodeId], from: Ns, until: Ns) {
     let others = scenario.node_set().iter().filter(|node| !nodes.contains(node)).collect();
     let groups = vec![nodes.to_vec(), others];

@@ -1,8 +1,8 @@
-//! How stale a partial quorum is, against the closed form, against the WARS model computed apart from any protocol, and against
-//! what was published (Bailis, Venkataraman, Franklin, Hellerstein and Stoica, *Probabilistically Bounded Staleness for
-//! Practical Partial Quorums*, VLDB 2012).
+//! Compares the simulated staleness of partial quorums with closed forms, with an independent computation of the WARS
+//! model, and with published figures (Bailis, Venkataraman, Franklin, Hellerstein and Stoica, *Probabilistically
+//! Bounded Staleness for Practical Partial Quorums*, VLDB 2012).
 //!
-//! As in the paper's own experiment (§5.2) coordinators keep no copy themselves, and nobody repairs anything.
+//! As in the paper's experiment (§5.2), coordinators are not replicas, and read repair is off.
 
 use lightcone_consistency::dynamo::Dynamo;
 use lightcone_consistency::dynamo::coordinator::ring;
@@ -13,15 +13,14 @@ use lightcone_story::*;
 
 use super::{C1, ask};
 
-/// Writes, each followed by a read, for one figure.
+/// The number of write-read pairs per measurement.
 const TRIALS: u64 = 10_000;
-/// So many of them in one run.
 const IN_ONE_RUN: u64 = 2_500;
 
 /// N, R and W.
 type Quorum = (u16, u16, u16);
 
-/// How long messages take: the write's, the read's, and the answers to both. (The paper's W, R, and A = S.)
+/// The latencies of write requests, read requests and replies (the paper's W, R, and A = S).
 #[derive(Clone)]
 struct Wars {
     write: Latency,
@@ -30,19 +29,19 @@ struct Wars {
 }
 
 impl Wars {
-    /// All that is no write takes as long as everything else that is none.
+    /// Uses `others` for both read requests and replies.
     fn new(write: Latency, others: Latency) -> Wars {
         Wars { write, read: others.clone(), answers: others }
     }
 
-    /// The same, exponential, with these means in µs.
+    /// Exponential latencies with the given means.
     fn exponential(write_us: u64, others_us: u64) -> Wars {
         let of = |us| Latency::Exponential { min: Ns(1), mean: Ns::us(us) };
         Wars::new(of(write_us), of(others_us))
     }
 }
 
-/// A store of which two servers keep no x: they coordinate, one the writes and one the reads.
+/// Returns a scenario, its write coordinator and its read coordinator. Neither coordinator is a replica of x.
 fn store((n, r, w): Quorum, wars: &Wars) -> (Scenario, NodeId, NodeId) {
     let servers = n + 2;
     let mut scenario = Scenario { nodes: servers, until: Ns::s(3_600), ..quiet::<Dynamo>() };
@@ -69,13 +68,13 @@ fn store((n, r, w): Quorum, wars: &Wars) -> (Scenario, NodeId, NodeId) {
     (scenario, writer, reader)
 }
 
-/// What share of reads, in percent, did not find the write that was acknowledged so long before they began.
+/// Returns the percentage of stale reads, when each read starts `after` its write's acknowledgement.
 fn stale(quorum: Quorum, wars: &Wars, after: Ns) -> f64 {
     let mut behind = 0;
     for seed in 1..=TRIALS / IN_ONE_RUN {
         let (mut scenario, writer, reader) = store(quorum, wars);
         scenario = with(Scenario { seed, ..scenario }, "timeout", Ns::s(60).0);
-        // The client asks for the value as soon as its write is acknowledged, and its question takes so long.
+        // The client reads as soon as its write is acknowledged, so put the delay on its link to the read coordinator.
         for link in scenario.network.links.iter_mut().filter(|link| (link.from, link.to) == (C1, reader)) {
             link.latency = Some(Latency::Constant(after + Ns(1)));
         }
@@ -91,7 +90,8 @@ fn stale(quorum: Quorum, wars: &Wars, after: Ns) -> f64 {
     100.0 * behind as f64 / TRIALS as f64
 }
 
-/// The same by the paper's few lines (§5.1): no protocol, only four draws for each server.
+/// Estimates the percentage of stale reads with the paper's Monte Carlo model (§5.1), which draws four latencies per
+/// replica.
 fn wars(quorum: Quorum, (write_ms, others_ms): (f64, f64), after_ms: f64) -> f64 {
     const DRAWS: u64 = 200_000;
     let (n, r, w) = (usize::from(quorum.0), usize::from(quorum.1), usize::from(quorum.2));
@@ -103,7 +103,7 @@ fn wars(quorum: Quorum, (write_ms, others_ms): (f64, f64), after_ms: f64) -> f64
         let mut acknowledged: Vec<f64> = arrives.iter().map(|arrives| arrives + draw(others_ms)).collect();
         acknowledged.sort_by(f64::total_cmp);
         let begins = acknowledged[w - 1] + after_ms;
-        // When each server is asked, when its response is back, and whether it has the write by then.
+        // For each replica: the response time, and whether the write arrived before the read request.
         let mut responses: Vec<(f64, bool)> = arrives
             .iter()
             .map(|arrives| {
@@ -117,7 +117,7 @@ fn wars(quorum: Quorum, (write_ms, others_ms): (f64, f64), after_ms: f64) -> f64
     100.0 * behind as f64 / DRAWS as f64
 }
 
-/// Four standard deviations of a share of so many trials, in percent, and a little for rare ones.
+/// Returns the tolerance for a sampled percentage: four standard deviations, plus a margin for rare events.
 fn error(percent: f64, trials: u64) -> f64 {
     4.0 * (percent * (100.0 - percent) / trials as f64).sqrt() + 0.05
 }
@@ -142,10 +142,12 @@ fn heavy_staleness_over_time_is_that_of_the_wars_model() {
     }
 }
 
-/// Where answers take no time, and reads and writes are exponential, there is a closed form. When the write is acknowledged W
-/// servers have it. That the first R that are asked are none of these has the chance of the closed form in versions. The j-th is
-/// asked after the least of N − j + 1 equal waits beyond the one before, and an exponential wait forgets how long it has lasted:
-/// so each factor is the chance that all writes still under way to the rest of the R are later than that.
+/// Returns the exact percentage of stale reads for exponential request latencies and instant replies.
+///
+/// When the write is acknowledged, W replicas have it. `apart` is the probability that the first R replicas to get the
+/// read are none of these. Exponential delays are memoryless, so `later(j)` is the probability that the next of the N −
+/// j outstanding reads arrives before any of the R − j relevant writes. The last factor is the probability that none of
+/// the R writes arrives within `after_ms`.
 fn exact((n, r, w): Quorum, (write_ms, read_ms): (f64, f64), after_ms: f64) -> f64 {
     let apart = choose(n - w, r) / choose(n, r);
     let later = |j: u16| {
@@ -179,7 +181,8 @@ fn choose(n: u16, k: u16) -> f64 {
     (0..k).map(|i| f64::from(n.saturating_sub(i)) / f64::from(k - i)).product()
 }
 
-/// How many reads of how many are at least 1, 2, 3 versions behind, where a write comes to W servers and never to others.
+/// Returns the numbers of reads that are at least 1, 2 and 3 versions behind, and the total. Each write reaches only W
+/// random replicas.
 fn versions_behind((n, r, w): Quorum, seed: u64) -> ([usize; 3], usize) {
     let wars = Wars { write: Latency::Constant(Ns::ms(1)), ..Wars::exponential(1, 1_000) };
     let (mut scenario, writer, reader) = store((n, r, w), &wars);
@@ -223,7 +226,7 @@ fn heavy_staleness_in_versions_is_the_closed_form() {
             let simulated = 100.0 * behind as f64 / reads as f64;
             let exact = 100.0 * (choose(n - w, r) / choose(n, r)).powi(k);
             line += &format!("{simulated:>7.2} ({exact:>5.2})");
-            // Neighbours share writes: they tell less than so many reads apart from one another would.
+            // Consecutive reads are correlated, so widen the tolerance.
             assert!(
                 (simulated - exact).abs() <= 1.5 * error(exact, reads as u64),
                 "{quorum:?}, {k}: {simulated}, {exact}"
@@ -233,8 +236,8 @@ fn heavy_staleness_in_versions_is_the_closed_form() {
     }
 }
 
-/// A mixture of a Pareto and an exponential distribution, as the paper fits them to what was measured: the share of the first,
-/// its least value in ms and its exponent, and the rate of the second. As a thousand quantiles.
+/// Returns the paper's fitted mixture of a Pareto and an exponential distribution, as 1,000 quantiles. `share` is the
+/// Pareto weight, `least` its minimum in ms and `alpha` its exponent. `rate` is the exponential's, per ms.
 fn fitted(share: f64, (least, alpha): (f64, f64), rate: f64) -> Latency {
     let below = |ms: f64| {
         let pareto = if ms <= least { 0.0 } else { 1.0 - (least / ms).powf(alpha) };
@@ -274,7 +277,7 @@ fn published_figures_come_out() {
     for (name, wars, ms, published) in published {
         let simulated = 100.0 - stale((3, 1, 1), wars, Ns::ms(ms));
         println!("{name:<24} {ms:>3} ms {simulated:>6.2} {published:>6.1}");
-        // Theirs are shares of 10,000 reads, too, and some are written without decimals.
+        // The published figures are also samples of 10,000 reads, and some are rounded to whole numbers.
         let rounded = if published == published.round() { 0.5 } else { 0.05 };
         let most = 1.5 * error(published, TRIALS) + rounded;
         assert!((simulated - published).abs() <= most, "{name}, {ms} ms: {simulated}, published {published}");

@@ -23,7 +23,7 @@ fn without_the_whole_there_is_part_of_an_answer_or_none() {
     assert!(failed > 5, "{failed}");
 }
 
-/// Shares of all searches that were answered, and of all shards that are in the answers, in percent.
+/// Returns `(yield, harvest)`, in percent.
 fn trade(harvest: &str, deadline: Ns) -> (f64, f64) {
     let mut scenario = Scenario { until: Ns::s(60), ..Search::scenario(None) };
     scenario.workload.clients = 4;
