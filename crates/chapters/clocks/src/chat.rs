@@ -52,8 +52,8 @@ impl Protocol for Chat {
     type State = ();
     type Stable = List<Line>; // The lines that a friend has on the screen, oldest first. A phone keeps them.
     type Msg = Msg;
-    type Timer = LineId; // Thinking about this question.
-    type Op = String; // A person types something.
+    type Timer = LineId; // Fires when the reply to this line is due.
+    type Op = String; // The line that a person types.
     type Ret = &'static str;
     const NAME: &'static str = "chat";
     const TITLE: &'static str = "Chat";

@@ -92,7 +92,7 @@ impl Protocol for LastWriteWins {
     type State = State;
     type Stable = Disk;
     type Msg = Msg;
-    type Timer = (); // A replica's gossip, a client's patience.
+    type Timer = (); // A replica's gossip interval, or a client's timeout.
     type Op = Op;
     type Ret = String;
     const NAME: &'static str = "lww";
@@ -283,7 +283,7 @@ impl Client {
             }
             Event::Message { msg: Msg::Ok(op, stamp), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
-                    return; // It was told before.
+                    return; // A duplicate.
                 }
                 if let Some(Call { op: Op::Put(key, value), .. }) = self.calls.current().cloned() {
                     let count = self.written.get(&key).map_or(0, |(count, ..)| *count);

@@ -100,7 +100,7 @@ impl Protocol for Stopwatch {
     type State = State;
     type Stable = (); // Nothing is on disk.
     type Msg = Msg;
-    type Timer = (); // The client's patience.
+    type Timer = (); // The client's timeout.
     type Op = String;
     type Ret = Ret;
     const NAME: &'static str = "stopwatch";

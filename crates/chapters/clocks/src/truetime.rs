@@ -311,7 +311,7 @@ impl Client {
             }
             Event::Message { msg: Msg::Committed(op, commit, s), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
-                    return; // It was told before.
+                    return; // A duplicate.
                 }
                 (self.acknowledged, self.last) = (self.acknowledged + 1, Some((*s, commit.clone())));
                 self.answer(&(), *s, ctx);

@@ -196,9 +196,9 @@ impl BenOr {
 impl Protocol for BenOr {
     type Params = Params;
     type State = Process;
-    type Stable = bool; // Whether it has ever started.
+    type Stable = bool; // Whether the node has run before.
     type Msg = Msg;
-    type Timer = (); // There is none.
+    type Timer = ();
     type Op = String;
     type Ret = &'static str;
     const NAME: &'static str = "benor";

@@ -23,7 +23,7 @@ pub mod zab;
 mod compat;
 
 lightcone_kit::chapter! {
-    link_raft + connections: raft::Raft => explored, // The page begins with it, so its chunk holds only the rest.
+    link_raft + connections: raft::Raft => explored, // Raft is in the main module; its chunk holds the rest.
     run_paxos + connections: paxos::Paxos => explored,
     run_multi_paxos: multi::Multi => explored,
     run_fast_paxos: fast::Fast => explored,

@@ -64,7 +64,7 @@ impl Protocol for Single {
     type State = State;
     type Stable = Disk;
     type Msg = Msg;
-    type Timer = (); // A client's patience.
+    type Timer = (); // The client's timeout.
     type Op = Op;
     type Ret = Ret;
     const NAME: &'static str = "single";

@@ -65,7 +65,7 @@ impl FloodMin {
 impl Protocol for FloodMin {
     type Params = Params;
     type State = Process;
-    type Stable = bool; // Whether it has ever started.
+    type Stable = bool; // Whether the node has run before.
     type Msg = Least;
     type Timer = (); // The end of the round.
     type Op = String;

@@ -110,10 +110,10 @@ impl Counting {
 }
 
 impl Protocol for Counting {
-    type Params = BTreeMap<String, u64>; // None.
+    type Params = BTreeMap<String, u64>;
     type State = State;
-    type Stable = u32; // What a client has counted.
-    type Msg = u32; // One more: the client's count, which the collector uses for nothing but to see that it is late.
+    type Stable = u32; // A client's count.
+    type Msg = u32; // An increment with the client's count, by which the collector detects late messages.
     type Timer = u32; // The next increment of that job.
     type Op = Count;
     type Ret = String;

@@ -98,7 +98,7 @@ impl Protocol for Ping {
     type State = Measured;
     type Stable = ();
     type Msg = Msg;
-    type Timer = u32; // The next time that A asks, from 1.
+    type Timer = u32; // The number of A's next ping, from 1.
     type Op = String;
     type Ret = &'static str;
     const NAME: &'static str = "ping";

@@ -245,10 +245,10 @@ impl Transfer {
 
 impl Protocol for Transfer {
     type Params = Params;
-    type State = Option<Client>; // The bank has only its books.
+    type State = Option<Client>; // `None` for the bank, whose state is on disk.
     type Stable = Ledger;
     type Msg = Msg;
-    type Timer = (); // A client's patience.
+    type Timer = (); // The client's timeout.
     type Op = Pay;
     type Ret = &'static str;
     const NAME: &'static str = "transfer";

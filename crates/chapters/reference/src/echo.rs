@@ -95,7 +95,7 @@ impl Protocol for Echo {
     type State = State;
     type Stable = ();
     type Msg = Kind;
-    type Timer = (); // The next step that no message sets going.
+    type Timer = (); // Triggers a step that needs no message.
     type Op = String;
     type Ret = &'static str;
     const NAME: &'static str = "echo";

@@ -44,7 +44,7 @@ impl Protocol for Broadcast {
     type State = ();
     type Stable = Received;
     type Msg = Msg;
-    type Timer = (); // There is none.
+    type Timer = ();
     /// The text to broadcast. Must be unique, because it identifies the message.
     type Op = EcoString;
     type Ret = &'static str;

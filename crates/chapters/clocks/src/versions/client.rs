@@ -107,7 +107,7 @@ impl Client {
     pub(super) fn on_patience(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} gives up without an answer: a retry could store its write twice."));
-        self.number += 1; // What comes now is no answer to anything.
+        self.number += 1; // Makes the client ignore late replies.
         self.done(params, Ret::NoAnswer, ctx);
     }
 

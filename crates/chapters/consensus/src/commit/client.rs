@@ -42,7 +42,7 @@ impl Client {
         ctx: &mut Ctx<'_, Commit>,
     ) {
         if self.txn != Some(txn) {
-            return; // An answer that was given before.
+            return; // A duplicate reply.
         }
         self.txn = None;
         self.answer(commit, Ret { txn, decision }, ctx);

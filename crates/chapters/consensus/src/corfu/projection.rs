@@ -77,7 +77,7 @@ impl Step<'_, '_> {
             return self.ask();
         }
         if by < *epoch {
-            return; // The answer to an earlier question.
+            return; // The reply to an earlier request.
         }
         sealed.insert(from, last);
         let all = before.storage.iter().all(|node| sealed.contains_key(node));

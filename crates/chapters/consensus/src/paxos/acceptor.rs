@@ -53,7 +53,7 @@ impl Paxos {
 
     fn promise(&self, acceptor: &mut Acceptor, ballot: Ballot, ctx: &mut Ctx<'_, Paxos>) {
         if acceptor.promised == Some(ballot) {
-            return; // Asked twice: the word is given.
+            return; // A duplicate: this ballot is already promised.
         }
         acceptor.promised = Some(ballot);
         // The broken variant keeps the promise only in memory, so a crash loses it.

@@ -197,7 +197,7 @@ impl Paxos {
         let Some(proposer) = &mut server.proposer else { return };
         proposer.seen = proposer.seen.max(promised.round);
         if proposer.phase.ballot() != Some(ballot) {
-            return; // About a ballot that was given up already.
+            return; // The proposer has already given up this ballot.
         }
         proposer.phase = Phase::BackOff;
         proposer.turned_down = proposer.turned_down.saturating_add(1);

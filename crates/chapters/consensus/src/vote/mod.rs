@@ -195,7 +195,7 @@ impl Protocol for Vote {
     type State = State;
     type Stable = Stable;
     type Msg = Msg;
-    type Timer = (); // There is none.
+    type Timer = ();
     type Op = Op;
     type Ret = Ret;
     const NAME: &'static str = "vote";

@@ -53,7 +53,7 @@ impl Client {
     fn depend_on(&mut self, write: WriteId) {
         let Some(Call { op, .. }) = self.calls.current() else { return };
         if let Op::Put(..) = op {
-            self.context = Context::new(); // The write depends on all of it.
+            self.context = Context::new(); // The write depends on the whole earlier context.
         }
         self.context.insert(write, op.key().clone());
     }

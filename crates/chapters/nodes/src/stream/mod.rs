@@ -133,7 +133,7 @@ impl Protocol for Deposits {
     type State = State;
     type Stable = Disk;
     type Msg = Msg;
-    type Timer = (); // None.
+    type Timer = ();
     type Op = Deposit;
     type Ret = &'static str;
     const NAME: &'static str = "stream";

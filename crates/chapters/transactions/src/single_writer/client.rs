@@ -170,7 +170,7 @@ impl SingleWriter {
                 ctx.send(STORAGE, Msg::Look(client.calls.current().map(|call| call.id)));
             }
             None if client.database.is_none() => ctx.send(STORAGE, Msg::Look(None)),
-            _ => return, // The answer came in another way.
+            _ => return, // The call has already been answered.
         }
         ctx.set_timer_after(Timer::Patience, self.params.patience);
     }

@@ -135,7 +135,7 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         if ctx.stable().phases.contains_key(&txn) {
-            return; // It has voted, or it was told that the others have given up.
+            return; // The participant has voted, or has learned of the abort.
         }
         let says_yes = !no.contains(&ctx.me());
         Self::enter(txn, if says_yes { Phase::Uncertain } else { Phase::Aborted }, ctx);

@@ -45,7 +45,7 @@ impl Client {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         if self.calls.current().is_none_or(|call| call.id != op) {
-            return; // An answer that was given before.
+            return; // A duplicate reply.
         }
         self.answer(protocol, Ret { txn, decision }, ctx);
     }

@@ -75,7 +75,7 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         if !participant.has_not_voted(txn) {
-            return; // It comes late, or for the second time.
+            return; // A late or duplicate message.
         }
         participant.working.insert(txn, breaks_a_rule);
         ctx.send(COORDINATOR, Msg::Done { txn });

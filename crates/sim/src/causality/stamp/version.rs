@@ -23,7 +23,7 @@ impl<K: fmt::Display> fmt::Display for Dot<K> {
 /// The number of known events of each actor, without gaps. A missing actor has the count 0.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct VersionVector<K = NodeId> {
-    counts: Map<K, u64>, // None is 0, so that equal vectors are equal values.
+    counts: Map<K, u64>, // Has no zero entries, so that equal vectors compare equal.
 }
 
 impl<K> VersionVector<K> {
