@@ -48,7 +48,11 @@ fn length(text: &str) -> Option<usize> {
         }
         b']' | b'P' | b'X' | b'^' | b'_' => {
             let end = bytes[2..].iter().position(|&byte| byte == 7 || byte == ESCAPE)? + 2;
-            if bytes[end] == 7 { Some(end + 1) } else { bytes.get(end + 1).map(|_| end + 2) }
+            if bytes[end] == 7 {
+                Some(end + 1)
+            } else {
+                bytes.get(end + 1).map(|next| end + 1 + usize::from(next.is_ascii()))
+            }
         }
         // `ESC ( B` chooses a set of letters.
         0x20..0x30 => {

@@ -87,6 +87,7 @@ fn colours_of_a_terminal_are_no_text() {
         ("\u{1b}[32msends\u{1b}[0m a vote\n", "sends a vote\n"),
         ("\u{1b}[1;38;5;196mred\u{1b}[m\u{1b}[K\n", "red\n"),
         ("\u{1b}]8;;http://a.example\u{1b}\\link\u{1b}]8;;\u{7}\n", "link\n"),
+        ("\u{1b}]title\u{1b}äone\n", "äone\n"),
         ("\u{1b}(Bone\u{1b}=\u{1b}[ätwo\n", "oneätwo\n"),
         ("ends with \u{1b}", "ends with "),
     ] {
