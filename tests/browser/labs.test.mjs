@@ -143,10 +143,11 @@ test("a lab is fetched when it is opened; one that does not come says so, and ca
   const alert = page.locator(".waiting [role=alert]");
   await alert.getByText(`The lab “${names("raft/election").title}” could not be loaded`).waitFor();
   await alert.getByText("There is no connection to its host.").waitFor();
+  await Promise.all([page.waitForEvent("requestfailed"), page.getByRole("button", { name: "Try again" }).click()]);
   await context.unroute("**/raft/election.txt", cut);
   await page.getByRole("button", { name: "Try again" }).click();
   await atStep(page, 1);
-  assert.deepEqual(labs(), ["raft/election.txt", "raft/election.txt"], "no other lab was wanted yet");
+  assert.deepEqual(labs(), Array(3).fill("raft/election.txt"), "no other lab was wanted yet");
   await sandboxOf(page);
   // A text that is no lab is told with its place, like any other.
   await context.route("**/raft/safety.txt", (route) => route.fulfill({ contentType: "text/markdown", body: OWN.replace("```challenge", "```chalenge") }));

@@ -91,10 +91,7 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
             None => {}
         }
     });
-    let again = use_callback(tries.setter(), {
-        let tries = *tries;
-        move |(), set| set.set(tries + 1)
-    });
+    let again = use_callback(tries, |(), tries| tries.set(**tries + 1));
     ((*fetched).clone(), again)
 }
 
