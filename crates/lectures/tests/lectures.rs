@@ -147,3 +147,15 @@ fn a_handout_shows_the_whole_logs_that_a_question_is_about() {
     assert_eq!(pages[0].table.len(), 1 + 7);
     assert_eq!(pages[0].table[3][..6], ["C", "1", "1", "1", "4", ""]);
 }
+
+#[test]
+fn a_lab_has_a_beat_for_each_press_and_hides_the_answer_from_the_class() {
+    let lab = read("election.md", find("raft/election").unwrap(), all()).unwrap();
+    let beats = lecture("title T\nlab raft/election 1\n").items[0].beats(Some(lab.into()), all()).unwrap();
+    let [_, question, answer] = &beats[..] else { panic!("{} beats", beats.len()) };
+    assert!(question.sentence().unwrap().starts_with("Question: "));
+    assert_eq!(question.notes(all()).iter().filter(|note| note.starts_with('✓')).count(), 1);
+    let (asked, answered) = (question.scene(all()).unwrap(), answer.scene(all()).unwrap());
+    assert!(asked.quiz && !asked.view.contains_key("plays"));
+    assert!(answered.playhead == asked.playhead && answered.view.contains_key("plays"));
+}
