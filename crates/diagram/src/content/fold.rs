@@ -71,15 +71,33 @@ pub(crate) struct Folds {
     pub bunches: Vec<Vec<FoldedEvents>>,
     /// When events were over that lasted.
     pub ends: Vec<Instant>,
+    /// See [`inked_kinds`].
+    pub inked: Vec<&'static str>,
+}
+
+/// The folds of another run in the same view. Both runs send the same messages before `until`.
+#[derive(Clone, Copy)]
+pub(crate) struct Earlier<'a> {
+    pub folds: &'a Folds,
+    pub until: Instant,
 }
 
 /// Looks at every message of a run once.
-pub(crate) fn fold(session: &dyn Session, view: &View, focus: Option<Marks>) -> Folds {
+pub(crate) fn fold(
+    session: &dyn Session,
+    view: &View,
+    focus: Option<Marks>,
+    earlier: Option<Earlier<'_>>,
+) -> Folds {
     let trace = session.trace();
-    let mut folds = Folds { focus, ..Folds::default() };
-    let inked = inked_kinds(session);
-    for (node, lane) in trace.lanes() {
-        folds.messages.push(summaries(session, view, &inked, node, lane));
+    let mut folds = Folds { focus, inked: inked_kinds(session), ..Folds::default() };
+    let earlier = earlier.filter(|earlier| earlier.folds.inked == folds.inked);
+    for (index, (node, lane)) in trace.lanes().enumerate() {
+        let known = earlier.and_then(|Earlier { folds, until }| {
+            let known = folds.messages.get(index)?;
+            known.get(..known.len().min(lane.messages.partition_point(|message| message.sent < until)))
+        });
+        folds.messages.push(summaries(session, view, &folds.inked, node, lane, known.unwrap_or_default()));
         folds.forged.extend(forged(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
@@ -173,11 +191,18 @@ fn summaries(
     inked: &[&str],
     node: NodeId,
     lane: &Lane,
+    known: &[MessageSummary],
 ) -> Vec<MessageSummary> {
     let nodes = session.trace().nodes();
     let mut last: Vec<Option<LastMessage>> = vec![None; nodes.len()];
     let mut summaries = Vec::with_capacity(lane.messages.len());
     for (message, seq) in lane.messages.iter().zip(1..) {
+        // Describing a message is slow. One that arrives and is not routine never folds, so its label is not needed.
+        let is_plain = |known: &&MessageSummary| !known.routine && message.fate.kind == FateKind::Delivered;
+        if let Some(known) = known.get(seq as usize - 1).filter(is_plain) {
+            summaries.push(MessageSummary { folded: false, ..*known });
+            continue;
+        }
         let Some(content) = session.message(MsgId::new(node, seq)) else { continue };
         let MsgView { kind, label, epoch, routine, .. } = content;
         let hidden = view.hidden_kinds.contains(kind);

@@ -5,7 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{EventKind, EventRecord, Lane, Trace};
+use lightcone_sim::trace::{EventKind, Lane, Trace};
 
 use crate::base::text::brief;
 
@@ -75,27 +75,39 @@ pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> St
 
 /// Whether a node runs, in a word; empty if it does.
 pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> &'static str {
-    let count = trace.node_count_until(node, now) as usize;
-    let events = trace.lane(node).map_or(&[][..], |lane| &lane.events[..count.min(lane.events.len())]);
-    let last = events.iter().rev().find(|event| {
-        matches!(
-            event.kind,
-            EventKind::Crash | EventKind::Amnesia | EventKind::Recover | EventKind::Pause | EventKind::Resume
-        ) || event.kind == EventKind::Boot
-    });
-    match last.map(|event| event.kind) {
-        Some(EventKind::Crash) => "down",
-        Some(EventKind::Amnesia) => "down, disk lost",
-        Some(EventKind::Pause) => "paused",
-        _ if lies(events) => "byzantine",
-        _ => "",
-    }
+    Faults::default().condition(trace, node, now)
 }
 
-/// Whether what leaves a node after these events may differ from what it says.
-fn lies(events: &[EventRecord]) -> bool {
-    let turns = |event: &&EventRecord| matches!(event.kind, EventKind::Byzantine | EventKind::Honest);
-    events.iter().rev().find(turns).is_some_and(|event| event.kind == EventKind::Byzantine)
+/// The events that change one node's condition, among its first `scanned` events.
+#[derive(Debug, Default)]
+pub(crate) struct Faults {
+    scanned: usize,
+    /// Places in the lane, ascending.
+    places: Vec<usize>,
+}
+
+impl Faults {
+    pub fn condition(&mut self, trace: &Trace, node: NodeId, now: Key) -> &'static str {
+        use EventKind::{Amnesia, Boot, Byzantine, Crash, Honest, Pause, Recover, Resume};
+        let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
+        let count = events.len().min(trace.node_count_until(node, now) as usize);
+        self.places.extend((self.scanned..count).filter(|&place| {
+            matches!(
+                events[place].kind,
+                Boot | Crash | Amnesia | Recover | Pause | Resume | Byzantine | Honest
+            )
+        }));
+        self.scanned = self.scanned.max(count);
+        let past = self.places.iter().filter(|&&place| place < count).map(|&place| events[place].kind);
+        let last = |honesty| past.clone().rfind(|kind| matches!(kind, Byzantine | Honest) == honesty);
+        match (last(false), last(true)) {
+            (Some(Crash), _) => "down",
+            (Some(Amnesia), _) => "down, disk lost",
+            (Some(Pause), _) => "paused",
+            (_, Some(Byzantine)) => "byzantine",
+            _ => "",
+        }
+    }
 }
 
 /// What a lane says in one of its statuses.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 
@@ -9,6 +10,7 @@ use crate::base::scene::{Layer, Shape};
 use crate::base::view::Selected;
 use crate::content::related::Related;
 use crate::content::stamps::ClockCache;
+use crate::content::status::Faults;
 use crate::layout::bar_scale::Scale;
 use crate::layout::labels::Caption;
 
@@ -21,6 +23,7 @@ pub(crate) struct Cache {
     /// The captions within the frame of a focus.
     pub framed: Option<Rc<Vec<Caption>>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
+    pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,
     /// Clocks of events, as far as they were asked for.
     pub ghosts: ClockCache,

@@ -36,17 +36,18 @@ pub(crate) mod walk;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::Instant;
+use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::place::at;
 use crate::base::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
-use crate::content::fold::{Folds, fold};
+use crate::content::fold::{Earlier, Folds, fold};
 use crate::content::groups::named_alike;
 use crate::content::index::Index;
 use crate::content::related::Related;
@@ -99,26 +100,49 @@ pub struct Layout {
 impl Layout {
     /// Gives everything in a run its place.
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::whole(None, session, view, space)
+        Layout::whole(None, None, session, view, space)
     }
 
     /// The same run, as far as it was computed for this layout, in another room or view. What follows from the run alone
     /// is not worked out again: to ask what each message says costs more than to place it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::whole(Some(self), session, view, space)
+        Layout::whole(Some(self), None, session, view, space)
+    }
+
+    /// The same as [`Layout::new`], but faster if `session` is an edit or a continuation of `old`, the run of this layout.
+    #[must_use]
+    pub fn edited(&self, old: &dyn Session, session: &dyn Session, view: &View, space: Space) -> Layout {
+        let cone = Cone::of_edit((old.scenario(), old.trace()), (session.scenario(), session.trace()));
+        let earlier = cone.filter(|_| view.focus.is_none() && self.folds_as(view)).map(|cone| Earlier {
+            folds: &self.folds,
+            until: self.nodes.iter().filter_map(|node| cone.from(node)).min().unwrap_or((Ns::NEVER, 0)),
+        });
+        Layout::whole(None, earlier, session, view, space)
     }
 
     /// The layout with its pictures of state.
-    fn whole(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
-        let layout = Layout::reusing(known, session, view, space);
+    fn whole(
+        known: Option<&Layout>,
+        earlier: Option<Earlier<'_>>,
+        session: &dyn Session,
+        view: &View,
+        space: Space,
+    ) -> Layout {
+        let layout = Layout::reusing(known, earlier, session, view, space);
         match late::steps() {
             Some(steps) => (steps.with_tail)(layout, known, session),
             None => layout,
         }
     }
 
-    fn reusing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
+    fn reusing(
+        known: Option<&Layout>,
+        earlier: Option<Earlier<'_>>,
+        session: &dyn Session,
+        view: &View,
+        space: Space,
+    ) -> Layout {
         let trace = session.trace();
         let (view, space) = sane(view, space, trace.reached());
         let ordered = View { order: lane_order(session, &view), ..view.clone() };
@@ -134,7 +158,7 @@ impl Layout {
                     .as_ref()
                     .zip(late::steps())
                     .map(|(focus, steps)| (steps.gather)(session, focus).0);
-                Rc::new(fold(session, &view, marks))
+                Rc::new(fold(session, &view, marks, earlier))
             }
         };
         let event_layout =
@@ -354,6 +378,11 @@ impl Layout {
         let related = Related::new(session.trace(), selected).map(Rc::new);
         self.cache.borrow_mut().related = Some((selected, related.clone()));
         related
+    }
+
+    /// A node's condition, without a pass over its events at every step.
+    pub(crate) fn condition(&self, trace: &Trace, node: NodeId, now: Key) -> &'static str {
+        self.cache.borrow_mut().faults.or_default(node).condition(trace, node, now)
     }
 
     /// The chunks that a window touches.

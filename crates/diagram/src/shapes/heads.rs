@@ -14,7 +14,7 @@ use crate::base::view::{Flow, Stamps};
 use crate::content::groups::name_of_group;
 use crate::content::names::name_of;
 use crate::content::stale::Stale;
-use crate::content::status::{clock_words, condition, tells_clocks};
+use crate::content::status::{clock_words, tells_clocks};
 use crate::layout::Layout;
 use crate::layout::gutter::{APART, LINE, parts, role_lines};
 use crate::shapes::pen::Pen;
@@ -89,14 +89,14 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
     let trace = session.trace();
     let together = layout.lanes.together(node);
     if together.len() > 1 {
-        let is_down = |node: &&NodeId| condition(trace, **node, now).starts_with("down");
+        let is_down = |node: &&NodeId| layout.condition(trace, **node, now).starts_with("down");
         let condition = if together.iter().any(|node| is_down(&node)) { "some are down" } else { "" };
         let role = format!("{} in one lane", together.len());
         return Summary { role, hue: None, condition, clock: String::new() };
     }
     let status = trace.status(node, now);
     let role = status.map_or(String::new(), |status| session.role_words(status));
-    let condition = match condition(trace, node, now) {
+    let condition = match layout.condition(trace, node, now) {
         "" if is_stale(layout, trace, node, now) => "stale",
         condition => condition,
     };

@@ -355,6 +355,23 @@ fn a_layout_that_knows_the_run_is_the_same_as_one_that_does_not() {
 }
 
 #[test]
+fn a_layout_after_an_edit_is_the_same_as_a_fresh_one() {
+    let (whole, view) = (run(troubled(3)), View::default());
+    let frame = Frame::at(Key::end_of(Ns::ms(1_150)));
+    let without = (0..troubled(3).script.len()).map(|entry| {
+        let mut scenario = troubled(3);
+        scenario.script.remove(entry);
+        scenario
+    });
+    for other in without.chain([troubled(4), Scenario { until: Ns::ms(1_200), ..troubled(3) }]).map(run) {
+        for (old, new) in [(&*whole, &*other), (&*other, &*whole)] {
+            let edited = Layout::new(old, &view, SPACE).edited(old, new, &view, SPACE);
+            assert_eq!(edited.scene(new, &frame), Layout::new(new, &view, SPACE).scene(new, &frame));
+        }
+    }
+}
+
+#[test]
 fn a_short_run_is_stretched_to_fill_its_room_and_a_long_one_is_not() {
     let entry = lightcone_protocols::find("2pc").expect("two-phase commit");
     let session = run(Scenario { until: Ns::s(2), ..(entry.scenario)(None) });

@@ -138,17 +138,13 @@ impl Writer<'_> {
             Some(peak) => by(self.flow(), peak.along, peak.across, words).concat(),
             None => at_arrow(from, to, words),
         };
-        match effort {
-            Effort::Anywhere => {
-                proposals.extend(on_arrow(from, to, words));
-                // A stub has no side to stand at.
-                let end = self.flow().place(to.0, to.1);
-                let is_stub = (to.0 - from.0).hypot(to.1 - from.1) < self.text * 4.0;
-                let [near, far] = by(self.flow(), end.along, end.across, words);
-                proposals.extend(near.into_iter().chain(far).take(if is_stub { usize::MAX } else { 4 }));
-            }
-            Effort::Again => proposals.retain(|words| !self.stutters(words, 3.0)),
-            Effort::Clear => proposals.retain(|words| !self.stutters(words, 1.0)),
+        if effort == Effort::Anywhere {
+            proposals.extend(on_arrow(from, to, words));
+            // A stub has no side to stand at.
+            let end = self.flow().place(to.0, to.1);
+            let is_stub = (to.0 - from.0).hypot(to.1 - from.1) < self.text * 4.0;
+            let [near, far] = by(self.flow(), end.along, end.across, words);
+            proposals.extend(near.into_iter().chain(far).take(if is_stub { usize::MAX } else { 4 }));
         }
         Some((proposals, Line { from, to }))
     }
@@ -166,6 +162,10 @@ impl Writer<'_> {
                 self.proposals(&layout.event_layout.arrows[place as usize], &words, effort)?;
             for words in proposals {
                 let Some(cost) = self.occupancy.cost_at_arrow(&words, own, most) else { continue };
+                let apart = if effort == Effort::Again { 3.0 } else { 1.0 };
+                if effort != Effort::Anywhere && self.stutters(&words, apart) {
+                    continue;
+                }
                 if best.as_ref().is_none_or(|best| cost < best.0) {
                     best = Some((cost, words, place));
                 }

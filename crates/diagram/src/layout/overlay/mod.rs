@@ -53,7 +53,7 @@ impl Overlay {
         let (view, space) = sane(view, space, traces[0].reached().max(traces[1].reached()));
         let all = lanes_of(union(traces[0].nodes(), traces[1].nodes()), two.first.scenario(), &view, &space);
         let lanes = traces.map(|trace| all.only(trace.nodes()));
-        let mut folds = [fold(two.first, &view, None), fold(two.second, &view, None)];
+        let mut folds = [fold(two.first, &view, None, None), fold(two.second, &view, None, None)];
         folds::agree(traces, &common, &mut folds);
         let measures = measures(two.first, &view, &space);
         let placed = axis::common(traces, &view, &space, (&lanes, &folds), &common, measures);
