@@ -28,8 +28,6 @@ use crate::{dom, keep, link};
 
 /// The address is written this many ms after the last change.
 const LATER: u32 = 250;
-/// The address holds a checksum of the run, which takes longer in a long run. So writing waits 1 ms more for this many events.
-const EVENTS_A_MS: usize = 100;
 /// The storage key of the highest document number in this tab.
 const COUNT: &str = "lightcone.count";
 /// The storage key of the number of the document that last replaced its own address.
@@ -90,8 +88,7 @@ fn record(work: Rc<Work>, look: Rc<Look>) {
                 == (work.number, work.now, work.quiz, &work.scenario, &look)
         });
         if !is_same {
-            let wait = LATER + u32::try_from(work.place().0 / EVENTS_A_MS).unwrap_or(0);
-            address.timer = Some(Timeout::new(wait, flush));
+            address.timer = Some(Timeout::new(LATER, flush));
         }
         address.current = work.number;
         address.documents.insert(work.number, (work, look));
@@ -184,7 +181,7 @@ fn history_replace(number: u32, fragment: &str) -> Result<(), JsValue> {
 
 /// The address of a document. One that is too long for a link is kept for a reload in the tab's own store.
 fn write_down(work: &Work, look: &Look) -> String {
-    let document = link::document(work, look);
+    let document = link::address_document(work, look);
     let mut fragment = link::fragment(&document);
     if link::is_too_long(&fragment) {
         fragment = work.scenario.protocol.clone();

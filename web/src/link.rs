@@ -13,12 +13,20 @@ use crate::store::work::Work;
 
 /// All that a link or a file holds of the current document.
 pub fn document(work: &Work, look: &Look) -> Document {
-    let session = work.run.session();
+    sealed(work, look, Seal::of(&*work.run.session(), work.now))
+}
+
+/// The document for the address, which follows every step and so takes the checksum that the run keeps.
+pub fn address_document(work: &Work, look: &Look) -> Document {
+    sealed(work, look, work.run.seal(work.now, work.scenario.until))
+}
+
+fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
     Document {
         scenario: (*work.scenario).clone(),
         playhead: Some(work.now),
         view: look.to_map(),
-        sealed: Some(Seal::of(&*session, work.now)),
+        sealed: Some(seal),
         quiz: work.quiz,
     }
 }

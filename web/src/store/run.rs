@@ -4,7 +4,9 @@ use std::cell::{Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
+use lightcone_formats::checksum::Seal;
 use lightcone_sim::ids::Nodes;
+use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
@@ -25,6 +27,8 @@ const PORTION: u64 = 1_024;
 const GROWTH: usize = 4;
 /// As long as this a run may be that is judged and not looked at, in events.
 const LONGEST: u64 = 200_000;
+/// Hashing this many events is too quick to notice.
+const FEW_EVENTS: usize = 500;
 
 /// The protocol of this name.
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
@@ -44,6 +48,8 @@ pub fn fitted(mut scenario: Scenario) -> Scenario {
 #[derive(Clone)]
 pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,
+    /// The last result of [`Run::seal`].
+    seal: Rc<RefCell<Option<Seal>>>,
     version: u32,
     progress: Progress,
     wanted: Ns,
@@ -114,6 +120,7 @@ impl Run {
         let seen = (session.trace().order().len(), session.trace().reached());
         Run {
             session: Rc::new(RefCell::new(session)),
+            seal: Rc::default(),
             version: 0,
             progress,
             wanted,
@@ -212,6 +219,21 @@ impl Run {
     /// The session, for reading.
     pub fn session(&self) -> Ref<'_, dyn Session> {
         Ref::map(self.session.borrow(), |session| &**session)
+    }
+
+    /// The checksum for the address, in a run that ends at `until`. Early in the run it ends at the playhead. Later it covers
+    /// the events that the page computes before it checks a link, wherever the playhead is, and is computed once.
+    pub fn seal(&self, now: Key, until: Ns) -> Seal {
+        let session = self.session();
+        let trace = session.trace();
+        if trace.count_until(now) <= FEW_EVENTS {
+            return Seal::of(&*session, now);
+        }
+        let count = trace.count_until(Key::end_of(until)).min(FIRST_EVENTS as usize);
+        let at = trace.order()[..count].last().and_then(|&id| trace.event(id)).map_or(now, |event| event.key);
+        let mut kept = self.seal.borrow_mut();
+        kept.take_if(|seal| seal.at != at);
+        kept.get_or_insert_with(|| Seal::of(&*session, at)).clone()
     }
 
     /// Servers and clients.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_formats::checksum::SealVerdict;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -40,6 +41,18 @@ fn first_message(work: &Work) -> lightcone_sim::ids::MsgId {
         _ => None,
     });
     message.expect("something is under way")
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_address_keeps_its_checksum_while_the_playhead_moves_through_a_long_run() {
+    let seal = |work: &Work| work.run.seal(work.now, work.scenario.until);
+    let early = raft(Ns::ms(500));
+    assert_eq!(seal(&early).at, early.now);
+    let late = after(&early, [20, 15].map(|s| WorkAction::Go(Key::end_of(Ns::s(s)))));
+    assert_eq!(seal(&late), seal(&after(&late, [WorkAction::Step])));
+    let opened = Work::open(2, (*late.scenario).clone(), Some(late.now), false).expect("it runs");
+    assert_eq!(seal(&late).compare(&*opened.run.session()), SealVerdict::Same);
+    assert_ne!(seal(&late), seal(&done(&late, Intervention::Now(Action::Crash { node: C }))));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
