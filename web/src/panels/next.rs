@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, use_actions};
 use crate::epoch;
 use crate::icons::Sign;
-use crate::panels::waiting::waits_for;
+use crate::panels::waiting::{Conditions, waits_for};
 use crate::parts::button::Button;
 use crate::store::gesture;
 use crate::store::pick::Pick;
@@ -47,6 +47,7 @@ pub struct NextProps {
 pub fn Next(props: &NextProps) -> Html {
     let actions = use_actions();
     let open = use_state_eq(|| None::<PendingWhat>);
+    let conditions = use_memo(props.run.clone(), |_| Conditions::default());
     let session = props.run.session();
     let mut pending = gesture::pending(&*session, props.now);
     if props.quiz {
@@ -56,8 +57,6 @@ pub fn Next(props: &NextProps) -> Html {
     let row = |pending: &Pending| {
         let what = pending.what;
         let is_open = *open == Some(what);
-        let set = open.setter();
-        let onopen = Callback::from(move |_| set.set((!is_open).then_some(what)));
         let held = match what {
             PendingWhat::Message { id, .. } => {
                 session.trace().message(id).is_some_and(|message| message.is_held())
@@ -73,7 +72,7 @@ pub fn Next(props: &NextProps) -> Html {
             PendingWhat::Timer(id) => (id.to_string(), words::name(&props.scenario, id.node)),
         };
         let is_picked = matches!((what, props.pick), (PendingWhat::Message { id, .. }, Some(Pick::Message(other))) if id == other);
-        let waits = waits_for(&*session, &props.scenario, pending, props.now, props.quiz);
+        let waits = waits_for(&*session, &props.scenario, pending, props.now, props.quiz, &conditions);
         let row = Row {
             waits,
             key,
@@ -85,7 +84,7 @@ pub fn Next(props: &NextProps) -> Html {
             quiz: props.quiz,
             is_open,
             is_picked,
-            onopen,
+            open: open.setter(),
         };
         row.html(&actions)
     };
@@ -127,7 +126,7 @@ struct Row<'a> {
     quiz: bool,
     is_open: bool,
     is_picked: bool,
-    onopen: Callback<MouseEvent>,
+    open: UseStateSetter<Option<PendingWhat>>,
 }
 
 impl Row<'_> {
@@ -158,22 +157,21 @@ impl Row<'_> {
             doomed.then_some("doomed"),
             self.is_picked.then_some("picked")
         );
+        let acts =
+            ActsProps { what: pending.what, cut: self.cut, is_open: self.is_open, open: self.open.clone() };
         html! {
             <li key={self.key.clone()} {class} data-pending={id}>
                 <div class="next-line">
                     { self.head(actions) }
-                    <button type="button" class="next-due" aria-expanded={self.is_open.to_string()} title={format!("Why not yet? {}", self.waits)} onclick={self.onopen.clone()}>{ if doomed { doom.to_owned() } else { due } }</button>
-                    <span class="next-acts">
-                        { for self.acts(actions) }
-                    </span>
+                    <button type="button" class="next-due" aria-expanded={self.is_open.to_string()} title={format!("Why not yet? {}", self.waits)} onclick={acts.toggle()}>{ if doomed { doom.to_owned() } else { due } }</button>
+                    <Acts ..acts.clone() />
                 </div>
-                <div class="next-more" hidden={!self.is_open}>
-                    <p class="small">{ &self.waits }</p>
-                    { match pending.what {
-                        PendingWhat::Message { id, .. } if self.is_open => more_message(actions, id, self.held),
-                        _ => html! { <span /> },
-                    } }
-                </div>
+                if self.is_open {
+                    <div class="next-more">
+                        <p class="small">{ &self.waits }</p>
+                        if let PendingWhat::Message { id, .. } = pending.what { { more_message(actions, id, self.held) } }
+                    </div>
+                }
             </li>
         }
     }
@@ -189,17 +187,39 @@ impl Row<'_> {
             PendingWhat::Timer(_) => html! { <span class="next-head">{ words }</span> },
         }
     }
+}
 
-    fn acts(&self, actions: &Actions) -> Vec<Html> {
+#[derive(Clone, Properties, PartialEq)]
+struct ActsProps {
+    what: PendingWhat,
+    cut: bool,
+    is_open: bool,
+    open: UseStateSetter<Option<PendingWhat>>,
+}
+
+/// A row's buttons. They are a component, so that a step does not render them again.
+#[component]
+fn Acts(props: &ActsProps) -> Html {
+    let actions = use_actions();
+    html! { <span class="next-acts">{ for props.buttons(&actions) }</span> }
+}
+
+impl ActsProps {
+    fn toggle(&self) -> Callback<MouseEvent> {
+        let (open, row) = (self.open.clone(), (!self.is_open).then_some(self.what));
+        Callback::from(move |_| open.set(row))
+    }
+
+    fn buttons(&self, actions: &Actions) -> Vec<Html> {
         let quiet = |sign, label: &'static str, onclick| Button::new(sign, label, onclick).class("quiet");
-        match self.pending.what {
+        match self.what {
             PendingWhat::Message { id, .. } => vec![
                 quiet(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id)))
                     .text("Deliver")
                     .disabled(self.cut)
                     .html(),
                 quiet(Sign::Cross, "Drop", actions.now(Action::Drop { message: id })).html(),
-                quiet(Sign::Later, "Delay, copy, hold", self.onopen.clone()).expanded(self.is_open).html(),
+                quiet(Sign::Later, "Delay, copy, hold", self.toggle()).expanded(self.is_open).html(),
             ],
             PendingWhat::Timer(timer) => vec![
                 quiet(Sign::Go, "Fire now", actions.acting(Intervention::Fire(timer))).text("Fire").html(),

@@ -1,32 +1,34 @@
 //! Every node's state at the playhead, and what the last step changed in it.
 
-use std::rc::Rc;
-
 use lightcone_diagram::clock_words;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, View};
-use lightcone_sim::session::{Condition, NodeView, Session};
+use lightcone_sim::session::{Condition, Session};
 use yew::prelude::*;
 
 use crate::actions::{Pop, use_actions};
 use crate::epoch;
 use crate::icons::{Sign, icon};
+use crate::store::run::Run;
 use crate::store::work::Work;
 use crate::words;
+
+/// A log entry of up to this many bytes fits any card. Only longer ones are clipped, which is slow to paint.
+const SHORT_ENTRY: usize = 16;
 
 /// Every node's state, in the order of the lanes.
 pub fn nodes(work: &Work, lanes: &[NodeId]) -> Html {
     let session = work.run.session();
     let before = session.trace().step_back(work.now);
     let card = |&node: &NodeId| {
-        let Some(state) = session.node(node, work.now) else {
-            return html! { <div key={node.to_string()} /> };
-        };
-        let old = before.filter(|&before| has_moved(&*session, node, before, work.now));
-        let old = old.and_then(|before| session.node(node, before)).and_then(|old| old.view);
+        let trace = session.trace();
+        let last = trace
+            .event(EventId { node, index: trace.node_count_until(node, work.now) })
+            .map(|event| event.key);
+        let before = before.filter(|&before| has_moved(&*session, node, before, work.now));
         html! {
-            <Card key={node.to_string()} {node} colour={epoch::host_class(&*session, node)} name={words::name(&work.scenario, node)} state={Rc::new(Quiet::of(&*session, node, state, work.now))} old={old.map(Rc::new)} />
+            <Card key={node.to_string()} run={work.run.clone()} {node} name={words::name(&work.scenario, node)} {last} {before} skew={clock_words(trace, node, work.now)} />
         }
     };
     html! { <div class="cards">{ for lanes.iter().map(card) }</div> }
@@ -36,58 +38,35 @@ fn has_moved(session: &dyn Session, node: NodeId, before: Key, now: Key) -> bool
     session.trace().node_count_until(node, before) != session.trace().node_count_until(node, now)
 }
 
-/// A node's state as its card shows it: without what changes at every instant.
-#[derive(Debug, PartialEq)]
-struct Quiet {
-    condition: Condition,
-    /// Whether anything has happened here.
-    began: bool,
-    role: &'static str,
-    epoch: Option<u64>,
-    /// The epoch as the protocol's paper writes it.
-    epoch_name: String,
-    view: Option<View>,
-    skew: String,
-}
-
-impl Quiet {
-    fn of(session: &dyn Session, node: NodeId, state: NodeView, now: Key) -> Quiet {
-        let epoch = state.status.and_then(|status| status.epoch);
-        Quiet {
-            condition: state.condition,
-            began: session.trace().node_count_until(node, now) > 0,
-            role: state.status.map_or("", |status| status.role),
-            epoch,
-            epoch_name: epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default(),
-            view: state.view,
-            skew: clock_words(session.trace(), node, now),
-        }
-    }
-}
-
 /// Properties of [`Card`].
 #[derive(Properties, PartialEq)]
 struct CardProps {
     node: NodeId,
     name: String,
-    /// The class that colours a host of a log.
-    colour: Option<String>,
-    state: Rc<Quiet>,
-    old: Option<Rc<View>>,
+    run: Run,
+    /// The node's last event. With this in place of the playhead, a step replays only the node that took it.
+    last: Option<Key>,
+    /// The moment before the last step, if this node took it.
+    before: Option<Key>,
+    skew: String,
 }
 
 #[component]
 fn Card(props: &CardProps) -> Html {
     let actions = use_actions();
-    let state = &props.state;
+    let (session, node) = (props.run.session(), props.node);
+    let Some(state) = session.node(node, props.last.unwrap_or(Key::START)) else { return html! { <div /> } };
+    let old = props.before.and_then(|before| session.node(node, before)?.view);
+    let (role, epoch) = state.status.map_or(("", None), |status| (status.role, status.epoch));
     let (condition, word) = match state.condition {
-        Condition::Up => ("up", state.role),
+        Condition::Up => ("up", role),
         Condition::Paused => ("paused", "stands still"),
-        Condition::Down if !state.began => ("unborn", "not started yet"),
+        Condition::Down if props.last.is_none() => ("unborn", "not started yet"),
         Condition::Down => ("down", "is down"),
     };
-    let epoch = state.epoch.map(|epoch| epoch.to_string());
-    let node = props.node;
+    let colour = epoch::class(epoch).or_else(|| epoch::host_class(&*session, node));
+    let epoch_name = epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
+    let epoch = epoch.map(|epoch| epoch.to_string());
     let onmenu = Callback::from(move |event: MouseEvent| {
         actions.pop.set(Some(Pop::Lane(
             node,
@@ -96,18 +75,18 @@ fn Card(props: &CardProps) -> Html {
         )));
     });
     html! {
-        <article class={classes!("card", condition, epoch::class(state.epoch).or(props.colour.clone()))} data-node={node.to_string()}
-            data-role={state.role} data-epoch={epoch.clone()} data-condition={condition} aria-label={format!("State of {}", props.name)}>
+        <article class={classes!("card", condition, colour)} data-node={node.to_string()}
+            data-role={role} data-epoch={epoch.clone()} data-condition={condition} aria-label={format!("State of {}", props.name)}>
             <header class="card-head">
                 <button type="button" class="card-name" data-pops="" title={format!("What to do with {}", props.name)} onclick={onmenu}>{ &props.name }</button>
                 <span class="card-role">{ word }</span>
-                <span class="card-epoch" hidden={epoch.is_none()}>{ &state.epoch_name }</span>
-                <span class="card-skew">{ &state.skew }</span>
+                <span class="card-epoch" hidden={epoch.is_none()}>{ epoch_name }</span>
+                <span class="card-skew">{ &props.skew }</span>
             </header>
             <div class="card-body">
                 if let Some(view) = &state.view {
-                    { fields(view, props.old.as_deref()) }
-                    { log(view, props.old.as_deref()) }
+                    { fields(view, old.as_ref()) }
+                    { log(view, old.as_ref()) }
                 }
             </div>
         </article>
@@ -150,7 +129,7 @@ fn log(view: &View, old: Option<&View>) -> Html {
         let is_new = old.is_some_and(|old| !old.log.contains(item));
         let committed = if item.committed { "committed" } else { "not known to be committed" };
         html! {
-            <li key={item.index.to_string()} class={classes!("log-item", epoch::class(item.epoch), item.committed.then_some("committed"), is_new.then_some("changed"))}
+            <li key={item.index.to_string()} class={classes!("log-item", epoch::class(item.epoch), item.committed.then_some("committed"), is_new.then_some("changed"), (item.text.len() > SHORT_ENTRY).then_some("long"))}
                 title={format!("entry {}{}: {}, {committed}", item.index, item.epoch.map(|epoch| format!(", epoch {epoch}")).unwrap_or_default(), item.text)}
                 data-index={item.index.to_string()} data-committed={item.committed.to_string()}>
                 { &item.text }
@@ -163,7 +142,8 @@ fn log(view: &View, old: Option<&View>) -> Html {
             if view.log_before > 0 {
                 <li key="before" class="log-before">{ format!("{} earlier", view.log_before) }</li>
             }
-            { for view.log.iter().map(item) }
+            // A list of its own: Yew matches by key only if all siblings have one.
+            <>{ for view.log.iter().map(item) }</>
         </ol>
     }
 }

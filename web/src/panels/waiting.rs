@@ -1,12 +1,29 @@
 //! Explains in a sentence what a pending event is waiting for.
 
+use std::cell::RefCell;
+
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Condition, Pending, PendingWhat, Session};
+use lightcone_sim::sorted::Map;
 
 use crate::store::gesture;
 use crate::words;
+
+/// Caches each node's condition in one run, with its count of events then. The session replays the node to find it.
+#[derive(Default)]
+pub struct Conditions(RefCell<Map<NodeId, (u32, Condition)>>);
+
+impl Conditions {
+    fn of(&self, session: &dyn Session, node: NodeId, now: Key) -> Option<Condition> {
+        let (mut cache, count) = (self.0.borrow_mut(), session.trace().node_count_until(node, now));
+        if cache.get(&node).is_none_or(|cached| cached.0 != count) {
+            cache.insert(node, (count, session.node(node, now)?.condition));
+        }
+        Some(cache.get(&node)?.1)
+    }
+}
 
 /// What this waits for. In a quiz nothing is told of when or whether it comes.
 pub fn waits_for(
@@ -15,9 +32,10 @@ pub fn waits_for(
     pending: &Pending,
     now: Key,
     quiz: bool,
+    conditions: &Conditions,
 ) -> String {
     let node = |node: NodeId| words::name(scenario, node);
-    let condition = |node: NodeId| session.node(node, now).map(|state| state.condition);
+    let condition = |node: NodeId| conditions.of(session, node, now);
     let everything = gesture::holds_all(session, now);
     match pending.what {
         PendingWhat::Message { id, to } => {
