@@ -10,7 +10,7 @@ use lightcone_sim::sorted::Map;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlCanvasElement, Path2d};
 
-const SVG: &str = "http://www.w3.org/2000/svg";
+use crate::diagram::layer::{SVG, tag};
 
 /// How a kind of mark looks.
 struct Paint {
@@ -38,13 +38,7 @@ impl Paints {
     }
 
     fn of(&mut self, layer: &'static str, shape: &Shape) -> Option<&Paint> {
-        let tag = match &shape.geometry {
-            Geometry::Text { .. } => "text",
-            Geometry::Line { .. } => "line",
-            Geometry::Circle { .. } => "circle",
-            Geometry::Rect { .. } => "rect",
-            _ => "path",
-        };
+        let tag = tag(shape);
         let key = (layer, tag, shape.classes());
         if !self.known.contains_key(&key) {
             let paint = computed(&self.probe, layer, tag, &key.2);

@@ -10,10 +10,23 @@ const MOST_WORDS: u32 = 400;
 /// A word may reach so far beyond an edge, in px: its box is wider than its letters.
 const SLACK: f64 = 1.0;
 
+const WORDS: &str = "svg.body > g:not(.layer-now) text";
+/// `true` or `false` on a word that has been measured.
+const CUT: &str = "data-cut";
+
+/// Has a word measured again, after it has changed.
+pub(super) fn forget(word: &Element) {
+    let _ = word.remove_attribute(CUT);
+}
+
 /// Marks the words in this scrolling element that are only partly in sight along the time axis.
-pub fn hide_cut_words(element: &Element, layout: &Layout) {
-    let words = element.query_selector_all("svg.body > g:not(.layer-now) text").ok();
-    let Some(words) = words.filter(|words| words.length() <= MOST_WORDS) else { return };
+/// Unless `edges_moved`, only added and changed words are measured.
+pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
+    let mut words = element.query_selector_all(WORDS).ok().filter(|words| words.length() <= MOST_WORDS);
+    if words.is_some() && !edges_moved {
+        words = element.query_selector_all(&format!("{WORDS}:not([{CUT}])")).ok();
+    }
+    let Some(words) = words.filter(|words| words.length() > 0) else { return };
     let along = |element: &Element| {
         let bounds = element.get_bounding_client_rect();
         match layout.view().flow {
@@ -32,6 +45,6 @@ pub fn hide_cut_words(element: &Element, layout: &Layout) {
     // All are measured before any is changed, so that the browser lays them out once.
     let words = (0..words.length()).filter_map(|place| words.item(place)?.dyn_into().ok());
     for (word, is_cut) in words.map(measured).collect::<Vec<_>>() {
-        let _ = word.toggle_attribute_with_force("data-cut", is_cut);
+        let _ = word.set_attribute(CUT, if is_cut { "true" } else { "false" });
     }
 }

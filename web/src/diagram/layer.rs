@@ -1,9 +1,21 @@
 //! One layer of a scene as SVG. A layer whose shapes are the same as before costs nothing.
+//!
+//! A layer updates its elements itself. A step changes a few of its hundreds of shapes, and Yew would format and compare the
+//! attributes of all.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::utils::document;
 use lightcone_diagram::{Geometry, Layer as LayerData, Shape};
+use lightcone_sim::sorted::Map;
+use wasm_bindgen::prelude::*;
+use web_sys::Element;
 use yew::prelude::*;
 
-use crate::diagram::target;
+use crate::diagram::{cut, target};
+
+pub(super) const SVG: &str = "http://www.w3.org/2000/svg";
 
 /// Properties of [`Layer`].
 #[derive(Properties, PartialEq)]
@@ -15,45 +27,173 @@ pub struct LayerProps {
 /// One layer of a scene.
 #[component]
 pub fn Layer(props: &LayerProps) -> Html {
-    let layer = &props.layer;
-    html! {
-        <g class={format!("layer-{}", layer.name)}>{ for layer.shapes.iter().map(shape) }</g>
+    let group = use_memo(props.layer.name, |name| RefCell::new(Group::new(name)));
+    let mut group = group.borrow_mut();
+    group.update(&props.layer.shapes);
+    Html::VRef(group.element.clone().into())
+}
+
+struct Group {
+    element: Element,
+    shapes: Rc<Vec<Shape>>,
+    /// One for each shape.
+    children: Vec<Element>,
+}
+
+impl Group {
+    fn new(name: &str) -> Group {
+        let element = create("g");
+        set(&element, "class", &interned(&format!("layer-{name}")));
+        Group { element, shapes: Rc::default(), children: Vec::new() }
+    }
+
+    /// A shape keeps its element as long as its key, its tag and its order among the others stay.
+    fn update(&mut self, shapes: &Rc<Vec<Shape>>) {
+        let before = std::mem::replace(&mut self.shapes, shapes.clone());
+        let mut elements = std::mem::take(&mut self.children).into_iter();
+        let mut rest = before.as_slice();
+        for shape in shapes.iter() {
+            let place = rest.iter().position(|old| old.key == shape.key && tag(old) == tag(shape));
+            let kept = place.and_then(|place| {
+                elements.by_ref().take(place).for_each(|skipped| skipped.remove());
+                let old = &rest[place];
+                rest = &rest[place + 1..];
+                elements.next().inspect(|element| patch(element, Some(old), shape))
+            });
+            self.children.push(kept.unwrap_or_else(|| {
+                let element = create(tag(shape));
+                patch(&element, None, shape);
+                let _ = self.element.insert_before(&element, elements.as_slice().first().map(AsRef::as_ref));
+                element
+            }));
+        }
+        elements.for_each(|element| element.remove());
     }
 }
 
-fn shape(shape: &Shape) -> Html {
-    let key = shape.key.clone();
-    let class = shape.classes();
-    let target = shape.target.as_ref().map(target::to_text);
-    let title = shape.title.as_ref().map(|title| html! { <title>{ title }</title> }).unwrap_or_default();
+pub(super) fn tag(shape: &Shape) -> &'static str {
+    match shape.geometry {
+        Geometry::Text { .. } => "text",
+        Geometry::Line { .. } => "line",
+        Geometry::Circle { .. } => "circle",
+        Geometry::Rect { .. } => "rect",
+        Geometry::Path(_) | Geometry::Rects(_) | Geometry::Lines(_) => "path",
+    }
+}
+
+/// Writes the differences between two shapes of the same tag. Without `old`, the element is empty.
+fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
+    if old == Some(new) {
+        return;
+    }
+    if old.is_none_or(|old| old.class != new.class || old.epoch != new.epoch) {
+        set(element, "class", &interned(&new.classes()));
+    }
+    let before = old.map(attributes).unwrap_or_default();
+    for (place, (name, value)) in attributes(new).into_iter().enumerate() {
+        match value {
+            _ if value == *before.get(place).map_or(&Value::Absent, |(_, value)| value) => {}
+            Value::Absent => drop(element.remove_attribute(name)),
+            Value::Px(px) => set(element, name, &rounded(px).into()),
+            Value::Text(text) => set(element, name, &text.into()),
+        }
+    }
+    if old.map_or((None, None), texts) != texts(new) {
+        element.set_text_content(texts(new).0);
+        if let Some(text) = &new.title {
+            let title = create("title");
+            title.set_text_content(Some(text));
+            let _ = element.append_child(&title);
+        }
+    }
+    if old.is_some() && texts(new).0.is_some() {
+        cut::forget(element);
+    }
+}
+
+/// The visible text and the tooltip.
+fn texts(shape: &Shape) -> (Option<&str>, Option<&str>) {
     match &shape.geometry {
-        Geometry::Line { x1, y1, x2, y2 } => html! {
-            <line {key} {class} data-target={target} x1={px(*x1)} y1={px(*y1)} x2={px(*x2)} y2={px(*y2)}>{ title }</line>
-        },
-        Geometry::Path(path) => {
-            html! { <path {key} {class} data-target={target} d={path.clone()}>{ title }</path> }
+        Geometry::Text { content, .. } => (Some(content), shape.title.as_deref()),
+        _ => (None, shape.title.as_deref()),
+    }
+}
+
+#[derive(PartialEq)]
+enum Value {
+    Absent,
+    Px(f64),
+    Text(String),
+}
+
+/// All attributes but the class. Shapes of the same tag have the same names in the same order.
+fn attributes(shape: &Shape) -> Vec<(&'static str, Value)> {
+    use Value::{Absent, Px, Text};
+    let target = (target::ATTRIBUTE, shape.target.as_ref().map(target::to_text).map_or(Absent, Text));
+    match shape.geometry {
+        Geometry::Line { x1, y1, x2, y2 } => {
+            vec![target, ("x1", Px(x1)), ("y1", Px(y1)), ("x2", Px(x2)), ("y2", Px(y2))]
         }
-        many @ (Geometry::Rects(_) | Geometry::Lines(_)) => {
-            html! { <path {key} {class} data-target={target} d={many.as_path()}>{ title }</path> }
+        Geometry::Path(ref path) => vec![target, ("d", Text(path.clone()))],
+        Geometry::Rects(_) | Geometry::Lines(_) => {
+            vec![target, ("d", shape.geometry.as_path().map_or(Absent, Text))]
         }
-        Geometry::Circle { cx, cy, r } => html! {
-            <circle {key} {class} data-target={target} cx={px(*cx)} cy={px(*cy)} r={px(*r)}>{ title }</circle>
-        },
-        Geometry::Rect { x, y, width, height, rx } => html! {
-            <rect {key} {class} data-target={target} x={px(*x)} y={px(*y)} width={px(*width)} height={px(*height)} rx={px(*rx)}>{ title }</rect>
-        },
-        Geometry::Text { x, y, anchor, rotate, size, content } => {
-            let transform =
-                (*rotate != 0.0).then(|| format!("rotate({} {} {})", px(*rotate), px(*x), px(*y)));
-            html! {
-                <text {key} {class} data-target={target} x={px(*x)} y={px(*y)} text-anchor={anchor.name()} font-size={px(*size)} {transform}>{ content }{ title }</text>
-            }
+        Geometry::Circle { cx, cy, r } => vec![target, ("cx", Px(cx)), ("cy", Px(cy)), ("r", Px(r))],
+        Geometry::Rect { x, y, width, height, rx } => {
+            vec![
+                target,
+                ("x", Px(x)),
+                ("y", Px(y)),
+                ("width", Px(width)),
+                ("height", Px(height)),
+                ("rx", Px(rx)),
+            ]
+        }
+        Geometry::Text { x, y, anchor, rotate, size, .. } => {
+            let rotation = || Text(format!("rotate({} {} {})", rounded(rotate), rounded(x), rounded(y)));
+            let transform = ("transform", if rotate == 0.0 { Absent } else { rotation() });
+            let anchor = ("text-anchor", Text(anchor.name().to_owned()));
+            vec![target, ("x", Px(x)), ("y", Px(y)), anchor, ("font-size", Px(size)), transform]
         }
     }
 }
 
-/// A number with at most a decimal or two, as short as it can be.
-fn px(value: f64) -> String {
-    let rounded = (value * 100.0).round() / 100.0;
-    rounded.to_string()
+fn rounded(px: f64) -> f64 {
+    (px * 100.0).round() / 100.0
+}
+
+// web-sys takes `&str` here. Decoding those strings costs more than the calls themselves.
+#[wasm_bindgen]
+extern "C" {
+    type RawNode;
+
+    #[wasm_bindgen(method, js_name = setAttribute)]
+    fn set_attribute(this: &RawNode, name: &JsValue, value: &JsValue);
+
+    #[wasm_bindgen(method, js_name = createElementNS)]
+    fn create_element(this: &RawNode, namespace: &JsValue, tag: &JsValue) -> Element;
+}
+
+thread_local! {
+    static DOCUMENT: RawNode = document().unchecked_into();
+    static NAMES: RefCell<Map<String, Rc<JsValue>>> = RefCell::default();
+}
+
+fn create(tag: &str) -> Element {
+    DOCUMENT.with(|document| document.create_element(&interned(SVG), &interned(tag)))
+}
+
+fn set(element: &Element, name: &str, value: &JsValue) {
+    element.unchecked_ref::<RawNode>().set_attribute(&interned(name), value);
+}
+
+/// A JavaScript string that is never freed: for names and classes, not for a run's texts.
+fn interned(name: &str) -> Rc<JsValue> {
+    NAMES.with_borrow_mut(|names| {
+        names.get(name).cloned().unwrap_or_else(|| {
+            let value = Rc::new(JsValue::from_str(name));
+            names.insert(name.to_owned(), value.clone());
+            value
+        })
+    })
 }

@@ -144,6 +144,8 @@ pub struct MarksProps {
     pub work: Handle<Work>,
     /// What is picked.
     pub pick: Option<Pick>,
+    /// A clicked mark is not scrolled to: it must stay under the pointer.
+    pub is_clicked: bool,
 }
 
 lazy::chunk! {
@@ -174,7 +176,7 @@ fn Marks(props: &MarksProps) -> Html {
         let session = props.work.run.session();
         let mark = props.pick.map(selected);
         let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
-        (words, mark.and_then(|mark| layout.mark_at(session.trace(), mark)))
+        (words, mark.filter(|_| !props.is_clicked).and_then(|mark| layout.mark_at(session.trace(), mark)))
     };
     let onstep = {
         let (actions, plan, work, pick) =

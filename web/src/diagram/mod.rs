@@ -22,6 +22,7 @@ pub mod over;
 pub mod overview;
 pub mod pane;
 pub mod plan;
+mod room;
 pub mod scene;
 pub mod scroll;
 pub mod span;

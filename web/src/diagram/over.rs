@@ -288,7 +288,7 @@ fn stage(scene: &Scene) -> Html {
         <div class={classes!("stage", "lightcone", "over", if scene.flow == Flow::LeftToRight { "across" } else { "down" })}>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">{ for scene.heads.iter().map(layer) }</svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
-                <desc>{ &scene.desc }</desc>
+                <desc key="desc">{ &scene.desc }</desc>
                 { for scene.layers.iter().map(layer) }
             </svg>
         </div>

@@ -81,7 +81,7 @@ fn FromAfar(props: &OverviewProps) -> Html {
                 { for seen.heads.iter().take(1).map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={width.ceil().to_string()} height={height.ceil().to_string()} role="group" aria-label="The run from afar" data-scale={seen.scale.to_string()}>
-                <desc>{ &seen.desc }</desc>
+                <desc key="desc">{ &seen.desc }</desc>
                 { for seen.marks.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
                 <g key="drag" class="layer-drag">{ props.ghost.clone() }</g>
             </svg>

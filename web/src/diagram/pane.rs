@@ -20,12 +20,12 @@ use crate::diagram::marks::{MARKS, MarksProps};
 use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
 use crate::diagram::plan::{self, use_ghosts, use_plan, use_stretch};
+use crate::diagram::room::{Room, use_room};
 use crate::diagram::scene::{self, Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
 use crate::diagram::tail::TailProps;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
-use crate::hooks::measure::use_size;
 use crate::hooks::store::Handle;
 use crate::lazy::Lazy;
 use crate::pointing::use_pointing;
@@ -98,7 +98,7 @@ pub struct LanesOf {
 pub fn Pane(props: &PaneProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
-    let size = use_size(&node);
+    let Room { size, is_clicked, onpick } = use_room(&node, &props.work, &props.look, props.pick);
     let work = &props.work;
     let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
     let staged = use_scene(work, &props.look);
@@ -128,7 +128,19 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
     let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
     let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
+    let act = {
+        let actions = actions.clone();
+        move |click: Click, event: &MouseEvent| {
+            match click {
+                Click::Pick(Some(pick)) => onpick.emit(pick),
+                Click::Message(id) => onpick.emit(Pick::Message(id)),
+                _ => {}
+            }
+            clicked(&actions, click, event);
+        }
+    };
     let onclick = {
+        let act = act.clone();
         let (actions, run, plan, node, drag) =
             (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
@@ -137,7 +149,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
                     Some(action) => actions.look.dispatch(action),
-                    None => clicked(&actions, click, &event),
+                    None => act(click, &event),
                 }
             }
         })
@@ -152,7 +164,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         })
     };
     let oncontextmenu = {
-        let (actions, run, plan, node) = (actions.clone(), work.run.clone(), plan.clone(), node.clone());
+        let (run, plan, node) = (work.run.clone(), plan.clone(), node.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(plan) = plan.as_ref() else { return };
             let click = meaning(&*run.session(), &plan.0, &node, &event);
@@ -162,7 +174,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 _ => return,
             };
             event.prevent_default();
-            clicked(&actions, click, &event);
+            act(click, &event);
         })
     };
     let frame = Frame {
@@ -192,7 +204,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let marks = match &plan {
         Some(plan) if *wanted || props.pick.is_some() => {
             let (node, plan, work) = (node.clone(), plan.clone(), work.clone());
-            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick };
+            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick, is_clicked };
             html! { <Lazy part={MARKS.with(with)} /> }
         }
         _ => html! { <span /> },
@@ -350,7 +362,8 @@ fn stage(
                 { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
-                <desc>{ &scene.desc }</desc>
+                // One child without a key, and Yew would build all layers again whenever a chunk comes into sight.
+                <desc key="desc">{ &scene.desc }</desc>
                 { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
                 <g key="chosen">{ marks }</g>
                 <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), frame.now) }</g>

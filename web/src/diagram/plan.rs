@@ -150,7 +150,8 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool
             (_, space) if view.focus.is_some() => (scene::code()?.framed)(&*session, view, space),
             // Zooming asks for the same run again and again.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
-            (_, space) => Layout::new(&*session, view, space),
+            (Some((known, Plan(layout))), space) => layout.edited(&*known.session(), &*session, view, space),
+            (None, space) => Layout::new(&*session, view, space),
         };
         let plan = Plan(Rc::new(layout));
         *before = Some((run.clone(), plan.clone()));

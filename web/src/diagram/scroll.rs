@@ -14,6 +14,7 @@ use crate::diagram::zoom::use_zoom;
 use crate::hooks::latest::use_latest;
 use crate::hooks::layout::use_layout_effect;
 use crate::store::Store;
+use crate::hooks::measure::use_size;
 use crate::store::look::Look;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
@@ -74,6 +75,7 @@ pub fn use_scroll(
     look: Store<Look>,
 ) -> Option<(f64, f64)> {
     let seen = use_state_eq(|| None::<(f64, f64)>);
+    let size = use_size(node);
     let anchor = use_mut_ref(Anchor::default);
     let latest = use_mut_ref(|| None::<Plan>);
     latest.borrow_mut().clone_from(&plan);
@@ -105,24 +107,27 @@ pub fn use_scroll(
         }
     });
     // After the scrolling, so that it is not measured where it is no longer.
-    use_layout_effect((plan, flow), {
+    use_layout_effect((plan, flow, size), {
         let (node, set) = (node.clone(), seen.setter());
-        move |(_, flow)| {
+        move |(_, flow, _)| {
             if let Some(element) = node.cast::<Element>() {
                 set.set(Some(in_sight(&element, *flow)));
             }
         }
     });
+    let edges = use_mut_ref(|| None);
     let tidy = {
         let (node, latest) = (node.clone(), latest.clone());
         move || {
             if let (Some(element), Some(plan)) = (node.cast(), latest.borrow().clone()) {
-                hide_cut_words(&element, &plan.0);
+                let flow = plan.0.view().flow;
+                let now = Some((plan.clone(), offset(&element, flow), room(&element, flow, 0.0)));
+                hide_cut_words(&element, &plan.0, edges.replace(now.clone()) != now);
             }
         }
     };
     // Layers are drawn after the pane, so their words are measured just before the next frame.
-    use_effect_with((latest.borrow().clone(), playing.now, *seen), {
+    use_effect_with((latest.borrow().clone(), playing.now, *seen, size), {
         let tidy = tidy.clone();
         move |_| {
             let frame = request_animation_frame(move |_| tidy());

@@ -84,7 +84,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
         let drawn = cluster(&*session, &view, &frame, (width, height));
         html! {
             <svg class="cluster-picture lightcone" width={width.to_string()} height={height.to_string()} role="group" aria-label={format!("Cluster, {}", drawn.title)}>
-                <desc>{ drawn.desc }</desc>
+                <desc key="desc">{ drawn.desc }</desc>
                 { for drawn.layers.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
                 <g key="chosen">{ chosen.and_then(|node| ring(&drawn.layers, node)).unwrap_or_default() }</g>
             </svg>

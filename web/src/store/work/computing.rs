@@ -11,7 +11,7 @@ use crate::dom;
 use crate::store::work::Work;
 
 /// For so long the new run may be awaited before a part of it is shown, in ms: most are all there by then.
-const AWAIT_MS: f64 = 150.0;
+const AWAIT_MS: f64 = 400.0;
 /// Progress is shown for computations longer than this, in ms.
 const PATIENCE_MS: f64 = 200.0;
 
