@@ -5,16 +5,14 @@
 import { loadavg } from "node:os";
 
 import { explore } from "./bench-explore.mjs";
+import { PATIENCE, VIEWPORT, drags, edit, fresh, key, playhead, wheel } from "./bench-inputs.mjs";
 import { logs } from "./bench-logs.mjs";
 import { address, browser, stop } from "./browser.mjs";
-import { EMPTY, at, install, measure, memory, react } from "./frames.mjs";
-import { painted, ready, telling } from "./hands.mjs";
+import { EMPTY, at, measure, memory, react } from "./frames.mjs";
+import { painted, ready } from "./hands.mjs";
 import { longRun } from "./long-run.mjs";
 
-const VIEWPORT = { width: 1920, height: 1080 };
 const LENGTHS = [1_000, 10_000, 100_000, 1_000_000];
-/** A run that takes longer than this to open is told of, and not measured. */
-const PATIENCE = 60_000;
 /** How often each is measured; a test that only looks whether all is measured says fewer. */
 const REPEATS = Number(process.env.BENCH_REPEATS ?? 41);
 /** The same for what needs a fresh profile each time, and so has no round to warm up. */
@@ -30,17 +28,6 @@ const LIMITS = {
   farZoom: { 100_000: 16, 1_000_000: 33 },
   recompute: { 100_000: 250 },
 };
-
-/** A page of its own in a fresh profile, so that nothing is cached. */
-async function fresh() {
-  const context = await (await browser()).newContext({ viewport: VIEWPORT });
-  context.setDefaultTimeout(PATIENCE);
-  await context.addInitScript(install);
-  const page = await context.newPage();
-  const cdp = await context.newCDPSession(page);
-  await cdp.send("Performance.enable", { timeDomain: "threadTicks" });
-  return { context, page, cdp };
-}
 
 /** Milliseconds from navigation to the first diagram, in fresh profiles. */
 async function first(url, repeats) {
@@ -76,30 +63,7 @@ async function floors(base) {
   return floor;
 }
 
-const key = (page) => ({ type: "keydown", sign: "now", act: () => page.keyboard.press("ArrowRight") });
-
-/** One move of the pointer, forth and back by turns, so that it stays in the window. */
-const drags = (page, x, y) => ({
-  type: "pointermove",
-  sign: "now",
-  act: (count) => page.mouse.move(x + (count % 2 === 0 ? 60 : 0) + (count % 7) * 5, y),
-});
-
 const press = (page, x, y) => ({ type: "mousedown", sign: "now", act: () => page.mouse.click(x, y) });
-
-/** So far with every turn of the wheel that new marks come into sight in every frame. Where lanes are higher than the window
- * the wheel goes down and up them, unless it is turned sideways. */
-const wheel = (page, turn = [0, 256]) => ({
-  type: "wheel",
-  sign: "scrolled",
-  before: () => page.evaluate(async () => {
-    const scroll = document.querySelector(".scroll");
-    if (!scroll || scroll.scrollLeft + scroll.clientWidth < scroll.scrollWidth - 300) return;
-    scroll.scrollLeft = 0;
-    for (let count = 0; count < 3; count += 1) await new Promise((resolve) => requestAnimationFrame(resolve));
-  }),
-  act: () => page.mouse.wheel(...turn),
-});
 
 /** In and out by turns, so that the picture does not grow without end. */
 const zoom = (page, sign = "width") => ({
@@ -123,28 +87,6 @@ async function seek(page) {
   const { x, y, width, height } = await page.locator(".scrubber").boundingBox();
   const place = (count) => 0.05 + 0.9 * ((count * 0.618) % 1);
   return { type: "mousedown", sign: "now", act: (count) => page.mouse.click(x + width * place(count), y + height / 2) };
-}
-
-async function playhead(page) {
-  const { x, y, width, height } = await page.locator(".now-pill").boundingBox();
-  return [x + width / 2, y + height / 2];
-}
-
-/** Crashes a node at the playhead; each time the crash before is taken back. */
-async function recompute(target) {
-  const { page } = target;
-  const crash = page.locator('[data-sheet="lane"]').getByRole("button", { name: /^Crash/ }).first();
-  let place;
-  const before = async (count) => {
-    if (count > 0) await telling(page, () => page.keyboard.press("u"));
-    await page.locator('article[data-node] .card-name').nth(count % 5).click();
-    await crash.waitFor();
-    const { x, y, width, height } = await crash.boundingBox();
-    place = [x + width / 2, y + height / 2];
-    // What the page does a while after an edit is over.
-    await page.waitForTimeout(400);
-  };
-  return measure(target, { type: "click", sign: "said", before, act: () => page.mouse.click(...place), repeats: Math.min(REPEATS, 12) });
 }
 
 /** All of a long run from afar, and a little nearer, so that there is something to scroll. */
@@ -198,7 +140,7 @@ async function at_length(base, events, note) {
     rows.zoom = await measure(target, { ...zoom(page), ...each });
     rows.anew = await measure(target, { ...zoom(page, "anew"), before: () => rested(page), ...each });
     await far(target, rows, each);
-    if (!big) rows.recompute = await recompute(target);
+    if (!big) rows.recompute = await measure(target, { ...edit(page), repeats: Math.min(REPEATS, 12) });
     const after = await memory(target);
     note(`    after all that: WebAssembly ${after.wasm.toFixed(0)} MB, scripts ${after.heap.toFixed(0)} MB`);
   } catch (error) {

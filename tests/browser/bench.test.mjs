@@ -30,3 +30,11 @@ test("the benchmark of the page prints every figure", { skip: inFirefox && "it m
     assert.match(stdout, new RegExp(`^${row} +median [\\d.]+ m?s, worst [\\d.]+ m?s`, "m"), stdout);
   }
 });
+
+test("the comparison of two pages prints every ratio", { skip: inFirefox && "it measures Chromium" }, async () => {
+  const env = { ...process.env, LIGHTCONE_URL: await address(), BENCH_REPEATS: "1", BENCH_EVENTS: "2000" };
+  const { stdout } = await promisify(execFile)("node", [join(root, "tests/browser/bench-against.mjs"), await address()], { env });
+  for (const row of ["step", "drag", "playing", "pan", "edit", "lab answers", "lab's memory"]) {
+    assert.match(stdout, new RegExp(`^${row}.*( +\\d+\\.\\d+){3}`, "m"), stdout);
+  }
+});

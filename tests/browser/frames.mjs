@@ -92,22 +92,29 @@ export function react() {
  * @returns in milliseconds: median and 95th percentile to the painted frame, and what the page's main thread computed
  *   for one in the mean, which does not count time in which others had the processor
  */
-export async function measure({ page, cdp }, { type, sign, act, before, repeats = 40, patience = 40_000 }) {
+export async function measure(target, { repeats = 40, patience = 40_000, ...how }) {
   const end = Date.now() + patience;
   const times = [];
   let computed = 0;
   for (let count = 0; count < repeats && (count < 5 || Date.now() < end); count += 1) {
-    await before?.(count);
-    await page.evaluate(([type, sign]) => window.bench.watch(type, sign), [type, sign]);
-    const start = await threadTime(cdp);
-    await act(count);
-    const time = await page.evaluate(() => window.bench.result);
-    computed += (await threadTime(cdp)) - start;
+    const { time, thread } = await once(target, how, count);
+    computed += thread;
     // The first warms up.
     if (count > 0) times.push(time);
   }
   times.sort((one, other) => one - other);
   return { median: at(times, 0.5), p95: at(times, 0.95), repeats: times.length, thread: computed / (times.length + 1) };
+}
+
+/** One repeat of `measure`. The thread's time lasts until `after` has ended. */
+export async function once({ page, cdp }, { type, sign, act, before, after }, count) {
+  await before?.(count);
+  await page.evaluate(([type, sign]) => window.bench.watch(type, sign), [type, sign]);
+  const start = await threadTime(cdp);
+  await act(count);
+  const time = await page.evaluate(() => window.bench.result);
+  await after?.();
+  return { time, thread: (await threadTime(cdp)) - start };
 }
 
 /** The value at a share of sorted ones. */
@@ -116,7 +123,7 @@ export function at(sorted, share) {
 }
 
 /** Milliseconds that the page's main thread has computed so far. */
-async function threadTime(cdp) {
+export async function threadTime(cdp) {
   return (await metrics(cdp)).TaskDuration * 1_000;
 }
 
@@ -124,7 +131,8 @@ async function threadTime(cdp) {
 export async function memory({ page, cdp }) {
   await cdp.send("HeapProfiler.collectGarbage");
   const heap = (await metrics(cdp)).JSHeapUsedSize / 1e6;
-  const sizes = await page.evaluate(() => window.bench.memories.map((memory) => memory.buffer.byteLength));
+  const inFrame = (frame) => frame.evaluate(() => window.bench.memories.map((memory) => memory.buffer.byteLength));
+  const sizes = (await Promise.all(page.frames().map(inFrame))).flat();
   return { heap, wasm: sizes.reduce((sum, size) => sum + size, 0) / 1e6 };
 }
 

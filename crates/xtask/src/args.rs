@@ -62,11 +62,16 @@ pub enum Task {
     /// Measure runs without a trace.
     BenchLoad,
     /// Measure the page's frames.
-    BenchWeb,
+    BenchWeb {
+        /// Whether the page is built first.
+        build: bool,
+        /// The folder of another built page, to be measured in turn.
+        against: Option<PathBuf>,
+    },
 }
 
 /// The tasks that take no arguments.
-const PLAIN: [(&str, Task, &str); 6] = [
+const PLAIN: [(&str, Task, &str); 5] = [
     ("size", Task::Size, "Builds the page and measures what its first view transfers"),
     ("bench", Task::Bench, "Measures how fast runs are, natively and in WebAssembly in turn"),
     (
@@ -83,11 +88,6 @@ const PLAIN: [(&str, Task, &str); 6] = [
         "bench-load",
         Task::BenchLoad,
         "Measures a queue without a trace: natively, in WebAssembly, beside a traced run and beside SimPy",
-    ),
-    (
-        "bench-web",
-        Task::BenchWeb,
-        "Builds the page and measures its frames in Chromium, beside an empty page",
     ),
 ];
 
@@ -115,6 +115,10 @@ fn task(name: &str, options: &ArgMatches) -> Option<Task> {
         "pack" => Task::Pack { folder: options.get_one("folder").cloned()?, build: quality(options) },
         "test" if options.get_flag("quick") => Task::TestQuickly,
         "test" => Task::Test { stages: stages(options), lean: options.get_flag("lean") },
+        "bench-web" => Task::BenchWeb {
+            build: !options.get_flag("no-build"),
+            against: options.get_one("against").cloned(),
+        },
         _ => PLAIN.into_iter().find(|(plain, ..)| *plain == name)?.1,
     })
 }
@@ -160,6 +164,13 @@ fn command() -> Command {
     let package = Command::new("package")
         .about("Writes to target/packages/ the program, the page, the npm package, the Quarto extension and checksums")
         .arg(no_build.clone());
+    let bench_web = Command::new("bench-web")
+        .about("Builds the page and measures its frames in Chromium, beside an empty page")
+        .arg(no_build.clone())
+        .arg(
+            option("against", "FOLDER", "Compares it with the page in this folder, another build's dist/")
+                .value_parser(value_parser!(PathBuf)),
+        );
     let folder = Arg::new("folder").value_name("FOLDER").required(true).value_parser(value_parser!(PathBuf));
     let pack = Command::new("pack").about("Builds the page and packs it for lightcone-cli").args([
         folder
@@ -174,6 +185,7 @@ fn command() -> Command {
         .args_override_self(true)
         .subcommands([serve, build, package, pack, test_command()])
         .subcommands(PLAIN.map(|(name, _, about)| Command::new(name).about(about)))
+        .subcommand(bench_web)
 }
 
 fn test_command() -> Command {
@@ -240,7 +252,11 @@ mod tests {
             ("bench-explore", Task::BenchExplore),
             ("bench-check", Task::BenchCheck),
             ("bench-load", Task::BenchLoad),
-            ("bench-web", Task::BenchWeb),
+            ("bench-web", Task::BenchWeb { build: true, against: None }),
+            (
+                "bench-web --no-build --against old",
+                Task::BenchWeb { build: false, against: Some("old".into()) },
+            ),
         ] {
             assert_eq!(words(line).unwrap(), task, "{line}");
         }

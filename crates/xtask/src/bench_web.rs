@@ -1,5 +1,7 @@
 //! How fast the page is: from an input to the painted frame, beside an empty page.
 
+use std::path::PathBuf;
+
 use lightcone_site::{Prefix, Server, Site};
 
 use crate::command;
@@ -8,10 +10,14 @@ use crate::project::Project;
 use crate::system::BrowserTools;
 
 /// Uses the built page in Chromium and prints how long it took. No figure fails it: they depend on the machine.
-pub fn run(project: &Project) -> Result<(), Failure> {
+pub fn run(project: &Project, against: Option<PathBuf>) -> Result<(), Failure> {
     let tools = BrowserTools::get(project)?;
-    let server = Server::start(Site::new(project.built_page()?, Prefix::root()), Some(0))?;
+    let serve = |folder: PathBuf| Server::start(Site::new(folder, Prefix::root()), Some(0));
+    let server = serve(project.built_page()?)?;
     let mut node = tools.node();
-    node.arg(project.browser_tests().join("bench-web.mjs")).env("LIGHTCONE_URL", server.address());
+    let other = against.map(serve).transpose()?;
+    let script = if other.is_some() { "bench-against.mjs" } else { "bench-web.mjs" };
+    node.arg(project.browser_tests().join(script)).env("LIGHTCONE_URL", server.address());
+    node.args(other.as_ref().map(Server::address));
     command::run(node.current_dir(project.root()))
 }

@@ -101,9 +101,11 @@ fn run() -> Result<ExitCode, Failure> {
         Task::BenchExplore => bench::explore(&project)?,
         Task::BenchCheck => bench::check(&project)?,
         Task::BenchLoad => bench::load(&project)?,
-        Task::BenchWeb => {
-            page::build(&project, Artist::Quick)?;
-            bench_web::run(&project)?;
+        Task::BenchWeb { build, against } => {
+            if build {
+                page::build(&project, Artist::Quick)?;
+            }
+            bench_web::run(&project, against)?;
         }
     }
     Ok(ExitCode::SUCCESS)
