@@ -1,6 +1,8 @@
-//! Draws a scenario to stdout, to look at: `cargo run -p lightcone-diagram --example draw -- raft '{"scale":"true"}' 3s`.
+//! Draws a scenario as SVG to stdout: `cargo run -p lightcone-diagram --example draw -- raft '{"scale":"true"}' 3s`.
 //!
-//! Arguments: a protocol's name (`raft`, or `raft:2` for its third example) or a scenario's file, a view as JSON, the present, `dark` or `light`, and a selection.
+//! Arguments, all optional: a protocol (`raft`, or `raft:2` for its third example) or a scenario file, a view as JSON,
+//! the playhead's time, `dark` or `light`, the selected event or message, the zoom in px per second, and the start and
+//! end of the visible window in px.
 
 #![allow(clippy::disallowed_types)]
 

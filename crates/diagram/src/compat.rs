@@ -1,4 +1,4 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Names from earlier releases, kept for compatibility. Lightcone itself does not use them.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

@@ -1,10 +1,32 @@
-//! The diagram: `draw(run, view)`, a pure function of a run.
+//! Draws a run as a space-time diagram: a lane for each node, a dot for each event, an arrow for each message. The
+//! diagram is a pure function of the run and the view settings. Read `base/view.rs` (the input) and `base/scene.rs`
+//! (the output) first, then `layout/mod.rs`.
 //!
-//! [`Layout`] gives everything its place once for a run, a view and a room; [`Layout::scene`] turns what is visible
-//! at a moment into shapes; [`svg`](svg::svg) writes them as a file that stands alone.
+//! [`Layout`] computes all positions once for a run, a view and a viewport. [`Layout::scene`] turns the part that is
+//! visible at a moment into shapes, and `svg` writes those as a standalone file.
 //!
-//! The folders are these stages: `content` (what to show), `layout` (where), `shapes` and `svg`. Each uses only `base`
+//! ```
+//! use lightcone_diagram::{Frame, Layout, Space, Theme, View, svg};
+//! use lightcone_sim::order::Key;
+//! use lightcone_sim::time::Ns;
+//!
+//! let raft = lightcone_protocols::find("raft").unwrap();
+//! let mut session = (raft.start)((raft.scenario)(None)).unwrap();
+//! let now = Ns::ms(1_000);
+//! session.run_until(now, u64::MAX);
+//!
+//! let space = Space { across_px: 700.0, along_px: 1440.0, px_per_s: Layout::natural_zoom(&*session) };
+//! let layout = Layout::new(&*session, &View::default(), space);
+//! let scene = layout.scene(&*session, &Frame::at(Key::end_of(now)));
+//! assert!(svg(&scene, Theme::Light).contains("<svg"));
+//! ```
+//!
+//! The folders are the stages: `content` (what to show), `layout` (where), `shapes` and `svg`. Each uses only `base`
 //! and the stages before it.
+//!
+//! Throughout, *along* means along the time axis and *across* means across the lanes, whichever way time runs on the
+//! screen. A length in *em* is a multiple of the font size. A *mark* is anything drawn, and a *log* is a run recorded
+//! from a real system.
 
 mod base;
 pub mod chart;

@@ -1,12 +1,12 @@
-//! How fast frames become a GIF: the time that it takes, and how many times as long it would take to paint each frame whole.
-//! The frames are the SVG files of a directory, in the order of their names:
+//! Measures GIF encoding, and compares it with rendering every frame in full. The frames are the SVG files of a
+//! directory, sorted by name:
 //!
 //! ```sh
 //! lightcone draw raft --until 1s --frames -o /tmp/frames/raft.svg
 //! cargo bench -p lightcone-raster --bench gif -- /tmp/frames
 //! ```
 //!
-//! With a file's name in the variable `GIF`, it writes the GIF there and does not compare.
+//! If the environment variable `GIF` holds a path, writes the GIF there and skips the comparison.
 
 #![allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]
 
@@ -15,9 +15,9 @@ use std::{env, fs};
 
 use lightcone_raster::Painter;
 
-/// One frame in so many is painted whole, to compare.
+/// For the comparison, one in this many frames is rendered in full.
 const SAMPLE: usize = 20;
-/// Pixels for each px of the picture.
+/// Output pixels per SVG px.
 const DENSITY: f32 = 1.0;
 
 fn main() {

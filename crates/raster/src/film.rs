@@ -1,32 +1,31 @@
-//! Animations: GIF, which slides, messengers and READMEs play by themselves.
+//! Encodes animated GIFs, which play automatically in slides, chats and READMEs.
 //!
-//! All frames share one palette, so that nothing flickers, and after the first a frame holds only the rectangle that
-//! changed, and in it only the px that did.
+//! All frames share one palette to avoid flicker. Each frame after the first stores only the changed rectangle, with
+//! its unchanged pixels transparent.
 
 use std::borrow::Cow;
 
 use color_quant::NeuQuant;
 use gif::{DisposalMethod, Encoder, Frame, Repeat};
 
-/// How long the last frame stands before all begins again, in hundredths of a second.
+/// The delay of the last frame before the loop restarts, in hundredths of a second.
 const REST: u16 = 200;
-/// The palette is chosen from about so many px.
+/// The approximate number of pixels sampled to choose the palette.
 const SAMPLE_PX: usize = 200_000;
-/// The palette's last place stands for px that stay as they are: a file with long runs of it is small.
+/// The transparent palette index, used for unchanged pixels. Long runs of it compress well.
 const CLEAR: u8 = 255;
-/// How many colours are remembered with their places in the palette.
+/// The size of the cache from colours to palette indices.
 const SLOTS: usize = 1 << 14;
 
-/// The most px a side that a GIF can have.
+/// The maximum width and height of a GIF.
 pub const MOST_PX: u32 = u16::MAX as u32;
 
-/// An animation that is being put together, of frames with four bytes a px: red, green, blue and a fourth that is not
-/// looked at.
+/// A GIF encoder. Takes RGBA frames and ignores their alpha channel.
 pub struct Film {
     encoder: Encoder<Vec<u8>>,
     palette: Palette,
     width: u16,
-    /// How long a frame stands, in hundredths of a second.
+    /// The frame delay, in hundredths of a second.
     delay: u16,
     before: Vec<u8>,
 }
@@ -37,7 +36,6 @@ impl std::fmt::Debug for Film {
     }
 }
 
-/// The part of a frame that differs from the one before.
 #[derive(Clone, Copy)]
 struct DirtyRect {
     left: usize,
@@ -47,10 +45,10 @@ struct DirtyRect {
 }
 
 impl Film {
-    /// An empty animation. Its colours are chosen from frames that have them all, such as the first and the last.
+    /// Starts an animation. The palette is chosen from `samples`, RGBA pixels that should contain all its colours.
     ///
     /// # Errors
-    /// If it is too large for a GIF.
+    /// If the width or height is too large for a GIF.
     pub fn new(
         width: u32,
         height: u32,
@@ -66,18 +64,18 @@ impl Film {
         Ok(Film { encoder, palette, width: side(width)?, delay, before: Vec::new() })
     }
 
-    /// Adds a frame.
+    /// Adds a frame, which must have the animation's size.
     ///
     /// # Errors
-    /// If it is not of the animation's size.
+    /// If the GIF encoder fails.
     pub fn add(&mut self, frame: &[u8]) -> Result<(), gif::EncodingError> {
         self.write(frame, self.delay)
     }
 
-    /// Adds the last frame, which stands for a while, and gives the file.
+    /// Adds the last frame with a longer delay, and returns the file. The frame must have the animation's size.
     ///
     /// # Errors
-    /// If it is not of the animation's size.
+    /// If the GIF encoder fails.
     pub fn finish(mut self, frame: &[u8]) -> Result<Vec<u8>, gif::EncodingError> {
         self.write(frame, REST)?;
         self.encoder.into_inner()
@@ -120,16 +118,15 @@ impl Film {
     }
 }
 
-/// The colours of an animation.
 struct Palette {
     colours: NeuQuant,
-    /// What colours have become, each at its [`slot`]: to search the palette takes long.
+    /// A cache of (colour, palette index), indexed by `slot`, since searching the palette is slow.
     recent: Vec<([u8; 3], u8)>,
 }
 
 impl Palette {
     fn new(samples: &[u8]) -> Palette {
-        // Of so many px one is looked at: 1 is best, 30 fastest.
+        // NeuQuant's sampling factor: 1 is best, 30 fastest.
         let care = (samples.len() / 4 / SAMPLE_PX).clamp(1, 30);
         let colours = NeuQuant::new(care as i32, usize::from(CLEAR), samples);
         let black = colours.index_of(&[0, 0, 0, 255]) as u8;
@@ -146,7 +143,7 @@ impl Palette {
     }
 }
 
-/// Where a colour is remembered. Similar colours have different slots.
+/// Hashes a colour to its cache slot. Similar colours get different slots.
 fn slot([red, green, blue]: [u8; 3]) -> usize {
     let [red, green, blue] = [red, green, blue].map(usize::from);
     (red ^ green << 3 ^ blue << 6) % SLOTS
@@ -156,7 +153,7 @@ fn too_large() -> gif::EncodingError {
     std::io::Error::other(format!("a GIF has at most {MOST_PX} px a side")).into()
 }
 
-/// The least rectangle with all that differs; a px of it where nothing does.
+/// The bounding box of the changed pixels, or a single pixel if the frames are equal.
 fn changed(before: &[u8], frame: &[u8], width: usize) -> DirtyRect {
     let height = frame.len() / 4 / width.max(1);
     if before.len() != frame.len() {
@@ -166,7 +163,7 @@ fn changed(before: &[u8], frame: &[u8], width: usize) -> DirtyRect {
     let rows = std::iter::zip(before.chunks_exact(width * 4), frame.chunks_exact(width * 4));
     for (y, (old, new)) in rows.enumerate().filter(|(_, (old, new))| old != new) {
         let differs = |x: &usize| old[x * 4..x * 4 + 4] != new[x * 4..x * 4 + 4];
-        // What lies between both is changed already.
+        // Search only outside the bounds found so far.
         bounds.left = (0..bounds.left).find(differs).unwrap_or(bounds.left);
         bounds.right = (bounds.right..width).rfind(differs).map_or(bounds.right, |x| x + 1);
         (bounds.top, bounds.bottom) = (bounds.top.min(y), y + 1);

@@ -1,5 +1,4 @@
-//! The frames of an animation, drawn one after another. Most of a frame looks as it did before, so only the parts with changed
-//! shapes are painted again.
+//! Renders the frames of an animation incrementally, repainting only the areas whose shapes changed.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,15 +8,16 @@ use resvg::usvg::{Group, Node};
 
 use crate::paint::{PaintError, Painter};
 
-/// Shapes are smoothed at their edges: so many px around them are painted as well.
+/// The margin repainted around a shape, for anti-aliasing.
 const EDGE_PX: i32 = 2;
-/// Two areas become one if that adds at most this much to what is painted.
+/// Two areas are merged if their bounding box is at most this many times their combined size.
 const SLACK: f64 = 1.3;
 
-/// The place of each shape that was measured, by the group that it is in and its line. It has none if it is not seen.
+/// The bounding box of each measured shape, keyed by its group's SVG line and then its own. `None` if the shape is not
+/// visible.
 type Places = BTreeMap<String, BTreeMap<String, Option<IntRect>>>;
 
-/// A part of a frame that was painted again: where it begins, and its px.
+/// A repainted area of a frame, with its top left corner.
 pub(crate) struct Part {
     x: usize,
     y: usize,
@@ -25,7 +25,6 @@ pub(crate) struct Part {
 }
 
 impl Part {
-    /// Copies it into a frame.
     pub fn copy_to(&self, frame: &mut Pixmap) {
         let (from, length) = (self.x * 4, self.painted.width() as usize * 4);
         let width = frame.width() as usize * 4;
@@ -36,7 +35,7 @@ impl Part {
     }
 }
 
-/// Finds out what changes from each frame to the next, and paints it.
+/// Diffs consecutive frames and repaints the changes.
 pub(crate) struct FramePainter<'painter> {
     painter: &'painter Painter,
     density: f32,
@@ -44,17 +43,17 @@ pub(crate) struct FramePainter<'painter> {
     size: (u32, u32),
     /// The last frame's SVG.
     svg: String,
-    /// Most shapes are in many frames, and are measured once.
+    /// A cache, since most shapes appear in many frames.
     places: Places,
 }
 
 impl<'painter> FramePainter<'painter> {
-    /// Begins with a frame that has been painted in this size.
+    /// Starts from a first frame that the caller renders at `size`.
     pub fn new(painter: &'painter Painter, svg: &str, density: f32, size: (u32, u32)) -> Self {
         FramePainter { painter, density, size, svg: svg.to_owned(), places: Places::new() }
     }
 
-    /// Paints what the next frame changes.
+    /// Repaints the areas that the next frame changes.
     pub fn next(&mut self, svg: &str) -> Result<Vec<Part>, PaintError> {
         if svg == self.svg {
             return Ok(Vec::new());
@@ -66,8 +65,8 @@ impl<'painter> FramePainter<'painter> {
         Ok(vec![Part { x: 0, y: 0, painted: self.painter.pixels(svg, self.density)? }])
     }
 
-    /// Paints the areas in which two frames differ, with the shapes that reach into them; `None` if the lines of both do not tell
-    /// which these are.
+    /// Repaints the areas in which two frames differ, using only the shapes that overlap them. `None` if a full repaint
+    /// is needed.
     fn parts(&mut self, before: &str, svg: &str) -> Option<Vec<Part>> {
         let (old, new) = (Lines::of(before)?, Lines::of(svg)?);
         let areas = self.changed(&old, &new)?;
@@ -85,7 +84,7 @@ impl<'painter> FramePainter<'painter> {
         areas.iter().map(paint).collect()
     }
 
-    /// The areas with all that differs between two frames; `None` if that cannot be told from their lines.
+    /// The areas that cover all differences between two frames. `None` if a line-by-line diff cannot determine them.
     fn changed(&mut self, old: &Lines<'_>, new: &Lines<'_>) -> Option<Vec<IntRect>> {
         if old.head != new.head {
             return None;
@@ -105,12 +104,12 @@ impl<'painter> FramePainter<'painter> {
         Some(merged(areas))
     }
 
-    /// Where a shape is, with its edges, if it is seen.
+    /// A shape's cached bounding box, if it is visible.
     fn place(&self, shape: &Shape<'_>) -> Option<IntRect> {
         *self.places.get(shape.group)?.get(shape.line)?
     }
 
-    /// Finds the places of the shapes that no frame had before.
+    /// Caches the bounding boxes of the shapes not measured yet.
     fn measure(&mut self, lines: &Lines<'_>) -> Option<()> {
         let is_known = |shape: &Shape<'_>| {
             self.places.get(shape.group).is_some_and(|places| places.contains_key(shape.line))
@@ -130,7 +129,7 @@ impl<'painter> FramePainter<'painter> {
         Some(())
     }
 
-    /// Collects the places of shapes by the numbers that [`Lines::only`] gave them.
+    /// Collects the shapes' bounding boxes by the ids that `Lines::only` gave them.
     fn find(&self, group: &Group, into: &mut BTreeMap<usize, IntRect>) {
         for node in group.children() {
             let Node::Group(group) = node else { continue };
@@ -141,7 +140,7 @@ impl<'painter> FramePainter<'painter> {
         }
     }
 
-    /// The pixels that a group covers, with its edges.
+    /// A group's bounding box in pixels, including the anti-aliasing margin.
     fn pixels_of(&self, group: &Group) -> Option<IntRect> {
         let shape = group.abs_stroke_bounding_box();
         let [left, top, right, bottom] = [shape.left(), shape.top(), shape.right(), shape.bottom()]
@@ -157,7 +156,7 @@ impl<'painter> FramePainter<'painter> {
     }
 }
 
-/// The shapes that only one of two frames has, and those that have changed places: others may cover them.
+/// The shapes that were added or removed, and those whose stacking order changed.
 fn changed_shapes<'svg>(old: &Lines<'svg>, new: &Lines<'svg>) -> BTreeSet<Shape<'svg>> {
     let mut surplus: BTreeMap<Shape<'svg>, i32> = BTreeMap::new();
     new.shapes().for_each(|shape| *surplus.entry(*shape).or_default() += 1);
@@ -181,8 +180,8 @@ fn overlap(one: &IntRect, other: &IntRect) -> bool {
         && other.top() < one.bottom()
 }
 
-/// The same picture without the clip around its body, if the body is shown from its beginning and ends where the picture does:
-/// nothing is cut off there, and a clip makes a picture take three times as long to paint.
+/// Removes the clip around the body if it cuts nothing off, that is, if the body is shown from its start to the
+/// picture's edge. A clip triples the rendering time.
 pub(crate) fn without_clip(svg: &str) -> Cow<'_, str> {
     let number = |tag: &str, name: &str| -> Option<f64> {
         tag.split_once(&format!(" {name}=\""))?.1.split_once('"')?.0.parse().ok()
@@ -202,16 +201,16 @@ pub(crate) fn without_clip(svg: &str) -> Cow<'_, str> {
     }
 }
 
-/// Whether a line covers the future. The playhead uncovers a little of it at a time.
+/// Whether an SVG line is the veil that fades the future. Only its moving edge needs repainting.
 fn is_veil(line: &str) -> bool {
     line.contains("class=\"veil\"")
 }
 
-/// What only one of two rectangles covers, with their edges.
+/// The strips between the corresponding edges of two rectangles, with the anti-aliasing margin.
 fn between(one: &IntRect, other: &IntRect) -> Vec<IntRect> {
     let (left, right) = (one.left().min(other.left()), one.right().max(other.right()));
     let (top, bottom) = (one.top().min(other.top()), one.bottom().max(other.bottom()));
-    // An edge that has not moved gives nothing: its strip is empty.
+    // An edge that has not moved gives an empty strip.
     let strip = |a: i32, b: i32| if a == b { 0..0 } else { (a.min(b) - EDGE_PX).max(0)..a.max(b) + EDGE_PX };
     let upright = [strip(one.left(), other.left()), strip(one.right(), other.right())];
     let lying = [strip(one.top(), other.top()), strip(one.bottom(), other.bottom())];
@@ -220,17 +219,17 @@ fn between(one: &IntRect, other: &IntRect) -> Vec<IntRect> {
     upright.chain(lying).flatten().collect()
 }
 
-/// A shape, or the beginning or end of a group.
+/// One line of SVG: a shape, or a group's opening or closing tag.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Shape<'svg> {
-    /// The line that began the last group.
+    /// The most recent group tag.
     group: &'svg str,
     line: &'svg str,
 }
 
-/// An SVG of `lightcone-diagram`: it has each shape on a line of its own.
+/// An SVG from `lightcone-diagram`, which writes one shape per line.
 struct Lines<'svg> {
-    /// What all shapes depend on: the first line and the style.
+    /// The root tag and the stylesheet, which affect all shapes.
     head: (&'svg str, &'svg str),
     body: Vec<Shape<'svg>>,
 }
@@ -254,7 +253,7 @@ impl<'svg> Lines<'svg> {
         self.body.iter().filter(|shape| !is_frame(shape.line))
     }
 
-    /// The same picture with some of its shapes alone, each in a group with the number of its line.
+    /// An SVG with only the `wanted` shapes, each wrapped in a group whose id is its line number.
     fn only(&self, wanted: impl Fn(&Shape<'svg>) -> bool) -> String {
         let (tag, style) = self.head;
         let mut svg = format!("{tag}<style>{style}</style>\n");
@@ -269,7 +268,7 @@ impl<'svg> Lines<'svg> {
     }
 }
 
-/// Whether a line begins or ends a group.
+/// Whether an SVG line opens or closes a group.
 fn is_frame(line: &str) -> bool {
     ["<g ", "</g>", "<svg ", "</svg>"].iter().any(|tag| line.starts_with(tag))
 }
@@ -306,7 +305,7 @@ fn merged(mut areas: Vec<IntRect>) -> Vec<IntRect> {
 mod tests {
     use super::*;
 
-    /// Two shapes, a playhead and a veil over what is still to come.
+    /// A frame with two circles, a playhead and the veil over the future.
     fn picture(now: u32, order: [&str; 2]) -> String {
         let [first, second] = order.map(|colour| {
             let x = if colour == "red" { 20 + now } else { 60 };

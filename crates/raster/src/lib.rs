@@ -1,6 +1,6 @@
-//! Pictures for programs that read no SVG. What goes in is SVG as `lightcone-diagram` writes it, what comes out is the same on
-//! every machine: texts are set in a font that is part of this crate (`fonts/`), and only characters that it lacks are looked
-//! for among those of the machine.
+//! Converts the SVG that `lightcone-diagram` writes to PNG, PDF and animated GIF. Text uses a bundled font (`fonts/`),
+//! so the output is the same on every machine. System fonts are used only for characters that the bundled font lacks.
+//! Read `paint.rs` first.
 //!
 //! ```
 //! let svg = r#"<svg xmlns="http://www.w3.org/2000/svg" width="40" height="20"><text y="15">A</text></svg>"#;

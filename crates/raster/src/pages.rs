@@ -11,11 +11,11 @@ use crate::paint::{PaintError, Painter};
 const POINTS_PER_PX: f32 = 0.75;
 
 impl Painter {
-    /// A PDF whose pages have this width and height in px. A page is a list of SVG pictures, each with the left, top, width
-    /// and height of its room. A picture stands in the middle of its room, as large as it fits.
+    /// Writes a PDF with pages of `size` px. Each page is a list of SVG pictures, each with a box (left, top, width,
+    /// height) in which it is scaled to fit and centred.
     ///
     /// # Errors
-    /// If a picture is no SVG.
+    /// If a picture is not valid SVG.
     pub fn pdf_pages(
         &self,
         size: (f32, f32),

@@ -14,23 +14,22 @@ use crate::frame_painter::{FramePainter, without_clip};
 const REGULAR: &[u8] = include_bytes!("../fonts/DejaVuSans.ttf");
 const BOLD: &[u8] = include_bytes!("../fonts/DejaVuSans-Bold.ttf");
 const FAMILY: &str = "DejaVu Sans";
-/// The most px a side that are drawn.
+/// The maximum width and height of an image.
 const MOST_PX: f32 = 32_000.0;
-/// The most px in all: with four bytes each, a quarter of a gigabyte.
+/// The maximum number of pixels: 256 MB at four bytes each.
 const MOST_PX_IN_ALL: f32 = 64e6;
-/// So many frames of an animation are painted before they are written.
+/// The number of frames by which rendering may run ahead of encoding.
 const FRAMES_AHEAD: usize = 32;
 /// An SVG px is a 96th of an inch, a point of a PDF a 72nd.
 const DPI: f32 = 96.0;
 
-/// Why a picture could not be drawn.
 #[derive(Debug)]
 pub enum PaintError {
-    /// It is no SVG that can be read.
+    /// The SVG could not be parsed.
     Svg(resvg::usvg::Error),
-    /// It would have more px than are drawn: so many wide and high.
+    /// The image exceeds the size limit. Holds its width and height in pixels.
     Large(f32, f32),
-    /// It could not be written.
+    /// Encoding the output failed.
     Written(String),
 }
 
@@ -50,14 +49,15 @@ impl fmt::Display for PaintError {
 
 impl std::error::Error for PaintError {}
 
-/// Draws SVG with the fonts that its texts need.
+/// Renders SVG to PNG, PDF or GIF.
 #[derive(Debug)]
 pub struct Painter {
     options: Options<'static>,
 }
 
 impl Painter {
-    /// A painter for pictures that have the texts of this one.
+    /// Creates a renderer for the characters in `texts`. Loads the system fonts only if the bundled font lacks one of
+    /// them.
     pub fn new(texts: &str) -> Painter {
         let mut fonts = Database::new();
         fonts.load_font_data(REGULAR.to_vec());
@@ -73,34 +73,34 @@ impl Painter {
     }
 
     pub(crate) fn tree(&self, svg: &str) -> Result<Tree, PaintError> {
-        // A machine's own fonts come before ours in the list of the diagram; whether they are there must not matter.
+        // Put the bundled font first, so that the output does not depend on the installed fonts.
         let svg = svg.replace("font-family: system-ui, ", "font-family: \"DejaVu Sans\", system-ui, ");
         Tree::from_str(&svg, &self.options).map_err(PaintError::Svg)
     }
 
-    /// As PNG, with so many px for each px of the picture.
+    /// Renders a PNG with `density` pixels per SVG px.
     ///
     /// # Errors
-    /// If it is no SVG, or too large.
+    /// If the SVG is invalid or too large.
     pub fn png(&self, svg: &str, density: f32) -> Result<Vec<u8>, PaintError> {
         let drawn = self.pixels(svg, density)?;
         drawn.encode_png().map_err(|error| PaintError::Written(error.to_string()))
     }
 
-    /// As a PDF of one page, with vectors and real text.
+    /// Renders a one-page PDF with vectors and real text.
     ///
     /// # Errors
-    /// If it is no SVG.
+    /// If the SVG is invalid.
     pub fn pdf(&self, svg: &str) -> Result<Vec<u8>, PaintError> {
         let tree = self.tree(svg)?;
         svg2pdf::to_pdf(&tree, ConversionOptions::default(), PageOptions { dpi: DPI })
             .map_err(|error| PaintError::Written(error.to_string()))
     }
 
-    /// As an animated GIF. All pictures are of one size.
+    /// Renders an animated GIF. All frames must have the same size.
     ///
     /// # Errors
-    /// If there is none, one is no SVG, or they are too large.
+    /// If there are no frames, or one is invalid or too large.
     pub fn gif(&self, svgs: &[String], density: f32, frames_per_s: u32) -> Result<Vec<u8>, PaintError> {
         let written = |error: gif::EncodingError| PaintError::Written(error.to_string());
         let (Some(first), Some(last)) = (svgs.first(), svgs.last()) else {
@@ -110,14 +110,14 @@ impl Painter {
         let size = (end.width(), end.height());
         let (sender, changes) = mpsc::sync_channel(FRAMES_AHEAD);
         thread::scope(|scope| {
-            // One thread paints what each picture changes, while this one chooses the colours and writes the frames.
+            // A second thread renders each frame's changes, while this one chooses the palette and encodes.
             scope.spawn(move || {
                 let mut frame_painter = FramePainter::new(self, &without_clip(first), density, size);
                 let mut between = svgs[..svgs.len() - 1].iter().skip(1);
-                // Sending fails once nobody waits for frames.
+                // Sending fails, and ends the thread, once the receiver is dropped.
                 between.try_for_each(|svg| sender.send(frame_painter.next(&without_clip(svg))))
             });
-            // Half-way there are faint colours that the end lacks.
+            // Also sample the middle frame, which has faded colours that the last frame lacks.
             let middle = self.pixels(&without_clip(&svgs[svgs.len() / 2]), density)?;
             let samples = [end.data(), middle.data()].concat();
             let mut film = Film::new(size.0, size.1, frames_per_s, &samples).map_err(written)?;
@@ -146,7 +146,7 @@ impl Painter {
     }
 }
 
-/// Whether the crate's own font has a character, or it is none to be seen.
+/// Whether a character is in the bundled font or is invisible.
 fn is_ours(c: char) -> bool {
     matches!(c,
         '\u{0}'..='\u{24f}' | '\u{2b0}'..='\u{36f}' | '\u{370}'..='\u{3ff}' | '\u{400}'..='\u{45f}'

@@ -1,9 +1,9 @@
-//! Tests of pictures for programs that read no SVG.
+//! Tests PNG, PDF and GIF output.
 
 use gif::{ColorOutput, DecodeOptions};
 use lightcone_raster::Painter;
 
-/// A square that has come so far, and a word.
+/// An SVG with a square at `x`, and a word.
 fn picture(x: u32) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"120\" height=\"40\"><rect width=\"120\" height=\"40\" fill=\"#fff\"/>\

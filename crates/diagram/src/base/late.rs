@@ -1,9 +1,8 @@
-//! Functions that only scenes need. With the feature `split` nothing refers to them until
-//! [`load_scenes`](crate::load_scenes) does, so that the page can leave them out of its first view: with them, it exceeds its limit.
+//! Lazily linked functions for the focus and the state pictures. With the feature `split`, only `load_scenes` refers to
+//! them, so the web page can leave them out of its first download, which would otherwise exceed its size limit.
 
 use std::sync::OnceLock;
 
-/// A function that may not have been loaded.
 pub(crate) struct LazyFn<F>(OnceLock<F>);
 
 impl<F: Copy> LazyFn<F> {
@@ -15,7 +14,8 @@ impl<F: Copy> LazyFn<F> {
         self.0.get_or_init(|| function);
     }
 
-    /// The function, if it has been loaded. In a program of one piece, it is always there.
+    /// Returns the loaded function, if any. Without the feature `split`, always returns the one that `function`
+    /// supplies.
     pub fn or_linked(&self, function: impl FnOnce() -> F) -> Option<F> {
         if cfg!(feature = "split") { self.0.get().copied() } else { Some(function()) }
     }

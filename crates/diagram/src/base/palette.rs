@@ -1,8 +1,8 @@
-//! Colours: hues for epochs that the colour-blind tell apart, and the stylesheet of a scene.
+//! The colour palette and the stylesheet of a scene.
 //!
-//! The hues are those of Okabe and Ito, in an order in which neighbours differ most, each made darker (or in the dark
-//! theme lighter) as far as its contrast needs, and moved as little as keeps all of them apart for every kind of sight
-//! (which a test simulates). Vermilion is kept for what goes wrong.
+//! Epochs use the colour-blind-safe hues of Okabe and Ito, ordered so that neighbours differ most. Each hue is darkened
+//! (lightened in the dark theme) for contrast, and adjusted just enough to stay distinct under the kinds of colour
+//! blindness that a test simulates. Vermilion is reserved for failures.
 
 use std::fmt::Write;
 
@@ -10,41 +10,37 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 
-/// How many hues epochs have before they repeat.
+/// The number of epoch hues. Later epochs reuse them.
 pub const EPOCHS: u64 = 8;
 
-/// Light or dark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {
-    /// Dark marks on a light ground.
     #[default]
     Light,
-    /// Light marks on a dark ground.
     Dark,
-    /// In a file: as the reader's system has it. Where only one of them can be had, light.
+    /// Follows the reader's system setting in an SVG file. Falls back to light where a fixed theme is needed.
     Auto,
 }
 
-/// The hue of an epoch.
 pub fn hue(epoch: u64) -> u8 {
     (epoch % EPOCHS) as u8
 }
 
-/// The hue of a host of a log. `None` in a simulated run, where colour means the epoch.
+/// The hue of a host in a recorded log. `None` in a simulated run, where colour shows the epoch.
 pub fn host_hue(session: &dyn Session, node: NodeId) -> Option<u8> {
     let lane = session.trace().nodes().index(node).filter(|_| is_recorded(session.scenario()))?;
     Some(lane_hue(lane))
 }
 
-/// The hue of a lane, by its place among all nodes.
+/// The hue for a node index. Never 0, which is grey.
 pub(crate) fn lane_hue(lane: usize) -> u8 {
     (lane as u64 % (EPOCHS - 1)) as u8 + 1
 }
 
-/// A custom property and its values: light, dark.
+/// A CSS custom property: name, light value, dark value.
 type Property = (&'static str, &'static str, &'static str);
 
-/// All custom properties of the diagram. `e…` colour marks, `t…` text of the same hue.
+/// The diagram's CSS custom properties. `lc-eN` is hue N for shapes, and `lc-tN` is the same hue for text.
 const PROPERTIES: &[Property] = &[
     ("lc-ground", "#fbfcfe", "#10161f"),
     ("lc-ink", "#14202e", "#e8eef5"),
@@ -80,7 +76,7 @@ const PROPERTIES: &[Property] = &[
     ("lc-t7", "#6a4526", "#d8b494"),
 ];
 
-/// The look of every class, in terms of the custom properties.
+/// The CSS rules, which take their colours from `PROPERTIES`.
 const RULES: &str = include_str!("../diagram.css");
 
 /// The declarations of the custom properties of a theme, to be put under a selector of the page's choice.
@@ -93,7 +89,7 @@ pub fn variables(theme: Theme) -> String {
     out
 }
 
-/// The rules alone, the same in both themes. They hold inside an element of class `lightcone`.
+/// The CSS rules without the theme's custom properties. The rules apply inside an element of class `lightcone`.
 pub fn rules() -> &'static str {
     RULES
 }
@@ -103,15 +99,17 @@ pub fn css(theme: Theme) -> String {
     format!(".lightcone {{\n{}}}\n{RULES}", variables(theme))
 }
 
-/// The rules of every diagram and then `more`, with a theme's colours written out.
+/// The diagram's CSS rules followed by `more`, with the theme's colours inlined.
 pub(crate) fn plain_css(theme: Theme, more: &str) -> String {
     with_colours(&(RULES.to_owned() + more), theme)
 }
 
-/// Writes a theme's colours into rules. A file needs that: librsvg and resvg know no custom properties, and paint black instead.
+/// Inlines the theme's colours into CSS rules. librsvg and resvg do not support custom properties and would paint
+/// black.
 fn with_colours(rules: &str, theme: Theme) -> String {
     if theme == Theme::Auto {
-        // Those programs skip the media query. It repeats all rules, so that the same ones win in both themes.
+        // librsvg and resvg skip the media query. Repeat all rules in it, so that precedence is the same in both
+        // themes.
         let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| with_colours(rules, theme));
         return format!("{light}@media (prefers-color-scheme: dark) {{\n{dark}}}\n");
     }
@@ -120,9 +118,9 @@ fn with_colours(rules: &str, theme: Theme) -> String {
     })
 }
 
-/// As [`plain_css`] for [`Theme::Auto`], with only the rules whose classes are used.
+/// Like `plain_css` for `Theme::Auto`, but keeps only the rules whose classes are used.
 pub(crate) fn css_of_either(more: &str, is_used: impl Fn(&str) -> bool) -> String {
-    // A rule is a line, and a class of the picture itself is no shape's.
+    // Each rule is one line. Always keep `lightcone` and `ground`, which belong to the document rather than to a shape.
     let applies = |selector: &str| {
         let classes =
             selector.split('.').skip(1).map(|rest| rest.split([' ', ',']).next().unwrap_or_default());
@@ -184,8 +182,8 @@ mod tests {
         matrix.map(|row| row[0] * x + row[1] * y + row[2] * z)
     }
 
-    /// As people without one kind of cone see it: the matrices of full severity for linear RGB of Machado, Oliveira and
-    /// Fernandes, A Physiologically-based Model for Simulation of Color Vision Deficiency (IEEE TVCG 15(6), 2009).
+    /// Linear RGB matrices that simulate colour blindness at full severity. From Machado, Oliveira and Fernandes, A
+    /// Physiologically-based Model for Simulation of Color Vision Deficiency (IEEE TVCG 15(6), 2009).
     const SEEN: [(&str, [[f64; 3]; 3]); 4] = [
         ("all cones", [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]]),
         (
@@ -214,7 +212,7 @@ mod tests {
         ),
     ];
 
-    /// OKLab of linear RGB: Ottosson, A perceptual color space for image processing (2020).
+    /// Converts linear RGB to OKLab: Ottosson, A perceptual color space for image processing (2020).
     fn oklab(rgb: [f64; 3]) -> [f64; 3] {
         let lms = times(
             [
@@ -234,7 +232,6 @@ mod tests {
         )
     }
 
-    /// The hues of epochs in a theme, in order.
     fn hues(theme: Theme) -> Vec<&'static str> {
         let epochs = PROPERTIES.iter().filter(|(name, ..)| name.starts_with("lc-e"));
         epochs.map(|&(_, light, dark)| if theme == Theme::Dark { dark } else { light }).collect()
@@ -242,9 +239,9 @@ mod tests {
 
     #[test]
     fn epochs_are_told_apart_by_all_who_see_colours_otherwise() {
-        // Twice what is just noticed between fields side by side, about 0.02.
+        // Twice the just-noticeable difference between adjacent colours, which is about 0.02.
         const ANY: f64 = 0.04;
-        // Of two epochs that follow each other more is asked: they meet on lanes.
+        // Consecutive epochs must differ more, because they touch on a lane.
         const NEXT: f64 = 0.06;
         for theme in [Theme::Light, Theme::Dark] {
             let hues = hues(theme);

@@ -10,11 +10,11 @@ use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, TimerId};
 
 use crate::base::view::Flow;
 
-/// A picture of a run around one moment.
+/// A picture of a run at one moment.
 ///
-/// It has two parts with an origin each: the **body**, which scrolls along the time axis, and the **heads** (the
-/// lanes' names, roles and clocks), which stay in sight. Left to right, the heads stand in a gutter `gutter` px wide
-/// to the left of the body and share its y; top to bottom, in a strip `gutter` px high above it and share its x.
+/// A scene has two parts, each with its own origin. The **body** scrolls along the time axis. The **heads** (the lanes'
+/// names, roles and clocks) stay fixed. When time runs left to right, the heads fill a gutter left of the body and
+/// share its y. When time runs top to bottom, they fill a strip above the body and share its x.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
     /// Width of the body in px.
@@ -23,11 +23,9 @@ pub struct Scene {
     pub height: f64,
     /// Width (left to right) or height (top to bottom) of the heads.
     pub gutter: f64,
-    /// Which way time runs.
     pub flow: Flow,
-    /// What the picture shows, in a few words.
     pub title: String,
-    /// What the picture shows, in a few sentences, for those who cannot see it.
+    /// A description in a few sentences, for screen readers.
     pub desc: String,
     /// The lanes' heads, in coordinates of their own. The last layer may be the [tail](Scene::tail).
     pub heads: Vec<Layer>,
@@ -44,8 +42,9 @@ impl Scene {
         &self.heads[..self.heads.len() - usize::from(self.tail().is_some())]
     }
 
-    /// The pictures of state at the lanes' ends, and their length along the time axis in px. They stay in sight as the heads
-    /// do, and share their coordinates: they begin where the gutter ends. Move them on by the length of the body in sight.
+    /// Returns the layer of state pictures at the lanes' ends, and its length along the time axis in px. The layer
+    /// stays fixed like the heads and uses their coordinates, starting at the end of the gutter. The renderer must
+    /// shift it by the visible length of the body.
     pub fn tail(&self) -> Option<(&Layer, f64)> {
         let layer = self.heads.last().filter(|layer| layer.name == TAIL)?;
         let Geometry::Rect { width, height, .. } = layer.shapes.first()?.geometry else { return None };
@@ -53,15 +52,14 @@ impl Scene {
     }
 }
 
-/// Shapes that belong together. Layers that did not change since the last scene of the same layout hold the same
-/// `Rc`, so a renderer compares them in no time and leaves their elements alone.
+/// A group of shapes. A layer that is unchanged since the layout's previous scene shares its `Rc`, so a renderer can
+/// compare pointers and skip it.
 #[derive(Clone, Debug)]
 pub struct Layer {
-    /// What it holds: `lanes`, `arrows`, …. Also a class for its group: `layer-lanes`.
+    /// The name, such as `lanes` or `arrows`. Also gives the group's CSS class: `layer-lanes`.
     pub name: &'static str,
-    /// Which stretch of the time axis, for layers that come in several; (name, chunk) is unique in a scene.
+    /// The chunk of the time axis, for layers that are split into chunks. (name, chunk) is unique in a scene.
     pub chunk: u32,
-    /// What to draw, in order.
     pub shapes: Rc<Vec<Shape>>,
 }
 
@@ -73,18 +71,16 @@ impl PartialEq for Layer {
     }
 }
 
-/// One mark.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shape {
     /// Unique and stable within its layer: for keyed lists.
     pub key: String,
-    /// Where and what.
     pub geometry: Geometry,
-    /// What it means, as CSS classes: `lane thick`, `arrow cut`, `head open`, `cross`, ….
+    /// Semantic CSS classes, such as `lane thick` or `arrow cut`.
     pub class: String,
-    /// Its hue: an index into the palette of epochs, below [`EPOCHS`](crate::palette::EPOCHS). As a class: `e3`.
+    /// An index into the palette of epochs, below `palette::EPOCHS`. Rendered as a class such as `e3`.
     pub epoch: Option<u8>,
-    /// What it stands for, if it can be pointed at.
+    /// The object that the shape represents, if the user can point at it.
     pub target: Option<Target>,
     /// Tooltip and accessible name.
     pub title: Option<String>,
@@ -100,78 +96,56 @@ impl Shape {
     }
 }
 
-/// Forms that SVG and a canvas both know. All numbers are px.
+/// Primitives that both SVG and canvas support. Coordinates and lengths are in px.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Geometry {
-    /// A straight line.
     Line {
-        /// Its start.
         x1: f64,
-        /// Its start.
         y1: f64,
-        /// Its end.
         x2: f64,
-        /// Its end.
         y2: f64,
     },
-    /// A path in SVG's notation (absolute and relative M, L, H, V, C, Q, A, Z).
+    /// SVG path data (absolute and relative M, L, H, V, C, Q, A, Z).
     Path(String),
-    /// A circle.
     Circle {
-        /// Its centre.
         cx: f64,
-        /// Its centre.
         cy: f64,
-        /// Its radius.
         r: f64,
     },
-    /// A rectangle.
     Rect {
-        /// Its left edge.
         x: f64,
-        /// Its top edge.
         y: f64,
-        /// Its width.
         width: f64,
-        /// Its height.
         height: f64,
-        /// The radius of its corners.
+        /// The corner radius.
         rx: f64,
     },
-    /// Many rectangles of one look, each as its left and top edge, width and height.
+    /// A batch of rectangles in one style, each as `[x, y, width, height]`.
     Rects(Vec<[f64; 4]>),
-    /// Many straight lines of one look, each from (x1, y1) to (x2, y2).
+    /// A batch of lines in one style, each as `[x1, y1, x2, y2]`.
     Lines(Vec<[f64; 4]>),
-    /// A line of text.
     Text {
-        /// Where its anchor is.
         x: f64,
-        /// Its baseline at the anchor.
+        /// The baseline at the anchor.
         y: f64,
-        /// Which point of the text stands at x.
         anchor: Anchor,
         /// Degrees clockwise about (x, y).
         rotate: f64,
-        /// Font size.
         size: f64,
-        /// What it says.
         content: String,
     },
 }
 
-/// Which point of a text stands at its x.
+/// The horizontal alignment of a text relative to its x.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
-    /// Its beginning.
     Start,
-    /// Its middle.
     Middle,
-    /// Its end.
     End,
 }
 
 impl Geometry {
-    /// Many rectangles or lines as one path in SVG's notation, for what knows no better; `None` for all else.
+    /// Converts `Rects` or `Lines` to a single SVG path. Returns `None` for other variants.
     pub fn as_path(&self) -> Option<String> {
         let mut path = String::new();
         // Writing to a string cannot fail.
@@ -203,18 +177,18 @@ impl Anchor {
     }
 }
 
-/// What a mark stands for.
+/// The object that a shape represents, for clicks and drags.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {
     /// An event; also a violation's ring at its event.
     Event(EventId),
-    /// A message: its arrow, or (the first of them) a fold of routine messages.
+    /// A message's arrow, or a fold of routine messages that begins with this message.
     Message(MsgId),
     /// The end of a message's arrow: dragging it along the time axis moves the arrival.
     Head(MsgId),
     /// A node: its lane and its lane's head.
     Lane(NodeId),
-    /// A timer that is set: the ghost where it is due.
+    /// A pending timer, drawn at its due time.
     Timer(TimerId),
     /// A client's operation.
     Op(OpId),
@@ -222,9 +196,9 @@ pub enum Target {
     Entry(EntryId),
     /// The edge at which a band begins: dragging it moves the entry.
     Begin(EntryId),
-    /// The edge at which a band ends: dragging it moves what ends it.
+    /// The edge at which a band ends: dragging it changes the end time.
     End(EntryId),
-    /// The line of the present and its pill: dragging it moves the playhead.
+    /// The playhead's line and time label, which can be dragged.
     Now,
 }
 

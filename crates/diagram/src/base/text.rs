@@ -2,8 +2,8 @@
 
 use lightcone_sim::time::Ns;
 
-/// Tenths of a percent of an em for the printable characters of ASCII, from a wide face, so that what is measured
-/// here fits with the faces that machines really have.
+/// The widths of the printable ASCII characters, in thousandths of an em. Taken from a wide typeface, so that text
+/// measured here also fits in the user's font.
 const ASCII: [u16; 95] = [
     318, 401, 460, 838, 636, 950, 780, 275, 390, 390, 500, 838, 318, 361, 318, 337, // space to /
     636, 636, 636, 636, 636, 636, 636, 636, 636, 636, 337, 337, 838, 838, 838, 531, // 0 to ?
@@ -19,7 +19,7 @@ pub fn width(text: &str, size: f64) -> f64 {
     f64::from(em) * size / 1000.0
 }
 
-/// How much wider bold text is.
+/// The width of bold text relative to regular text.
 pub(crate) const BOLD: f64 = 1.14;
 
 /// The width of a line of bold text at a font size, in px.
@@ -37,7 +37,7 @@ fn char_width(c: char) -> u16 {
     }
 }
 
-/// The text itself if it fits, or as much of it as fits with an ellipsis; `None` if that would be less than three
+/// Truncates `text` with an ellipsis if it is wider than `room` px. Returns `None` if that leaves fewer than three
 /// characters.
 pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
     if width(text, size) <= room {
@@ -54,8 +54,8 @@ pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
     (short.chars().count() >= 3).then(|| format!("{short}…"))
 }
 
-/// What stands for a message's label where room is short: its first word, such as `vote?` for `vote? 2`. A label that is a
-/// phrase, such as `not yet` or `B is up`, stays whole.
+/// Shortens a message label to its first word, such as `vote?` for `vote? 2`. A phrase such as `not yet` or `B is up`
+/// stays whole.
 pub(crate) fn short_label(label: &str) -> &str {
     const OPENINGS: [&str; 10] = ["a", "are", "has", "have", "is", "it", "no", "not", "the", "who"];
     let first = label.split_whitespace().next().unwrap_or(label).trim_end_matches([':', ',']);
@@ -63,7 +63,7 @@ pub(crate) fn short_label(label: &str) -> &str {
     if is_letter || OPENINGS.contains(&first) { label } else { first }
 }
 
-/// A name with an ellipsis in the middle. The end gets room first, since numbered hosts differ there.
+/// Shortens a name with an ellipsis in the middle. Favours the end, where numbered hosts differ.
 pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
     let letters: Vec<char> = name.chars().collect();
     let cut = |kept: usize| -> String {
@@ -74,8 +74,8 @@ pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
     fitting.last().unwrap_or_else(|| name.to_owned())
 }
 
-/// A word cut off with a full stop, which takes less room than an ellipsis; `None` if it fits, or less than three
-/// letters of it do.
+/// Abbreviates a word with a full stop, which is narrower than an ellipsis. Returns `None` if the whole word fits, or
+/// if fewer than three letters do.
 pub(crate) fn abbreviate(word: &str, size: f64, room: f64) -> Option<String> {
     let count = word.chars().count();
     let cut =
@@ -86,12 +86,12 @@ pub(crate) fn abbreviate(word: &str, size: f64, room: f64) -> Option<String> {
     (3..count).rev().map(cut).find(|short| width(short, size) <= room)
 }
 
-/// What follows the first letters of a word that is cut off. Without its ending, `committable` would read as `committed`.
+/// The suffix of an abbreviated word. Words in `-able` keep their ending, or `committable` would read as `committed`.
 pub(crate) fn mark_of_cut(word: &str) -> &'static str {
     if word.ends_with("able") { "’ble" } else { "." }
 }
 
-/// Breaks a sentence into lines of at most so many px, between words.
+/// Wraps text at word boundaries into lines of at most `room` px.
 pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
@@ -106,7 +106,7 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
     lines
 }
 
-/// The same with lines of about one length, so that no word stands alone at the end.
+/// Like `wrap`, but balances the line lengths to avoid a lone word on the last line.
 pub(crate) fn wrap_evenly(text: &str, size: f64, room: f64) -> Vec<String> {
     let widest = wrap(text, size, room);
     let narrower = (6..10).map(|tenths| wrap(text, size, room * f64::from(tenths) / 10.0));
@@ -116,7 +116,7 @@ pub(crate) fn wrap_evenly(text: &str, size: f64, room: f64) -> Vec<String> {
         .unwrap_or(widest)
 }
 
-/// A length of time with at most three digits that count: `412 ms`, `3.05 ms`.
+/// Formats a duration with about three significant digits: `412 ms`, `3.05 ms`.
 pub fn brief(time: Ns) -> String {
     let (unit, scale) = match time.0 {
         1_000_000_000.. => ("s", 1e9),
@@ -131,7 +131,7 @@ pub fn brief(time: Ns) -> String {
     format!("{number} {unit}")
 }
 
-/// A number with thin groups of three: `12 345`.
+/// Formats a number with thin spaces between thousands: `12 345`.
 pub(crate) fn grouped(number: usize) -> String {
     let digits = number.to_string();
     let mut out = String::with_capacity(digits.len() + digits.len() / 3);

@@ -7,15 +7,13 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// How to look at a run. It travels in links, so every part has a default.
+/// The display settings of a diagram. Serialized into shared links, so every field has a default.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct View {
-    /// What distance along the time axis means.
     pub scale: TimeScale,
-    /// Which way time runs.
     pub flow: Flow,
-    /// Lanes from first to last; those that are missing follow in their own order.
+    /// The order of the lanes. Unlisted nodes follow in their default order.
     pub order: Vec<NodeId>,
     /// Lanes that are left out, with their arrows.
     pub hidden_nodes: Set<NodeId>,
@@ -23,63 +21,61 @@ pub struct View {
     pub groups: Vec<Vec<NodeId>>,
     /// Kinds of messages that are left out: `AppendEntries`.
     pub hidden_kinds: Set<String>,
-    /// Whether routine messages (heartbeats and their answers) that bring no news fold into one mark with a count.
+    /// Whether repeated routine messages (heartbeats and their replies) fold into one mark with a count.
     pub fold_routine: bool,
-    /// Whether events of a log that lie between two messages of their host fold into one mark with a count.
+    /// Whether consecutive local events of a host in a log fold into one mark with a count.
     pub fold_local: bool,
-    /// Such marks that are opened all the same, by their first events.
+    /// The folds of local events that the user has expanded, each identified by its first event.
     pub unfolded: Set<EventId>,
-    /// What stands on arrows.
     pub labels: Labels,
-    /// What stands at events.
     pub stamps: Stamps,
-    /// The request whose critical path is lit, by the event at which it begins.
+    /// The first event of the request whose critical path is highlighted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<EventId>,
-    /// What the picture is about; `None`: all of the run alike.
+    /// The part of the run to emphasize, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub focus: Option<Focus>,
-    /// An event whose selection draws no light cones: the one that decides a lab's question.
+    /// The event that decides a lab's question. Selecting it draws no light cones.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marked: Option<EventId>,
-    /// The pictures of state that stand at the lanes' ends, by name. A field of a node's view can be named, too. `None`: the
-    /// usual ones in a picture with a focus, and otherwise none.
+    /// The names of the state pictures, or of fields of a node's view, to show at the lanes' ends. `None` shows the
+    /// default pictures if there is a focus, and nothing otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<Vec<String>>,
-    /// Whether what happens after now is left out instead of being faint.
+    /// Whether everything after the playhead is hidden rather than faded.
     pub hide_future: bool,
-    /// Size of the smallest text in px: 12, or 18 before an audience. Never less than 12.
+    /// The smallest font size in px: 12, or 18 in presenter mode. Never less than 12.
     pub text_px: f64,
-    /// The least distance between lanes in px; they stand farther apart where there is room.
+    /// The minimum distance between lanes in px.
     pub lane_gap_px: f64,
-    /// How much farther apart everything stands along the axis than it must, so that a short run uses the room that there
-    /// is: 1, or what [`crate::Layout::stretch`] proposes. It is the window's and travels in no link.
+    /// A factor that spreads a short run along the time axis to fill the viewport: 1, or the result of
+    /// `Layout::stretch`. Not serialized, since it depends on the window size.
     #[serde(skip)]
     pub stretch: f64,
-    /// Whether the run is seen from afar: time is true, and bars count the events that are too close for a mark each. A
-    /// layout of it takes no longer for a long run, and [`crate::overview`] draws it. It follows from zoom and run, and
-    /// travels in no link.
+    /// Whether to show the zoomed-out overview, which uses true time and aggregates dense events into bars. The cost of
+    /// its layout does not grow with the run. Draw it with `overview`. Not serialized, since it follows from the zoom
+    /// and the run.
     #[serde(skip)]
     pub overview: bool,
 }
 
-/// What a picture is about. That fills the room and has labels; the rest is dim.
+/// The part of a run to emphasize. That part fills the viewport and gets labels, and the rest is dimmed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Focus {
-    /// Its subjects, such as `B:12`, `B#7` or `RequestVote from B`. Without any, it is about what happened last in the span,
-    /// and the messages that caused it.
+    /// The subjects, such as `B:12`, `B#7` or `RequestVote from B`. If empty, the focus is on the last notable events
+    /// of the time span and the messages that caused them.
     pub on: Vec<String>,
-    /// Where the search for the subjects begins; `None`: at the beginning of the run.
+    /// The start of the time span to search for subjects. `None`: the start of the run.
     pub from: Option<Ns>,
-    /// Where it ends; `None`: at the end of the run.
+    /// The end of the time span to search for subjects. `None`: the end of the run.
     pub to: Option<Ns>,
 }
 
-/// Text is never smaller than this.
+/// The minimum font size.
 pub const MIN_TEXT_PX: f64 = 12.0;
 
-/// Text before an audience.
+/// The font size in presenter mode.
 pub const PRESENTER_TEXT_PX: f64 = 18.0;
 
 impl Default for View {
@@ -109,51 +105,47 @@ impl Default for View {
     }
 }
 
-/// What distance along the time axis means.
+/// The mapping from time to distance along the axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TimeScale {
-    /// True time: a second is as long everywhere.
+    /// Linear: every second has the same length.
     True,
-    /// In order and to scale where it can be: neighbouring marks keep apart, and idle spans break the axis.
+    /// Linear where possible, but stretched to keep marks apart, and with axis breaks for idle spans.
     #[default]
     Warped,
-    /// Cause before effect, and nothing else: an event's column is the length of the longest chain of causes to it.
+    /// Causal order only: an event's column is the length of the longest causal chain that leads to it.
     Logical,
 }
 
-/// Which way time runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Flow {
-    /// As on a wide screen.
+    /// For wide screens.
     #[default]
     LeftToRight,
-    /// As on a phone.
+    /// For phones.
     TopToBottom,
 }
 
-/// What stands on arrows.
+/// The text shown on message arrows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Labels {
-    /// Nothing.
     None,
-    /// The type in the paper's word: `AppendEntries`.
+    /// The message type as the paper names it: `AppendEntries`.
     Kinds,
     /// A short label: `vote? 2`.
     #[default]
     Full,
 }
 
-/// What stands at events: nothing, or what a logical clock shows there.
+/// The logical clock whose timestamps are shown at events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stamps {
-    /// Nothing.
     #[default]
     None,
-    /// The Lamport clock.
     Lamport,
     /// The vector clock, an entry for each node in order.
     Vector,
@@ -163,27 +155,26 @@ pub enum Stamps {
     Tree,
 }
 
-/// The room for a diagram.
+/// The viewport's size and zoom.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Space {
     /// Room across the lanes: the viewport's height (left to right) or width (top to bottom).
     pub across_px: f64,
     /// Length of the viewport along the time axis, heads included.
     pub along_px: f64,
-    /// The zoom: what a second gets where time is true. [`crate::Layout::natural_zoom`] proposes one.
+    /// The zoom, where the axis is linear. `Layout::natural_zoom` suggests a value.
     pub px_per_s: f64,
 }
 
-/// Where in a run we are, and what is pointed at. Nothing here moves a mark.
+/// The playhead, selection and scroll position. Changing them does not change the layout.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Frame {
-    /// The playhead: all at or before it has happened.
+    /// The playhead. Events at or before this key have happened.
     pub now: Key,
-    /// What is selected.
     pub selected: Option<Selected>,
     /// The visible span along the time axis, in px of the body; `None`: all of it.
     pub window: Option<(f64, f64)>,
-    /// The light cone of an edit, to glow.
+    /// The light cone of an edit, to be highlighted.
     pub glow: Option<Cone>,
 }
 
@@ -194,11 +185,8 @@ impl Frame {
     }
 }
 
-/// What is selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Selected {
-    /// An event.
     Event(EventId),
-    /// A message or a copy.
     Message(MsgId),
 }

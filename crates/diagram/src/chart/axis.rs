@@ -2,13 +2,12 @@
 
 use super::Axis;
 
-/// An axis with its range.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct FittedAxis {
     is_logarithmic: bool,
     /// The ends, as logarithms if the axis is logarithmic.
     ends: (f64, f64),
-    /// The distance between ticks, in the same terms.
+    /// The distance between ticks, in powers of ten if the axis is logarithmic.
     step: f64,
 }
 
@@ -40,19 +39,20 @@ impl FittedAxis {
         FittedAxis { is_logarithmic, ends: (from, ((most / step).ceil() * step).max(from + step)), step }
     }
 
-    /// How far along the axis a value is, from 0 to 1; `None` if it has no place.
+    /// The position of a value as a fraction of the axis. `None` if the axis cannot represent the value.
     pub fn share(&self, value: f64) -> Option<f64> {
         let share = (scaled(value, self.is_logarithmic)? - self.ends.0) / (self.ends.1 - self.ends.0);
         share.is_finite().then_some(share)
     }
 
-    /// The value at a share of the axis.
+    /// The inverse of `share`.
     pub fn value(&self, share: f64) -> f64 {
         let at = self.ends.0 + share * (self.ends.1 - self.ends.0);
         if self.is_logarithmic { 10f64.powf(at) } else { at }
     }
 
-    /// The round values within the range, each after its share. A short logarithmic axis also has 2 and 5 between its powers.
+    /// The round values in range, as (fraction of the axis, value). A short logarithmic axis also gets 2 and 5 times
+    /// each power of ten.
     pub fn round_values(&self) -> Vec<(f64, f64)> {
         let is_short = self.is_logarithmic && self.ends.1 - self.ends.0 <= 2.0;
         let factors: &[f64] = if is_short { &[1.0, 2.0, 5.0] } else { &[1.0] };
@@ -64,7 +64,7 @@ impl FittedAxis {
         placed.filter(|(share, _)| (-1e-6..=1.0 + 1e-6).contains(share)).collect()
     }
 
-    /// The share and the number of each tick.
+    /// The ticks, as (fraction of the axis, label).
     pub fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
         let count = ((self.ends.1 - self.ends.0) / self.step).round().clamp(1.0, 100.0);
         (0..=count as u32).map(move |tick| {

@@ -55,7 +55,6 @@ pub(super) fn svg(chart: &Chart, (wide, high): (f64, f64), theme: Theme) -> Stri
     )
 }
 
-/// The area between the axes.
 struct Plot<'a> {
     chart: &'a Chart,
     x: FittedAxis,
@@ -122,7 +121,7 @@ impl Plot<'_> {
                 |&(x, y): &(f64, f64)| Some((self.across(self.x.share(x)?), self.up(self.y.share(y)?)));
             let places: Vec<(f64, f64)> = series.points.iter().filter_map(place).collect();
             out += &marks(series, &places);
-            // A single point may be an outlier, so the label stands at the median of the last few.
+            // A single point may be an outlier, so place the label at the median of the last few.
             let mut last: Vec<f64> = places.iter().rev().take(9).map(|place| place.1).collect();
             last.sort_by(f64::total_cmp);
             labels.extend(last.get(last.len() / 2).map(|&y| (y, series)));
@@ -171,7 +170,7 @@ fn marks(series: &Series, places: &[(f64, f64)]) -> String {
     path(&format!("series {class} e{}", hue(series)), &way)
 }
 
-/// `latency (ms, log scale)`
+/// Formats an axis title, such as `latency (ms, log scale)`.
 pub(super) fn caption(axis: &Axis) -> String {
     let parts = [&*axis.unit, if axis.is_logarithmic { "log scale" } else { "" }];
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
@@ -187,7 +186,7 @@ fn text(class: &str, (x, y): (f64, f64), anchor: &str, content: &str) -> String 
     format!("<text class=\"{class}\" x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\">{content}</text>\n")
 }
 
-/// The rules with a theme's colours written out: librsvg and resvg know no custom properties.
+/// The CSS rules with the theme's colours inlined, since librsvg and resvg do not support custom properties.
 fn css(theme: Theme) -> String {
     if theme == Theme::Auto {
         return format!(

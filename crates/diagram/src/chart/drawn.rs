@@ -9,43 +9,41 @@ use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
 use crate::base::view::MIN_TEXT_PX;
 
-/// A pointer hits a point within so many px.
+/// The hit radius around a point, in px.
 const REACH: f64 = 32.0;
 
-/// The room of a plot.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Size {
     /// In px.
     pub width: f64,
     /// In px.
     pub height: f64,
-    /// The size of its text in px.
     pub text_px: f64,
 }
 
 impl Size {
-    /// This width, with the usual height and text.
+    /// A size with this width and the default height and font size.
     pub fn wide(width: f64) -> Size {
         Size { width, height: (width * 0.56).clamp(240.0, 420.0), text_px: MIN_TEXT_PX.max(13.0) }
     }
 }
 
-/// Where a point is drawn, and which it is.
+/// The screen position of a data point, with its indices in the plot.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PlacedPoint {
     /// In px from the left.
     pub x: f64,
     /// In px from the top.
     pub y: f64,
-    /// Its panel's place in the plot.
+    /// An index into `Plot::panels`.
     pub panel: usize,
-    /// Its line's place in the panel.
+    /// An index into `Panel::lines`.
     pub line: usize,
-    /// Its place in the line.
+    /// An index into `Line::points`.
     pub point: usize,
 }
 
-/// A [`Plot`](super::Plot) in a room.
+/// A `Plot` rendered at a given size.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlotLayout {
     /// In px.
@@ -63,12 +61,12 @@ pub struct PlotLayout {
 }
 
 impl PlotLayout {
-    /// Where a value of the horizontal axis lies, in px; `None` if it lies outside.
+    /// Converts a value of the horizontal axis to px. `None` if it is out of range.
     pub fn x_px(&self, x: f64) -> Option<f64> {
         Some(self.across(self.x.share(x).filter(|share| (-1e-9..=1.0 + 1e-9).contains(share))?))
     }
 
-    /// The value of the horizontal axis that is nearest to a px.
+    /// Converts px to a value of the horizontal axis, clamped to its range.
     pub fn x_at(&self, px: f64) -> f64 {
         self.x.value(((px - self.area.0) / (self.area.2 - self.area.0)).clamp(0.0, 1.0))
     }
@@ -85,7 +83,7 @@ impl PlotLayout {
         self.document(&self.body)
     }
 
-    /// A file that stands alone, with a playhead at this value of the horizontal axis.
+    /// Returns a standalone SVG file, optionally with a playhead at a value of the horizontal axis.
     pub fn file(&self, theme: Theme, playhead: Option<f64>) -> String {
         let mut whole = PlotLayout { body: String::new(), ..self.clone() };
         whole.fill(&format!("M0 0H{}V{}H0z", self.width, self.height), "ground", 1.0);
@@ -93,7 +91,7 @@ impl PlotLayout {
         if let Some(x) = playhead.and_then(|x| self.x_px(x)) {
             whole.stroke(&format!("M{x:.1} {:.1}V{:.1}", self.area.1, self.area.3), "gold", 2.0, "");
         }
-        // librsvg and resvg know no custom properties, and skip the media query.
+        // Inline the colours: librsvg and resvg do not support custom properties, and skip the media query.
         let (mut body, mut rules) = (whole.body, String::new());
         let (own, dark) = (variables(theme), variables(Theme::Dark));
         for ((name, colour), (_, dark)) in colours(&own).zip(colours(&dark)) {
@@ -121,12 +119,11 @@ impl PlotLayout {
         )
     }
 
-    /// The px at a share of the horizontal axis.
+    /// Converts a fraction of the horizontal axis to px.
     pub(super) fn across(&self, share: f64) -> f64 {
         self.area.0 + share.clamp(0.0, 1.0) * (self.area.2 - self.area.0)
     }
 
-    /// The distance between lines of text.
     pub(super) fn leading(&self) -> f64 {
         (self.text_px * 1.25).round()
     }
@@ -147,7 +144,7 @@ impl PlotLayout {
         }
     }
 
-    /// Text that begins at `x` and whose middle is at `y`. `more` are further attributes.
+    /// Draws text anchored at `x` and vertically centred on `y`. `more` holds extra SVG attributes.
     pub(super) fn text(&mut self, (x, y): (f64, f64), colour: &str, more: &str, text: &str) {
         let (y, text) = (y + self.text_px * 0.35, escape_markup(text));
         let _ = writeln!(

@@ -2,8 +2,8 @@
 //!
 //! Each series has its name beside its end, so there is no legend. The colours are the diagram's.
 //!
-//! A [`Chart`] is a file of plain points. A [`Plot`] is for measured runs: it has panels, fits narrow screens, and its points lead
-//! to their causes.
+//! A [`Chart`] draws plain points into a file. A [`Plot`] is for measured runs: it has panels, fits narrow screens, and
+//! its points link to the parts of the runs that caused them.
 
 mod axis;
 mod draw;
@@ -19,14 +19,10 @@ use crate::base::palette::Theme;
 #[doc(hidden)]
 pub use self::{PlacedPoint as Spot, PlotLayout as Drawn};
 
-/// A chart. Its axes fit the data.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chart {
-    /// The heading.
     pub title: String,
-    /// The horizontal axis.
     pub x: Axis,
-    /// The vertical axis.
     pub y: Axis,
     /// The measurements. Later series are drawn over earlier ones.
     pub series: Vec<Series>,
@@ -34,64 +30,51 @@ pub struct Chart {
     pub spans: Vec<Span>,
 }
 
-/// What an axis measures.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Axis {
     /// The quantity: `latency`.
     pub name: String,
-    /// Its unit: `ms`.
+    /// The unit, such as `ms`.
     pub unit: String,
-    /// Whether each power of ten gets the same room. Such an axis omits values that are not positive; a linear one includes 0.
+    /// A logarithmic axis omits values that are not positive. A linear axis always includes 0.
     pub is_logarithmic: bool,
 }
 
 impl Axis {
-    /// A linear axis.
     pub fn linear(name: &str, unit: &str) -> Axis {
         Axis { name: name.to_owned(), unit: unit.to_owned(), is_logarithmic: false }
     }
 
-    /// A logarithmic axis.
     pub fn logarithmic(name: &str, unit: &str) -> Axis {
         Axis { is_logarithmic: true, ..Axis::linear(name, unit) }
     }
 }
 
-/// Measurements of one kind.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Series {
-    /// Its label.
     pub name: String,
-    /// How its points are drawn.
     pub mark: Mark,
-    /// Its colour, by number. Colours repeat after seven.
+    /// The colour index. Colours repeat after seven.
     pub hue: usize,
     /// The points, as (x, y). Those that are not finite are omitted.
     pub points: Vec<(f64, f64)>,
 }
 
-/// How points are drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mark {
-    /// A line through them, in their order.
+    /// A line through the points, in order.
     #[default]
     Line,
-    /// The same, dashed.
     DashedLine,
-    /// A dot each.
     Dots,
-    /// A cross each.
     Crosses,
 }
 
-/// A span of the horizontal axis.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Span {
-    /// Its label. Spans of one name share a row above the plot.
+    /// The label. Spans with the same name share a row above the plot.
     pub name: String,
-    /// Where it begins.
     pub from: f64,
-    /// Where it ends.
     pub to: f64,
 }
 

@@ -8,18 +8,18 @@ use super::{Line, Panel, PlacedPoint, PlotLayout, Point, Style};
 use crate::base::text::width;
 
 const DASHES: [&str; 4] = ["", "6 5", "1 4", "8 4 1 4"];
-/// The width of the piece of line before a label, with its gaps.
+/// The width in px of the line sample before a label, including padding.
 const SAMPLE: f64 = 24.0;
 /// Labels beside the lines take at most this share of the width.
 const GUTTER: f64 = 0.3;
 
-/// Where the lines of a panel are named.
+/// The placement of a panel's line labels.
 pub(super) enum Labels {
     /// The axis names the only line.
     Axis,
-    /// At their ends: the rows of each name, and the width that they take.
+    /// At the lines' ends. Holds each name wrapped into rows, and the total width.
     Beside(Vec<Vec<String>>, f64),
-    /// In a key above the panel, since they have no room beside it.
+    /// In a legend above the panel, when the names do not fit beside it.
     Above,
 }
 
@@ -38,13 +38,13 @@ impl Labels {
         if fits { Labels::Beside(names, widest + SAMPLE) } else { Labels::Above }
     }
 
-    /// What they take at the right.
+    /// The width that the labels need right of the panel.
     pub fn width(&self) -> f64 {
         if let Labels::Beside(_, width) = self { *width } else { 0.0 }
     }
 }
 
-/// The vertical axis that holds a panel's numbers.
+/// Fits the vertical axis to a panel's values.
 pub(super) fn axis(panel: &Panel, ticks: f64) -> FittedAxis {
     let points = panel.lines.iter().flat_map(|line| &line.points);
     let spread = |point: &Point| point.spread.into_iter().flat_map(<[f64; 2]>::from);
@@ -55,7 +55,7 @@ pub(super) fn axis(panel: &Panel, ticks: f64) -> FittedAxis {
     )
 }
 
-/// Writes what stands above a panel from `top` on, and returns where that ends.
+/// Draws the axis title and any legend above a panel, starting at `top`. Returns the y of their bottom edge.
 pub(super) fn head(drawn: &mut PlotLayout, panel: &Panel, labels: &Labels, top: f64) -> f64 {
     let (leading, room) = (drawn.leading(), drawn.width - 2.0 * EDGE);
     let name = shortened(&caption(&panel.y), room, drawn.text_px);
@@ -73,7 +73,7 @@ pub(super) fn head(drawn: &mut PlotLayout, panel: &Panel, labels: &Labels, top: 
     y + leading / 2.0
 }
 
-/// A piece of the line, and its name. `y` is the middle of the first row.
+/// Draws a line sample and the line's name. `y` is the middle of the first row.
 fn label(drawn: &mut PlotLayout, line: &Line, (x, y): (f64, f64), rows: &[String]) {
     stroke(drawn, line, &format!("M{:.1} {y:.1}h{}", x + 6.0, SAMPLE - 10.0));
     for (row, text) in rows.iter().enumerate() {
@@ -90,7 +90,6 @@ fn stroke(drawn: &mut PlotLayout, line: &Line, way: &str) {
     drawn.stroke(way, &colour("e", line), width, DASHES[(line.dash + line.hue / HUES) % DASHES.len()]);
 }
 
-/// A panel in its place.
 pub(super) struct Frame<'a> {
     pub panel: &'a Panel,
     pub place: usize,
@@ -118,13 +117,13 @@ impl Frame<'_> {
         }
     }
 
-    /// The px of a value. One that the axis cannot hold lies at its edge.
+    /// Converts a value to y in px, clamped to the panel.
     fn up(&self, value: f64) -> f64 {
         let share = self.axis.share(value).unwrap_or(if value > 0.0 { 1.0 } else { 0.0 });
         self.bottom - share.clamp(0.0, 1.0) * (self.bottom - self.top)
     }
 
-    /// Draws a line, and returns the height at which it ends.
+    /// Draws the line at index `place`, and returns the y for its label.
     fn line(&self, drawn: &mut PlotLayout, place: usize) -> f64 {
         let line = &self.panel.lines[place];
         let (mut way, mut band, mut dots, mut nevers) = <(String, String, String, String)>::default();
@@ -164,14 +163,14 @@ impl Frame<'_> {
             "",
         );
         drawn.fill(&nevers, &colour("e", line), 1.0);
-        // The last point of a noisy line may be an outlier, so its label stands at the median of the last few.
+        // The last point of a noisy line may be an outlier, so place the label at the median of the last few.
         let mut last: Vec<f64> = spots.iter().rev().take(1 + spots.len() / 15).map(|spot| spot.y).collect();
         last.sort_by(f64::total_cmp);
         drawn.spots.extend(spots);
         last.get(last.len() / 2).copied().unwrap_or(self.bottom)
     }
 
-    /// The corners of a piece of a line, with each point at some height.
+    /// The vertices of an unbroken piece of a line. `height` selects the value to plot for each point.
     fn corners(
         &self,
         drawn: &PlotLayout,
@@ -192,7 +191,7 @@ impl Frame<'_> {
         corners
     }
 
-    /// Moves labels down until they are apart, then up until they are inside.
+    /// Draws the names at the lines' ends. Moves them down until they do not overlap, then up until they fit the panel.
     fn name_ends(&self, drawn: &mut PlotLayout, names: &[Vec<String>], ends: &[f64]) {
         let leading = drawn.leading();
         let high = |line: usize| (names[line].len() as f64 + 0.15) * leading;

@@ -1,4 +1,4 @@
-//! What a plot of measured runs shows, and its numbers in words.
+//! The data model of a plot of measured runs, and number formatting.
 
 use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
@@ -11,114 +11,100 @@ use super::{Axis, PlacedPoint, PlotLayout, Size, Span};
 pub struct Plot {
     /// The heading. It may be empty.
     pub title: String,
-    /// The horizontal axis.
     pub x: Axis,
-    /// Where that axis begins and ends, so that it stands still while points come. `None`: it fits the points.
+    /// A fixed range for the horizontal axis, so that it does not move while points are added. `None` fits the points.
     pub range: Option<(f64, f64)>,
-    /// Whether that axis is the time of a run, in seconds.
+    /// Whether the horizontal axis is the time of a run, in seconds.
     pub is_over_time: bool,
-    /// One for each unit, from the top.
+    /// One panel per unit, from top to bottom.
     pub panels: Vec<Panel>,
     /// Moments and spans of the horizontal axis, such as script entries.
     pub marks: Vec<Span>,
 }
 
-/// The lines that share a vertical axis.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Panel {
-    /// That axis.
     pub y: Axis,
     /// Later lines are drawn over earlier ones.
     pub lines: Vec<Line>,
 }
 
-/// The points of one quantity.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Line {
-    /// Its label.
     pub name: String,
-    /// How it is drawn.
     pub style: Style,
-    /// Its colour, by number. Colours repeat after seven.
+    /// The colour index. Colours repeat after seven.
     pub hue: usize,
-    /// Its pattern of dashes, by number. 0 is solid.
+    /// The index of the dash pattern. 0 is solid.
     pub dash: usize,
     /// From left to right.
     pub points: Vec<Point>,
 }
 
-/// How a [`Line`] is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Style {
-    /// Straight from point to point.
     #[default]
     Plain,
-    /// The same, with a dot at each.
+    /// Like `Plain`, with a dot at each point.
     Dotted,
-    /// Level over each point's span.
+    /// A horizontal segment over each point's span.
     Steps,
     /// A bar over each point's span.
     Bars,
 }
 
-/// A measured number.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
-    /// Its place on the horizontal axis.
     pub x: f64,
-    /// The part of that axis which it sums up, if it is a window or a bin.
+    /// The range of x that the point aggregates, if it is a window or a bin.
     pub span: Option<(f64, f64)>,
-    /// The number. `None` breaks the line; infinity means never, and is marked at the top.
+    /// `None` breaks the line. Infinity means "never", and is marked at the top of the panel.
     pub y: Option<f64>,
-    /// The least and the most of several runs.
+    /// The minimum and maximum over several runs.
     pub spread: Option<(f64, f64)>,
-    /// Where to see it happen.
+    /// The part of a run that explains this value.
     pub cause: Option<Cause>,
 }
 
-/// The stretch of a run that shows why a point is what it is.
+/// The time span of a run that explains a point's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cause {
-    /// Which of the plot's runs.
+    /// An index into the plot's runs.
     pub run: usize,
-    /// One call of that kind. A gauge has none.
+    /// A representative call. `None` for a gauge.
     pub call: Option<OpId>,
-    /// When the stretch begins.
     pub from: Ns,
-    /// When it ends.
     pub to: Ns,
 }
 
 impl Plot {
-    /// Lays it out. It gets higher than asked if its panels need that.
+    /// Renders the plot. The result is taller than `size` if the panels need it.
     pub fn draw(&self, size: Size) -> PlotLayout {
         super::sheet::draw(self, size)
     }
 
-    /// The same with a note below the horizontal axis, in the same room.
+    /// Like `draw`, but uses part of the height for a note below the horizontal axis.
     pub fn draw_with_note(&self, size: Size, note: Option<&str>) -> PlotLayout {
         super::sheet::draw_with_note(self, size, note.unwrap_or_default())
     }
 
-    /// Every line, with its panel.
     pub fn lines(&self) -> impl Iterator<Item = (&Panel, &Line)> {
         self.panels.iter().flat_map(|panel| panel.lines.iter().map(move |line| (panel, line)))
     }
 
-    /// The point that is drawn at a spot of this plot.
     pub fn point(&self, spot: PlacedPoint) -> &Point {
         &self.panels[spot.panel].lines[spot.line].points[spot.point]
     }
 
-    /// That point in words: `p99: 460 ms (410 to 520) at load 90 calls/s`.
+    /// Describes the point at `spot`: `p99: 460 ms (410 to 520) at load 90 calls/s`.
     pub fn describe(&self, spot: PlacedPoint) -> String {
         let (panel, point) = (&self.panels[spot.panel], self.point(spot));
         let at = format!("{} {} {}", self.x.name, point.place(), self.x.unit);
         format!("{}: {} at {}", panel.lines[spot.line].name, point.words(&panel.y.unit), at.trim())
     }
 
-    /// The same numbers for who cannot see it: a head, then a row for each place on the horizontal axis.
+    /// The plot as a table for screen readers: a header, then one row per x value.
     pub fn table(&self) -> Vec<Vec<String>> {
         let plain = |name: &str, axis: &Axis| caption(&Axis::linear(name, &axis.unit));
         let names = self.lines().map(|(panel, line)| plain(&line.name, &panel.y));
@@ -152,13 +138,14 @@ impl Point {
     }
 }
 
-/// A measured number with three digits: `0.0125`, `46.1`, `12345`. Infinity is `never`.
+/// Formats a number to three significant digits, keeping all integer digits: `0.0125`, `46.1`, `12345`. Infinity is
+/// `never`.
 pub fn number(value: f64) -> String {
-    // 99.96 % is not 100 %.
+    // Use a fourth digit so that 99.96 % does not round to 100 %.
     rounded(value, if (99.9..100.0).contains(&value) { 4 } else { 3 })
 }
 
-/// The same with its unit: `46.1 ms`, `80/s`.
+/// Like `number`, with a unit: `46.1 ms`, `80/s`.
 pub fn with_unit(value: f64, unit: &str) -> String {
     match unit {
         _ if value.is_infinite() || unit.is_empty() => number(value),
@@ -167,7 +154,7 @@ pub fn with_unit(value: f64, unit: &str) -> String {
     }
 }
 
-/// A place on an axis.
+/// Formats an axis value to six significant digits.
 pub(super) fn exact(value: f64) -> String {
     rounded(value, 6)
 }

@@ -7,16 +7,17 @@ use super::plot::exact;
 use super::{Axis, Plot, PlotLayout, Size};
 use crate::base::text::{bold_width, width};
 
-/// The free edge, in px.
+/// The outer margin, in px.
 pub(super) const EDGE: f64 = 4.0;
-/// A panel is at least so many lines of text high.
+/// The minimum height of a panel, in lines of text.
 const LEAST_LINES: f64 = 6.0;
-/// The names of marks take at most so many rows. Those that find no room are left out.
+/// The maximum number of rows for the names of marks. Names that do not fit are omitted.
 const MARK_ROWS: usize = 2;
-/// A horizontal axis of so many ms or more is labelled in seconds.
+/// A horizontal axis that reaches this many ms is labelled in seconds.
 const LONG_MS: f64 = 5_000.0;
 
-/// Keys and the names of marks take rows that show only in a layout. The panels give up that room in the next one.
+/// Lays out the plot, and retries with shorter panels if it is too tall. The height of legends and mark names is known
+/// only after a layout.
 pub(super) fn draw(plot: &Plot, size: Size) -> PlotLayout {
     let (mut drawn, mut height) = (laid_out(plot, size), size.height);
     for _ in 0..2 {
@@ -128,7 +129,7 @@ fn horizontal_axis(drawn: &mut PlotLayout, plot: &Plot) {
     drawn.text((middle, bottom + leading * 1.95), "muted", " text-anchor=\"middle\"", &name);
 }
 
-/// The px from which and to which each mark in sight reaches, and its name.
+/// The visible marks, as (start px, end px, name).
 fn marks<'a>(drawn: &PlotLayout, plot: &'a Plot) -> Vec<(f64, f64, &'a str)> {
     let placed = plot.marks.iter().filter_map(|mark| {
         let (from, to) = (drawn.x.share(mark.from)?, drawn.x.share(mark.to)?);
@@ -137,7 +138,7 @@ fn marks<'a>(drawn: &PlotLayout, plot: &'a Plot) -> Vec<(f64, f64, &'a str)> {
     placed.collect()
 }
 
-/// Writes the names of the marks from `top` on, and returns where they end.
+/// Draws the names of the marks, starting at `top`. Returns the y of their bottom edge.
 fn name_marks(drawn: &mut PlotLayout, plot: &Plot, top: f64) -> f64 {
     let mut free: Vec<f64> = Vec::new();
     for (from, _, name) in marks(drawn, plot) {
@@ -178,7 +179,7 @@ pub(super) fn wrapped(text: &str, most: f64, width: impl Fn(&str) -> f64) -> Vec
     rows
 }
 
-/// A text that is cut to a width.
+/// Truncates `text` with an ellipsis to at most `most` px.
 pub(super) fn shortened(text: &str, most: f64, text_px: f64) -> String {
     if width(text, text_px) <= most {
         return text.to_owned();

@@ -1,11 +1,12 @@
-//! The critical path of a request: what its duration consisted of, part by part without a gap.
+//! The critical path of a request: a gapless breakdown of its duration.
 //!
-//! Of a span of a trace it is found as Jaeger's page and Uber's CRISP find it (Zhang et al., *CRISP: Critical Path Analysis of
-//! Large-Scale Microservice Architectures*, 2022): from the end of the span back, the part that finished last is what it waited
-//! for; before that part began, it waited for the one that had finished last by then; and the rest is the span's own time. Parts
-//! that reach beyond what called them count as far as they lie within it.
+//! For a tracing span, the algorithm is that of Jaeger's UI and Uber's CRISP (Zhang et al., *CRISP: Critical Path
+//! Analysis of Large-Scale Microservice Architectures*, 2022). Walk back from the end of the span: it waited for the
+//! child that finished last, and before that child began, for the child that had finished last by then. The rest is the
+//! span's own time. Children are clipped to their parent.
 //!
-//! Of a client's call in a run it is the chain of causes from the answer back to the call: messages on their way, and waits.
+//! For a client's call in a simulated run, the path is the causal chain of messages and waits from the reply back to
+//! the call.
 
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::recorded::is_recorded;
@@ -15,16 +16,13 @@ use lightcone_sim::trace::{Cause, OpRecord};
 
 use crate::content::names::name_of;
 
-/// What the duration of a request consisted of.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CriticalPath {
     /// The event at which the request begins: a span, or a client's call.
     pub request: EventId,
-    /// When it began.
     pub from: Ns,
-    /// When it was over.
     pub to: Ns,
-    /// Its sections in order of time, each from where the one before it ended.
+    /// In time order, without gaps.
     pub sections: Vec<Section>,
 }
 
@@ -33,33 +31,30 @@ pub struct CriticalPath {
 pub struct Section {
     /// The span that worked, or the event that was waited for.
     pub event: EventId,
-    /// The message that was on its way.
+    /// The message in flight, if the request waited for one.
     pub message: Option<MsgId>,
-    /// When it began.
     pub from: Ns,
-    /// When it ended.
     pub to: Ns,
-    /// What was waited for, in a few words without the node's name.
+    /// A short description of the wait, such as `writes to its disk`.
     pub what: String,
 }
 
-/// What one span, or one kind of wait, took of a request.
+/// The total contribution of one span or wait to a request's duration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Share {
     /// The span, or the event that was waited for.
     pub event: EventId,
-    /// The message that was on its way.
+    /// The message in flight, if the request waited for one.
     pub message: Option<MsgId>,
-    /// What it was.
     pub what: String,
-    /// How long it was waited for in all.
+    /// The total length of `times`.
     pub took: Ns,
-    /// When, from and to.
+    /// The (start, end) of each section.
     pub times: Vec<(Ns, Ns)>,
 }
 
 impl CriticalPath {
-    /// What each span took in all, in the order in which they came onto the path.
+    /// Sums the sections per span or wait, in order of first appearance on the path.
     pub fn shares(&self) -> Vec<Share> {
         let mut shares: Vec<Share> = Vec::new();
         for section in &self.sections {
@@ -84,13 +79,12 @@ impl CriticalPath {
         shares
     }
 
-    /// How long the request took.
     pub fn lasted(&self) -> Ns {
         self.to.since(self.from)
     }
 }
 
-/// The critical path of what begins at an event: a span of a trace, or a client's call that was answered. `None`: it is neither.
+/// The critical path of the tracing span or answered client call at `event`. `None` if there is neither.
 pub fn critical_path(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
     match session.lasted(event) {
         Some(lasted) => of_span(session, event, lasted),
@@ -101,7 +95,7 @@ pub fn critical_path(session: &dyn Session, event: EventId) -> Option<CriticalPa
 /// The request to which an event belongs: the span at the root of its trace, or the client's call that was under way.
 pub fn request_of(session: &dyn Session, event: EventId) -> Option<EventId> {
     if session.lasted(event).is_some() {
-        // A damaged trace may go round in a circle.
+        // Bound the loop, since a corrupt trace may contain a cycle.
         let mut root = event;
         for _ in 0..session.trace().order().len() {
             match session.span(root).and_then(|span| span.parent) {
@@ -115,7 +109,7 @@ pub fn request_of(session: &dyn Session, event: EventId) -> Option<EventId> {
     Some(EventId { index: call.invoked, ..event })
 }
 
-/// All requests with what they took, in order: spans that are parts of no other, and clients' calls that were answered.
+/// All requests (root spans and answered client calls) with their durations, in run order.
 pub fn requests(session: &dyn Session) -> Vec<(EventId, Ns)> {
     let trace = session.trace();
     let request = |&id: &EventId| {
@@ -129,14 +123,14 @@ pub fn requests(session: &dyn Session) -> Vec<(EventId, Ns)> {
     trace.order().iter().filter_map(request).collect()
 }
 
-/// The request that took longest; of several the first.
+/// The slowest request. The first one wins a tie.
 pub fn slowest(session: &dyn Session) -> Option<EventId> {
     let requests = requests(session);
     let longest = requests.iter().map(|&(_, lasted)| lasted).max()?;
     requests.into_iter().find(|&(_, lasted)| lasted == longest).map(|(event, _)| event)
 }
 
-/// The call of a client that is under way at an event of that client.
+/// The call in progress at a client's event.
 fn call_at(session: &dyn Session, event: EventId) -> Option<OpRecord> {
     let calls = &session.trace().lane(event.node)?.ops;
     let place = calls.partition_point(|call| call.invoked <= event.index).checked_sub(1)?;
@@ -144,13 +138,13 @@ fn call_at(session: &dyn Session, event: EventId) -> Option<OpRecord> {
     calls.get(place).filter(is_open).copied()
 }
 
-/// A span that is looked into, from its end back.
+/// A span that is being walked backwards from its end.
 struct OpenSpan {
     event: EventId,
     from: Ns,
-    /// What comes after this is explained.
+    /// The time after this point is already accounted for.
     until: Ns,
-    /// Parts as far as they lie within it, the last to finish at the end.
+    /// The child spans clipped to this span, as (end, start, event), sorted by end.
     parts: Vec<(Ns, Ns, EventId)>,
 }
 
@@ -181,13 +175,13 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
     let mut open = vec![OpenSpan::new(session, event, (from, to))];
     while let Some(last) = open.len().checked_sub(1) {
         let part = open[last].parts.pop();
-        // No span is a part of itself, whatever a damaged trace says.
+        // Skip cycles in a corrupt trace.
         if part.is_some_and(|(.., part)| open.iter().any(|outer| outer.event == part)) {
             continue;
         }
         let span = &mut open[last];
         match part {
-            // It went on while a later part was waited for, so nobody waited for it.
+            // This child overlaps one that finished later, so it is off the critical path.
             Some((end, ..)) if end > span.until => {}
             Some((end, begin, part)) => {
                 add(span.event, end, span.until);
@@ -204,7 +198,7 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
     Some(CriticalPath { request: event, from, to, sections })
 }
 
-/// More causes than this are not followed back.
+/// The maximum number of causes to follow.
 const LONGEST: usize = 10_000;
 
 fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
@@ -226,24 +220,24 @@ fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
             None => break,
         }
     }
-    // What led to the answer may have begun later than the call, with what somebody else did.
+    // The causal chain may start after the call did, with another node's action. Fill that gap.
     chain.add(last, None, from, || "waits for somebody else".to_owned());
     chain.sections.reverse();
     let request = EventId { index: call.invoked, ..event };
     Some(CriticalPath { request, from, to, sections: chain.sections })
 }
 
-/// A chain of causes that is followed back to where a call began.
+/// The state of a walk along the causal chain, from a reply back to its call.
 struct Chain<'a> {
     session: &'a dyn Session,
     from: Ns,
-    /// What comes after this is explained.
+    /// The time after this point is already accounted for.
     until: Ns,
     sections: Vec<Section>,
 }
 
 impl Chain<'_> {
-    /// What came before the call counts from where that began.
+    /// Adds a section from `begin` to `self.until`, clipped to the start of the call.
     fn add(&mut self, event: EventId, message: Option<MsgId>, begin: Ns, what: impl FnOnce() -> String) {
         let from = begin.max(self.from);
         if from < self.until {
@@ -252,7 +246,7 @@ impl Chain<'_> {
         }
     }
 
-    /// Explains what an event waited for, and tells the event that caused it.
+    /// Adds the sections between an event and its cause, and returns the cause.
     fn back(&mut self, id: EventId) -> Option<EventId> {
         let (session, trace) = (self.session, self.session.trace());
         let cause = trace.cause(id)?;

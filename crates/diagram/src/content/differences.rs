@@ -1,11 +1,11 @@
 //! Compares two runs: the events unique to each, and where they first diverge.
 //!
-//! **Two logs**: an event is the same in both if it happened at a host of the same name, has the same text and outcome, and has the same
-//! place in the order of that host. Places are found as between two versions of a file, so one event more does not make all
-//! later ones differ. Times do not count: two executions never take equally long.
+//! **Two logs**: hosts are paired by name, and each host's events are diffed by text and outcome like the lines of a
+//! file, so one extra event does not make all later ones differ. Times are ignored, since two executions never take
+//! equally long.
 //!
-//! **Two simulated runs**: the traces say what is the same, see [`Common`]. What a node has done differently once shapes all
-//! that it does after, so each node differs from one event on.
+//! **Two simulated runs**: `Common` finds each node's common prefix. One difference affects all that a node does
+//! afterwards, so the rest of its events count as different.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -21,67 +21,62 @@ use lightcone_sim::trace::Trace;
 use crate::content::names::name_of;
 use crate::content::two::RunPair;
 
-/// What of a log's text counts when two events are compared.
+/// The part of a log line that counts when comparing events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Texts {
-    /// All of it.
     #[default]
     Whole,
-    /// All but words with digits: durations, ports, ids.
+    /// Ignore words that contain digits, such as durations, ports and ids.
     WithoutNumbers,
 }
 
-/// Events of one node, one after the other.
+/// Consecutive events of one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stretch {
-    /// Whose.
     pub node: NodeId,
-    /// The first of them, counted from 1.
+    /// The index of the first event, counted from 1.
     pub first: u32,
-    /// The last of them.
+    /// The index of the last event, inclusive.
     pub last: u32,
 }
 
 impl Stretch {
-    /// How many events these are.
     pub fn count(self) -> usize {
         (self.last - self.first) as usize + 1
     }
 
-    /// The event with which it begins.
     pub fn begin(self) -> EventId {
         EventId { node: self.node, index: self.first }
     }
 }
 
-/// One place at which a node did something else in the one run than in the other.
+/// One hunk in which a node's events differ between the two runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// What only the first run has there, and only the second: at least one of them has something.
+    /// The events unique to the first and to the second run. At least one is `Some`.
     pub only: [Option<Stretch>; 2],
-    /// How far each run has come there.
+    /// The position of the difference in each run.
     pub at: [Key; 2],
 }
 
-/// What only one of two runs has.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Differences {
     lines: Vec<Line>,
     list: Vec<Difference>,
-    /// By run and by event in order: how far the other run has come there. `None`: both runs have one time.
+    /// For each run and each of its events in order, the corresponding position in the other run. `None` if the runs
+    /// share a time axis.
     moments: Option<[Vec<Key>; 2]>,
 }
 
-/// A node that both runs have, or only one.
+/// The diff of one node, which may exist in only one of the runs.
 #[derive(Clone, Debug, PartialEq)]
 struct Line {
     nodes: [Option<NodeId>; 2],
-    /// What only one run has, as places of events from 0. Between two of these, the runs have the same events.
+    /// The hunks, as ranges of 0-based event indices in each run. The events between hunks are equal.
     own: Vec<[Range<u32>; 2]>,
 }
 
 impl Differences {
-    /// Compares two runs.
     pub fn of(two: RunPair<'_>, texts: Texts) -> Differences {
         let runs = [two.first, two.second];
         if !runs.iter().all(|run| is_recorded(run.scenario())) {
@@ -95,7 +90,8 @@ impl Differences {
         found
     }
 
-    /// Compares two logs by their whole texts, or without numbers if that shows much more that both have. Says which it was.
+    /// Compares two logs by their whole texts, or ignoring numbers if that matches many more events. Also returns the
+    /// mode used.
     pub fn of_logs(two: RunPair<'_>) -> (Differences, Texts) {
         let whole = Differences::of(two, Texts::Whole);
         let all = two.first.trace().order().len() + two.second.trace().order().len();
@@ -110,7 +106,7 @@ impl Differences {
     fn of_simulated(runs: [&dyn Session; 2]) -> Differences {
         let common = Common::of(runs[0], runs[1]);
         let traces = runs.map(|run| run.trace());
-        // Neither run is known to differ where the other has not been computed yet.
+        // Compare only as far as both runs have been simulated.
         let reached = Key::end_of(traces[0].reached().min(traces[1].reached()));
         let all = traces[0].nodes().iter();
         let more = traces[1].nodes().iter().filter(|&node| traces[0].lane(node).is_none());
@@ -129,7 +125,7 @@ impl Differences {
         found
     }
 
-    /// How far the other run has come at each event of one: at least as far as any event that both have had by then.
+    /// For each event of `run`, the position in the other run of the latest common event so far.
     fn moments(&self, traces: [&Trace; 2], run: usize) -> Vec<Key> {
         let mut latest = Key::START;
         let twin = |&id: &EventId| traces[1 - run].event(self.twin(run, id)?).map(|event| event.key);
@@ -140,7 +136,7 @@ impl Differences {
         moments.collect()
     }
 
-    /// Lists the differences in the order in which the first run comes to them.
+    /// Fills `self.list`, sorted by position in the first run.
     fn collect(&mut self, traces: [&Trace; 2]) {
         let mut list = Vec::new();
         for line in &self.lines {
@@ -163,27 +159,27 @@ impl Differences {
         self.list = list;
     }
 
-    /// All differences, in the order in which the first run comes to them.
+    /// All differences, sorted by position in the first run.
     pub fn list(&self) -> &[Difference] {
         &self.list
     }
 
-    /// How many events only the first run has, and only the second.
+    /// The number of events unique to the first and to the second run.
     pub fn counts(&self) -> [usize; 2] {
         [0, 1].map(|run| self.only(run).map(Stretch::count).sum())
     }
 
-    /// What only this run has (0: the first, 1: the second).
+    /// The events unique to `run` (0 or 1).
     pub fn only(&self, run: usize) -> impl Iterator<Item = Stretch> + '_ {
         self.list.iter().filter_map(move |difference| difference.only[run])
     }
 
-    /// The node of the other run that is the same as this one.
+    /// The matching node in the other run.
     pub fn partner(&self, run: usize, node: NodeId) -> Option<NodeId> {
         self.lines.iter().find(|line| line.nodes[run] == Some(node))?.nodes[1 - run]
     }
 
-    /// The event of the other run that is the same as this one; `None`: only this run has it.
+    /// The matching event in the other run. `None` if the event is unique to `run`.
     pub fn twin(&self, run: usize, id: EventId) -> Option<EventId> {
         let line = self.lines.iter().find(|line| line.nodes[run] == Some(id.node))?;
         let node = line.nodes[1 - run]?;
@@ -196,7 +192,7 @@ impl Differences {
         Some(EventId { node, index: before[1 - run].end + after + 1 })
     }
 
-    /// How far the other run has come when this one has come so far.
+    /// Maps the position `now` in `run` to the corresponding position in the other run.
     pub fn across(&self, traces: [&Trace; 2], run: usize, now: Key) -> Key {
         let Some(moments) = &self.moments else { return now };
         match traces[run].count_until(now) {
@@ -206,12 +202,12 @@ impl Differences {
         }
     }
 
-    /// A difference in words: at which node, and what each run has there.
+    /// Describes a difference: the node, and each run's events there.
     pub fn sentence(&self, two: RunPair<'_>, difference: &Difference) -> String {
         let runs = [two.first, two.second];
         let what = |run: usize, only: Stretch| {
             let more = match only.count() {
-                // A simulated node differs in all that follows.
+                // In simulated runs all later events of the node differ too, so omit the count.
                 _ if self.moments.is_none() => String::new(),
                 1 => String::new(),
                 2 => " and one more event".to_owned(),
@@ -245,7 +241,7 @@ impl Differences {
     }
 }
 
-/// The nodes of two logs that are the same: of one name, and of several of one name those at one place among them.
+/// Pairs the nodes of two logs by name. Nodes that share a name are paired in order.
 fn pairs(runs: [&dyn Session; 2]) -> Vec<[Option<NodeId>; 2]> {
     let names = runs.map(|run| {
         let nodes = run.trace().nodes().iter();
@@ -263,7 +259,7 @@ fn pairs(runs: [&dyn Session; 2]) -> Vec<[Option<NodeId>; 2]> {
     pairs
 }
 
-/// What only one of two logs has of a host.
+/// Diffs one host's events in two logs.
 fn line(runs: [&dyn Session; 2], nodes: [Option<NodeId>; 2], texts: Texts) -> Line {
     let all = |run: usize| {
         let count =
@@ -284,20 +280,21 @@ fn line(runs: [&dyn Session; 2], nodes: [Option<NodeId>; 2], texts: Texts) -> Li
     Line { nodes, own: diff.hunks().map(|hunk| [hunk.before, hunk.after]).collect() }
 }
 
-/// What happened at an event.
+/// An event's log text, or else the title of its explanation.
 fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
     match session.words(id) {
         Some(words) => Cow::Borrowed(words.trim()),
         None => {
             let title = session.explain(id).map(|explanation| explanation.title).unwrap_or_default();
-            // Whose event it is stands before the sentence.
+            // Strip the node's name from the title.
             let own = title.strip_prefix(&format!("{}: ", id.node)).map(str::to_owned);
             Cow::Owned(own.unwrap_or(title))
         }
     }
 }
 
-/// How a span ended, such as ` (failed, 503)`; empty if the log does not say. Status codes count even without numbers.
+/// A span's outcome, such as ` (failed, 503)`, or empty if the log has none. Status codes are kept even with
+/// `Texts::WithoutNumbers`.
 fn outcome(session: &dyn Session, id: EventId, texts: Texts) -> String {
     let Some(span) = session.span(id) else { return String::new() };
     let statuses = span.attributes.lines().filter_map(|line| match line.split_once('=')? {
@@ -308,7 +305,7 @@ fn outcome(session: &dyn Session, id: EventId, texts: Texts) -> String {
     if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
 }
 
-/// A text in which words that hold a digit are all the same.
+/// Replaces every word that contains a digit with `0`.
 pub(crate) fn without_numbers(text: &str) -> String {
     let words = text.split_inclusive(|c: char| !c.is_alphanumeric());
     let plain = words.map(|word| {
@@ -322,7 +319,7 @@ pub(crate) fn without_numbers(text: &str) -> String {
     plain.collect()
 }
 
-/// As much of a text as a sentence has room for.
+/// Truncates a text to one short line, for quoting in a sentence.
 fn excerpt(text: &str) -> String {
     const MOST: usize = 80;
     let mut short: String = text.chars().take(MOST).map(|c| if c.is_control() { ' ' } else { c }).collect();

@@ -9,41 +9,39 @@ use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
 
 use crate::base::view::View;
 
-/// So many of the last events are searched for messages whose end is still to be seen.
+/// The number of recent events to search for lost messages that are still visible.
 const RECENT: usize = 256;
 
 /// The minimum time for which a lost message stays visible.
 const LINGERS: Ns = Ns::ms(8);
 
-/// A message that is held stands after this part of its way, as in the space-time diagram.
+/// The fraction of its path at which a held message stops, as in the space-time diagram.
 const HELD: f64 = 0.3;
 
-/// A message on its way, or just at its end.
+/// A message that is in flight, or has just arrived or been lost.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Flight {
     pub id: MsgId,
     pub to: NodeId,
-    /// How much of its way it has made; what is cut off makes no more of it than up to the cut.
+    /// The fraction of the path travelled. For a message that is cut off, the path ends at the cut.
     pub part: f64,
-    /// Whether it is cut off, as far as that is known.
+    /// Whether a cut link blocks the message. False while that lies in the hidden future.
     pub is_cut: bool,
     pub state: State,
 }
 
-/// What is to be seen of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum State {
-    /// It is under way.
     UnderWay,
-    /// It stands still until it is let go.
+    /// Stopped until it is released.
     Held,
-    /// Its arrival is what has happened last.
+    /// Delivered by the most recent event.
     Landed,
-    /// It has just been lost, cut off, or come to a node that is down.
+    /// Recently dropped, cut off, or delivered to a crashed node.
     Lost(FateKind),
 }
 
-/// All messages to be seen at a moment, by id.
+/// The messages visible at `now`, sorted by id.
 pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Flight> {
     let trace = session.trace();
     let mut ids: Set<MsgId> = Set::new();
@@ -78,7 +76,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
     flights
 }
 
-/// The messages that an event sent, copies included.
+/// Calls `each` for every message that `event` sent, including copies.
 fn sent_by(trace: &Trace, event: EventId, mut each: impl FnMut(MsgId)) {
     for seq in trace.sends(event) {
         each(MsgId::new(event.node, seq));
@@ -123,14 +121,14 @@ fn part(
         State::Held => HELD,
         State::Landed | State::Lost(FateKind::ToCrashed | FateKind::Cut) => 1.0,
         State::Lost(_) => ending(record).1,
-        // When it will arrive is not to be told by its pace: it comes nearer and nearer, and never quite.
+        // Approach the receiver asymptotically, so that the speed does not reveal the arrival time.
         State::UnderWay if hides_future => {
             let network = &session.scenario().network;
             let usual = network.latency.usual() + network.apart(from, record.to);
             0.9 * gone / (gone + usual.as_secs_f64()).max(1e-9)
         }
         State::UnderWay => {
-            // What has arrived waits where it is.
+            // A message that has arrived waits at the receiver until it is handled.
             let arrives = record.fate.at.0.min(record.arrived);
             let whole = arrives.since(record.sent.0).as_secs_f64();
             if whole > 0.0 { (gone / whole).min(1.0) } else { 0.0 }
@@ -138,7 +136,8 @@ fn part(
     }
 }
 
-/// When a message is over, and how much of its way it makes. A randomly dropped message is lost after 60 % of it.
+/// Returns when a message's flight ends, and the fraction of its path that it covers. A randomly dropped message covers
+/// 60 %.
 pub(crate) fn ending(message: &MessageRecord) -> (Instant, f64) {
     let fate = message.fate;
     match fate.kind {

@@ -1,10 +1,11 @@
-//! Selects what to fold: messages that bring no news, and the events that only send or hear such messages.
+//! Decides which repetitive messages and events to fold into one mark.
 //!
-//! A routine message (a heartbeat, the answer to one) is **news** if a person touched it, if it is a copy, if its
-//! receiver's role or epoch changes as it arrives, or if it differs in epoch or fate from the routine message before
-//! it on the same link. A message of another kind folds only if it is lost in the same way as the same words were
-//! before it: a retry. News is drawn. The rest folds into one mark on the line of the node that sends unasked, a mark
-//! for each stretch between two of that node's other events.
+//! A routine message (a heartbeat or its reply) is **news** if the user edited it, if it is a copy, if it changes the
+//! receiver's role or epoch, or if its epoch or fate differs from the previous routine message on the same link. Any
+//! other message is news unless it is a retry: it has the same label as the previous one and is lost in the same way.
+//!
+//! News is drawn. The rest folds into marks on the lane of the node whose timer sends it, one mark between each two of
+//! that node's drawn events.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::MsgView;
@@ -20,58 +21,57 @@ use crate::content::focus::Marks;
 use crate::content::locals::{FoldedEvents, bunches};
 use crate::content::meshes::inked_kinds;
 
-/// What the layout needs to know of a message, asked of the session once.
+/// The properties of a message that the layout needs, cached from the session.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MessageSummary {
     pub epoch: Option<u64>,
     pub routine: bool,
-    /// Its kind is left out of the view.
+    /// Whether the view hides this kind of message.
     pub hidden: bool,
-    /// It folds.
     pub folded: bool,
     /// See [`inked_kinds`].
     pub inked: bool,
 }
 
-/// The epoch that colours a message. In a log, the sender's hue stands for it.
+/// The epoch that colours a message. In a log, falls back to the sender's hue.
 fn colour(session: &dyn Session, sender: NodeId, epoch: Option<u64>) -> Option<u64> {
     epoch.or_else(|| host_hue(session, sender).map(u64::from))
 }
 
-/// A stretch of routine on one line.
+/// A series of folded messages from one node.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Stretch {
     pub node: NodeId,
-    /// Its first message: it stands for all.
+    /// The first message, which represents the series.
     pub first: MsgId,
     pub epoch: Option<u64>,
-    /// How many times the node sent.
+    /// The number of sending events.
     pub rounds: u32,
-    /// How many messages those were.
+    /// The total number of messages.
     pub messages: u32,
     pub from: Instant,
     pub to: Instant,
-    /// The node's first and last event in it, by index.
+    /// The indices of the first and the last sending event.
     pub events: (u32, u32),
 }
 
-/// All that folds, by lane in node order.
+/// The folding decisions for a run. Per-node vectors are in node order.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Folds {
-    /// What is in focus. That never folds.
+    /// The marks in focus, which never fold.
     pub focus: Option<Marks>,
     /// By sender, then by message.
     pub messages: Vec<Vec<MessageSummary>>,
     /// Summaries of rewritten messages, which differ from those sent.
     pub forged: Map<MsgId, MessageSummary>,
-    /// By node, then by event: only routine happens at it.
+    /// By node, then by event: whether the event is folded away.
     pub quiet: Vec<Vec<bool>>,
     pub stretches: Vec<Stretch>,
     /// By node: events of a log that fold into one mark.
     pub bunches: Vec<Vec<FoldedEvents>>,
-    /// When events were over that lasted.
+    /// The end times of events that have a duration.
     pub ends: Vec<Instant>,
-    /// See [`inked_kinds`].
+    /// Whether the arrow's shaft uses the text colour. See `inked_kinds`.
     pub inked: Vec<&'static str>,
 }
 
@@ -82,7 +82,7 @@ pub(crate) struct Earlier<'a> {
     pub until: Instant,
 }
 
-/// Looks at every message of a run once.
+/// Decides which messages and events of a run fold.
 pub(crate) fn fold(
     session: &dyn Session,
     view: &View,
@@ -121,7 +121,7 @@ pub(crate) fn fold(
     folds
 }
 
-/// Folds what a log tells between two messages. The first of such events stands for all.
+/// Folds consecutive local events of a log. The first event of each group stays visible and represents it.
 fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
     let pinned = pinned(session, folds);
     for (index, (node, lane)) in session.trace().lanes().enumerate() {
@@ -134,7 +134,7 @@ fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
 }
 
 impl Folds {
-    /// The events that an event stands for.
+    /// The group of folded local events that starts at `event`.
     pub fn bunch(&self, lane: usize, event: u32) -> Option<FoldedEvents> {
         let bunches = self.bunches.get(lane)?;
         Some(bunches[bunches.binary_search_by_key(&event, |bunch| bunch.first).ok()?])
@@ -147,7 +147,7 @@ impl Folds {
         self.messages.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
     }
 
-    /// Whether there is a focus, and a mark is not in it.
+    /// Whether there is a focus that excludes `target`.
     pub fn is_aside(&self, target: Target) -> bool {
         self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
     }
@@ -157,7 +157,7 @@ impl Folds {
     }
 }
 
-/// The last message on a link that could fold.
+/// The previous routine or undelivered message on a link.
 #[derive(Clone)]
 struct LastMessage {
     epoch: Option<u64>,
@@ -208,7 +208,7 @@ fn summaries(
         let hidden = view.hidden_kinds.contains(kind);
         let to = nodes.index(message.to).filter(|_| view.fold_routine);
         let folded = to.is_some_and(|to| {
-            // What is still under way where the run ends brings no news by that.
+            // Treat a message still in flight at the end of the run as delivered, so that it can fold.
             let settled = message.fate.kind != FateKind::InFlight;
             let fate = if settled { message.fate.kind } else { FateKind::Delivered };
             let now = LastMessage { epoch, fate, label, routine };
@@ -229,8 +229,9 @@ fn summaries(
     summaries
 }
 
-/// Whether a message says more than the one before it on its link: routine another epoch or another fate, anything else
-/// another text or that it arrived. The end of a single random loss is not news.
+/// Whether a message differs enough from the previous one on its link to be drawn. A routine message must differ in
+/// epoch or fate, though a delivery after a random drop does not count. Any other message is drawn unless it repeats
+/// the previous loss.
 fn is_news(before: &LastMessage, now: &LastMessage) -> bool {
     if !now.routine {
         return now.fate == FateKind::Delivered || now.fate != before.fate || now.label != before.label;
@@ -249,7 +250,7 @@ fn changes_status(lane: &Lane, event: u32) -> bool {
     lane.statuses.binary_search_by_key(&event, |&(from, _)| from).is_ok()
 }
 
-/// Events that carry a violation or a remark, or are in focus: never quiet.
+/// The events that never fold, sorted: those with a violation, a note or a scripted crash, and those in focus.
 fn pinned(session: &dyn Session, folds: &Folds) -> Vec<EventId> {
     let mut pinned: Vec<_> = session.trace().violations().iter().map(|violation| violation.event).collect();
     pinned.extend(session.scenario().script.iter().filter_map(|entry| match entry.action {
@@ -289,8 +290,8 @@ fn quiet(session: &dyn Session, folds: &Folds, node: NodeId, lane: &Lane, pinned
         .collect()
 }
 
-/// Unfolds a message whose receiver answers with more than routine, so that nothing seems to come from nowhere, and
-/// what was sent together with something that is drawn, so that a broadcast is seen whole.
+/// Unfolds messages that get a non-routine reply, so that the reply has a visible cause. Also unfolds all messages of a
+/// timer event if one of them is drawn, so that a broadcast appears whole.
 fn unfold(session: &dyn Session, folds: &mut Folds) {
     let trace = session.trace();
     let nodes = trace.nodes();
@@ -318,8 +319,8 @@ fn unfold(session: &dyn Session, folds: &mut Folds) {
     }
 }
 
-/// Gathers what a node sends unasked between two of its drawn events; what it does up to an event (by index) and what
-/// after it are not gathered together.
+/// Groups a node's folded timer-driven sends into one series between each two drawn events. Also splits a series after
+/// the event with index `part`.
 pub(crate) fn stretches(folds: &mut Folds, index: usize, node: NodeId, lane: &Lane, part: u32) {
     let mut open: Option<Stretch> = None;
     let mut sent = 0;

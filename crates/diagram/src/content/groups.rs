@@ -1,4 +1,4 @@
-//! Nodes that belong together by their names: `web-1` and `web-2` are `web`. A group can share one lane.
+//! Groups nodes by name or location: `web-1` and `web-2` form `web`. A group can share one lane.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +7,15 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::content::names::name_of;
 
-/// Nodes that belong together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// What their names have in common.
+    /// The common prefix of the nodes' names, or the name of their location.
     pub name: String,
-    /// Two or more, in their order.
+    /// At least two, in node order.
     pub nodes: Vec<NodeId>,
 }
 
-/// The groups of a run: those whose names are alike, and those who are in one place.
+/// Groups the nodes by similar names, and by network location.
 pub fn groups(scenario: &Scenario) -> Vec<Group> {
     let mut groups = named_alike(scenario);
     for place in scenario.network.places.iter().filter(|place| place.nodes.len() > 1) {
@@ -29,8 +28,7 @@ pub fn groups(scenario: &Scenario) -> Vec<Group> {
     groups
 }
 
-/// The groups by names. A protocol with shards says by the names of its nodes what belongs together; clients that have no names
-/// are a group too.
+/// Groups nodes by name prefix, which is how sharded protocols mark their shards. Unnamed clients also form a group.
 pub(crate) fn named_alike(scenario: &Scenario) -> Vec<Group> {
     let all: Vec<(NodeId, Vec<&str>)> = scenario
         .node_set()
@@ -59,7 +57,6 @@ pub(crate) fn named_alike(scenario: &Scenario) -> Vec<Group> {
     groups
 }
 
-/// What a group of these nodes is called.
 pub(crate) fn name_of_group(scenario: &Scenario, nodes: &[NodeId]) -> String {
     let group =
         groups(scenario).into_iter().find(|group| nodes.iter().all(|node| group.nodes.contains(node)));
@@ -67,7 +64,7 @@ pub(crate) fn name_of_group(scenario: &Scenario, nodes: &[NodeId]) -> String {
     group.map_or_else(|| format!("{} …", first.unwrap_or_default()), |group| group.name)
 }
 
-/// What a name can share with others, the longest first: all before its number, and all before each separator.
+/// The prefixes by which a name can be grouped, longest first: up to its trailing number, and up to each separator.
 fn stems(name: &str) -> Vec<&str> {
     let is_separator = |c: char| !c.is_alphanumeric();
     let numberless = name.trim_end_matches(|c: char| c.is_ascii_digit());

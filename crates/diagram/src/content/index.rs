@@ -3,7 +3,7 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::{EventKind, FateKind, Instant, Trace};
 
-/// Something that was done to a node, or that it came back from.
+/// A node's crash, amnesia, pause, recovery or resumption.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Fault {
     pub at: Instant,
@@ -11,17 +11,16 @@ pub(crate) struct Fault {
     pub kind: EventKind,
 }
 
-/// What an overview has to know of a whole run.
 #[derive(Debug, Default)]
 pub(crate) struct Index {
-    /// By sender: when it sent those of its messages that got lost, in order.
+    /// By sender: the send times of lost messages, sorted.
     pub lost: Vec<Vec<Instant>>,
     /// By lane, in order.
     pub faults: Vec<Vec<Fault>>,
 }
 
 impl Index {
-    /// Looks at every event and message once.
+    /// Scans every event and message once.
     pub fn new(trace: &Trace) -> Index {
         let mut index = Index::default();
         for (node, line) in trace.lanes() {

@@ -1,4 +1,4 @@
-//! Events of a log that lie between two messages of their host fold into one mark with their count.
+//! Folds consecutive local events of a host in a log into one mark with a count.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::recorded::is_recorded;
@@ -8,10 +8,10 @@ use lightcone_sim::trace::{EventKind, Lane};
 use crate::base::view::View;
 use crate::content::table::is_error;
 
-/// Fewer than this take no more room than their count.
+/// The minimum number of events to fold. Folding fewer saves no space.
 const LEAST: u32 = 3;
 
-/// Events that fold into one mark, which stands where the first of them does.
+/// An inclusive range of events that fold into one mark, drawn at the first event.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct FoldedEvents {
     pub first: u32,
@@ -24,7 +24,8 @@ impl FoldedEvents {
     }
 }
 
-/// The bunches of a lane. What is marked by a note or a violation, an error, and what lasted, stays by itself.
+/// Finds the groups of local events to fold on a lane. Pinned events, calls, returns, errors and events with a duration
+/// never fold.
 pub(crate) fn bunches(
     session: &dyn Session,
     view: &View,

@@ -5,34 +5,28 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, SharedUpTo, Weight};
 use lightcone_sim::session::Session;
 
-/// One server's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogRow {
-    /// Whose.
     pub node: NodeId,
-    /// How many entries it has in all.
+    /// The total number of entries in the log.
     pub length: u64,
-    /// How far a shared log has come here; `None`: the log is the server's own.
+    /// This server's progress in a replicated log. `None` if the log is private to the server.
     pub shared: Option<SharedUpTo>,
-    /// The entries asked for that it has.
+    /// The entries within the requested range.
     pub entries: Vec<LogEntry>,
 }
 
-/// An entry of a log among other logs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
-    /// The entry.
     pub item: LogItem,
-    /// Whether it is not what the leader (or without one, most servers) holds there: it will have to go.
+    /// Whether the entry conflicts with the leader's log or, without a leader, with the majority.
     pub conflicts: bool,
 }
 
-/// Whether the servers of this run keep logs at all.
 pub fn has_logs(session: &dyn Session) -> bool {
     session.log(NodeId::server(0), Key::START, 0, 0).is_some()
 }
 
-/// How many entries the longest of these servers' logs has.
 pub fn longest_log(session: &dyn Session, nodes: &[NodeId], now: Key) -> u64 {
     let lengths = nodes.iter().filter_map(|&node| session.log(node, now, 0, 0)).map(|log| log.length);
     lengths.max().unwrap_or(0)
@@ -57,7 +51,7 @@ pub fn logs(session: &dyn Session, nodes: &[NodeId], now: Key, (before, count): 
     rows
 }
 
-/// Who leads the latest epoch, of all servers that run.
+/// The running leader with the highest epoch.
 fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
     let trace = session.trace();
     let servers = trace.nodes().iter().filter(|node| !node.is_client());
@@ -68,18 +62,19 @@ fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
     servers.filter_map(reign).max().map(|(_, node)| node)
 }
 
-/// What more than half of the servers hold at a place.
+/// The entry that a majority of `rows` hold at index `place`.
 fn most(rows: &[LogRow], place: usize) -> Option<LogItem> {
     let held = || rows.iter().filter_map(|row| row.entries.get(place)).map(|entry| &entry.item);
     held().find(|item| held().filter(|other| is_same(item, other)).count() * 2 > rows.len()).cloned()
 }
 
-/// Whether two logs hold the same entry at an index, whatever each knows of it.
+/// Compares two entries by epoch and text only.
 fn is_same(one: &LogItem, other: &LogItem) -> bool {
     (one.epoch, &one.text) == (other.epoch, &other.text)
 }
 
-/// Marks what is not as agreed, and all that follows it and of which nothing is agreed.
+/// Flags the entries that differ from `agreed`. An entry with no agreed counterpart inherits the flag of its
+/// predecessor.
 fn mark(entries: &mut [LogEntry], agreed: &[Option<LogItem>]) {
     let mut before = false;
     for (place, entry) in entries.iter_mut().enumerate() {
@@ -91,7 +86,7 @@ fn mark(entries: &mut [LogEntry], agreed: &[Option<LogItem>]) {
     }
 }
 
-/// The event at which an entry came into a server's log, to stay until now.
+/// The event that added `item` to the server's log. `None` if the item is absent at `now`, or was there from the start.
 pub fn entered(session: &dyn Session, node: NodeId, item: &LogItem, now: Key) -> Option<EventId> {
     let trace = session.trace();
     let events = &trace.lane(node)?.events;
@@ -99,7 +94,7 @@ pub fn entered(session: &dyn Session, node: NodeId, item: &LogItem, now: Key) ->
         let log = session.log(node, key, item.index.saturating_sub(1), 1);
         log.is_some_and(|log| log.items.first().is_some_and(|held| is_same(held, item)))
     };
-    // Before the `low`-th event it was not there, after the `high`-th it is: halved until they are neighbours.
+    // Binary search. The entry is absent after `low` events and present after `high` events.
     let (mut low, mut high) = (0, trace.node_count_until(node, now));
     if high == 0 || has(Key::START) || !has(now) {
         return None;

@@ -1,15 +1,16 @@
-//! Finds the phases in which every node tells every other, so that those which follow each other can be drawn apart.
+//! Finds all-to-all phases, so that consecutive ones can be drawn in different colours.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::trace::EventKind;
 
-/// A protocol shows its phases within so many events.
+/// The number of initial events to scan for phases.
 const FIRST_EVENTS: usize = 600;
 
-/// The kinds of messages whose shafts are drawn in ink: every other one of those that three nodes or more broadcast alike in
-/// answer to a message, as PBFT's prepares before its commits. None if there is only one such kind.
+/// The message kinds whose arrow shafts are drawn in the text colour: every second all-to-all kind, such as PBFT's
+/// prepares but not its commits. A kind is all-to-all if three or more nodes broadcast the same label in response to a
+/// message. Empty if there is only one such kind.
 pub(crate) fn inked_kinds(session: &dyn Session) -> Vec<&'static str> {
     let trace = session.trace();
     let mut senders: Map<(&'static str, String), Set<NodeId>> = Map::new();

@@ -1,4 +1,4 @@
-//! Stage 1, what to show: facts and words that follow from a run and a view. Nothing here has a position.
+//! Stage 1, content: derives the data and text to show from a run and a view. Nothing here has a position.
 
 pub mod critical;
 pub mod differences;

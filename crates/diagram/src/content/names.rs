@@ -5,7 +5,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 
 use crate::base::text::mark_of_cut;
 
-/// A word of many letters as a few and a full stop: `foll.`
+/// Abbreviates a word of more than six letters: `follower` becomes `foll.`
 pub(crate) fn abbreviation(word: &str) -> String {
     if word.chars().count() <= 6 {
         return word.to_owned();
@@ -14,7 +14,7 @@ pub(crate) fn abbreviation(word: &str) -> String {
     [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), mark_of_cut(word)].concat()
 }
 
-/// What a cut is called: `partition A B | C D E`; nothing for what cuts nothing.
+/// The label of a partition or cut, such as `partition A B | C D E`. `None` for other actions.
 pub(crate) fn name_of_cut(scenario: &Scenario, action: &Action) -> Option<String> {
     let name = |node: NodeId| name_of(scenario, node);
     Some(match action {
@@ -30,7 +30,6 @@ pub(crate) fn name_of_cut(scenario: &Scenario, action: &Action) -> Option<String
     })
 }
 
-/// What a node is called on the screen.
 pub(crate) fn name_of(scenario: &Scenario, node: NodeId) -> String {
     scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
 }

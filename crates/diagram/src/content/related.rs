@@ -6,17 +6,17 @@ use lightcone_sim::trace::Trace;
 
 use crate::base::view::Selected;
 
-/// What an event can have changed and been changed by.
+/// The past and future light cones of the selection.
 #[derive(Clone, Debug)]
 pub(crate) struct Related {
     pub selected: Selected,
-    /// By lane: the last event in the past cone, by index; 0: none.
+    /// By lane: the index of the last event in the past cone, or 0 if there is none.
     pub past: Vec<u32>,
     pub future: Cone,
 }
 
 impl Related {
-    /// The cones of what is selected; `None` if there is no such thing in this run.
+    /// Returns `None` if the run has no such event or message.
     pub fn new(trace: &Trace, selected: Selected) -> Option<Related> {
         let (past_of, future_of) = match selected {
             Selected::Event(event) => (event, Some(event)),
@@ -35,7 +35,6 @@ impl Related {
         Some(Related { selected, past: trace.past(past_of), future })
     }
 
-    /// Whether this message is the selected one.
     pub fn is_selected(&self, id: MsgId) -> bool {
         self.selected == Selected::Message(id)
     }

@@ -1,4 +1,4 @@
-//! The sides of partitions, and an order of the lanes in which each side lies together.
+//! Orders the lanes so that the nodes on each side of a partition are adjacent.
 
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::scenario::Action;
@@ -9,10 +9,10 @@ use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::base::view::{Focus, View};
 
-/// How many messages are read to learn who talks during a partition.
+/// The maximum number of messages to scan for traffic during a partition.
 const MESSAGES: usize = 20_000;
 
-/// The search for an order gives up after so many steps.
+/// The step limit of the search for a lane order.
 const STEPS: usize = 5_000;
 
 /// The side of each node that a partition names.
@@ -22,7 +22,7 @@ pub(crate) fn sides_of(groups: &[Vec<NodeId>]) -> Sides {
     groups.iter().enumerate().flat_map(|(side, group)| group.iter().map(move |&node| (node, side))).collect()
 }
 
-/// From when to when each script entry cuts links.
+/// The time span during which each script entry cuts links.
 pub(crate) fn cut_spans(trace: &Trace) -> Map<EntryId, (Instant, Instant)> {
     let mut spans: Map<EntryId, (Instant, Instant)> = Map::new();
     for cut in trace.cuts() {
@@ -32,7 +32,7 @@ pub(crate) fn cut_spans(trace: &Trace) -> Map<EntryId, (Instant, Instant)> {
     spans
 }
 
-/// The part of a span that lies within that of a focus. If there is none, it ends before it begins.
+/// Intersects a time span with the focus's span. An empty intersection has its end before its start.
 pub(crate) fn in_focus((from, to): (Instant, Instant), focus: &Focus) -> (Instant, Instant) {
     (from.max((focus.from.unwrap_or(Ns::ZERO), 0)), to.min((focus.to.unwrap_or(Ns::NEVER), u32::MAX)))
 }
@@ -52,8 +52,8 @@ pub(crate) fn talks(
     })
 }
 
-/// All nodes in the order of their lanes. Unless the view orders or groups them, the sides of partitions lie together, if
-/// one order serves all partitions: with a focus, those of its span.
+/// Returns all nodes in lane order. Unless the view sets an order or groups, tries to keep each side of every partition
+/// contiguous. With a focus, only the partitions in its time span count.
 pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
     let nodes = session.trace().nodes();
     let by_side = (view.order.is_empty() && view.groups.is_empty()).then(|| by_side(session, view)).flatten();
@@ -77,7 +77,8 @@ fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
     let spans = cut_spans(trace);
     let within = |(entry, mut sides): (EntryId, Sides)| {
         let span = Some(in_focus(*spans.get(&entry)?, focus)).filter(|(from, to)| from <= to)?;
-        // A node in no group joins the side with which alone it talks. Without a focus, each edit could move its lane.
+        // Assign an unlisted node to a side if it talks only to that side. This applies only with a focus, since
+        // otherwise every edit could move its lane.
         let mut joins: Map<NodeId, Option<usize>> = Map::new();
         for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {
             if let (None, Some(&side)) = (sides.get(&node), sides.get(&other)) {
@@ -99,7 +100,7 @@ struct Class {
     nodes: Vec<NodeId>,
 }
 
-/// `None` if the usual order serves, or none does.
+/// An order that keeps each side contiguous. `None` if the default order already does, or if none is found.
 fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
     let partitions = partitions(session, view);
     let nodes = || session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node));
@@ -118,19 +119,20 @@ fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
     if !sort(&mut classes, 0, &mut steps) {
         return None;
     }
-    // Clients stand at the outer edges, so that the servers face each other across the wall.
+    // Put the clients at the outer edge, so that the servers face each other across the partition.
     classes.first_mut()?.nodes.sort_by_key(|node| !node.is_client());
     Some(classes.into_iter().flat_map(|class| class.nodes).collect())
 }
 
-/// Whether no side comes again after another one.
+/// Whether each side forms one contiguous run.
 pub(crate) fn lie_together(sides: impl Iterator<Item = usize>) -> bool {
     let mut runs: Vec<usize> = sides.collect();
     runs.dedup();
     runs.iter().copied().collect::<Set<usize>>().len() == runs.len()
 }
 
-/// Orders the classes after the first `done` by backtracking, as near to their own order as can be.
+/// Orders `classes[done..]` by backtracking, staying close to the original order. Returns false if no order exists or
+/// `steps` runs out.
 fn sort(classes: &mut [Class], done: usize, steps: &mut usize) -> bool {
     for next in done..classes.len() {
         if *steps == 0 {
@@ -139,7 +141,7 @@ fn sort(classes: &mut [Class], done: usize, steps: &mut usize) -> bool {
         *steps -= 1;
         classes[done..=next].rotate_right(1);
         let (placed, rest) = classes.split_at(done + 1);
-        // To leave a side is to leave it for good.
+        // The order may move on to another side only when no class of the current side remains.
         let serves = |partition: usize| {
             let side = |class: &Class| class.sides[partition];
             let left = placed[..done].iter().rev().find_map(side);

@@ -10,30 +10,27 @@ use crate::content::differences::without_numbers;
 use crate::content::names::name_of;
 use crate::content::two::RunPair;
 
-/// Something that hosts did in both logs, and how long it took on average.
+/// An operation that appears in both logs with different durations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slower {
-    /// Where.
     pub host: String,
-    /// What.
     pub what: String,
-    /// In the first log, and in the second.
+    /// The mean duration in the first and in the second log.
     pub took: [Ns; 2],
 }
 
-/// Smaller differences are chance.
+/// Smaller differences are treated as noise.
 const LEAST: Ns = Ns::ms(1);
 
-/// By host, and words without numbers.
+/// Keyed by host name and by the event's text without numbers.
 type Totals = BTreeMap<(String, String), Sum>;
 
-/// Something that a host did.
 #[derive(Clone, Default)]
 struct Sum {
-    /// The words of the first time.
+    /// The text of the first occurrence.
     what: String,
     times: u64,
-    /// How long all of it took, in ns, and how much of that was no call of something else.
+    /// The total duration in ns. `own` is the part not spent in child spans.
     took: u64,
     own: u64,
 }
@@ -53,7 +50,7 @@ fn totals(session: &dyn Session) -> Totals {
     totals
 }
 
-/// What both logs have, and what by itself took most of the time that one of them took longer.
+/// Finds the operation whose mean self time differs most between two logs. `None` if no difference reaches 1 ms.
 pub fn slower(two: RunPair<'_>) -> Option<Slower> {
     let (first, second) = (totals(two.first), totals(two.second));
     let both = first.iter().filter_map(|(key, one)| Some((&key.0, [one, second.get(key)?])));

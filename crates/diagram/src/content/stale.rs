@@ -5,24 +5,24 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Lane};
 
-/// A node that goes on leading while another leads a later epoch: it has been superseded, and does not know.
+/// A leader that a leader of a later epoch has superseded.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stale {
     pub lane: usize,
-    /// Which of the lane's statuses.
+    /// An index into the lane's statuses.
     pub status: usize,
     pub since: Instant,
 }
 
-/// An epoch without a name is only a colour, and is not later than any other.
+/// Whether the status's epoch can be compared with others. An unnamed epoch only selects a colour.
 pub(crate) fn has_ordered_epoch(session: &dyn Session, status: &Status) -> bool {
     status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty())
 }
 
-/// All who lead when another leads a later epoch in the same role.
+/// Finds the leaderships that overlap one with the same role and a later epoch.
 pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
     let trace = session.trace();
-    // A client leads nobody: its epoch tells whose transaction that is.
+    // Skip clients: their epoch only identifies a transaction.
     let lanes = trace.lanes().enumerate().filter(|(_, (node, _))| !node.is_client());
     let mut all: Vec<Leadership> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
     all.retain(|reign| has_ordered_epoch(session, &reign.status));
@@ -40,7 +40,7 @@ pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
     all.iter().filter_map(stale).collect()
 }
 
-/// A status of a lane in which it leads an epoch, from when to when.
+/// A period during which a node leads an epoch.
 struct Leadership {
     lane: usize,
     place: usize,

@@ -41,7 +41,7 @@ pub fn format_logical_clock(
 /// The logical clocks that have been computed for a run.
 pub(crate) type ClockCache = Option<Box<LogicalClocks>>;
 
-/// What a logical clock shows at an event, as its paper writes it; `None` for what ticks no clock.
+/// Formats an event's logical timestamp in its paper's notation. `None` for events that do not tick the clock.
 pub(crate) fn stamp(
     session: &dyn Session,
     ghosts: &mut ClockCache,
@@ -63,17 +63,17 @@ pub(crate) fn stamp(
     }
 }
 
-/// How long stamps are at most, in heights of text: so far apart events stand, so that each has room for its own.
+/// The width to reserve for a timestamp between events, in em.
 pub(crate) fn width(session: &dyn Session, view: &View) -> f64 {
     let nodes = session.trace().nodes().len() as f64;
     match view.stamps {
         Stamps::None => 0.0,
         Stamps::Lamport => 2.0,
-        // More than a screen shows at once is cut to what finds room.
+        // Cap the width for large clusters.
         Stamps::Vector => (nodes * 1.05 + 1.0).min(12.0),
         Stamps::Dotted | Stamps::Tree => 12.0,
     }
 }
 
-/// How much of what a log says of an event finds room at the natural zoom, in heights of text.
+/// The width available for an event's log text at the default zoom, in em.
 pub(crate) const LOG_WORDS: f64 = 9.0;

@@ -1,4 +1,4 @@
-//! A node's status in words: whether it runs, whether it lies, and what its clock does.
+//! Describes a node's status as text: crashed, paused or Byzantine, and the error of its clock.
 
 use lightcone_sim::clock::Segment;
 use lightcone_sim::ids::NodeId;
@@ -11,20 +11,21 @@ use crate::base::text::brief;
 
 use crate::base::view::View;
 
-/// What to say of a node's clock at a moment; empty for one that runs true. Where the node sets its clock for itself, that
-/// clock is told, and not its machine's.
+/// Describes the error of a node's clock at `now`, or returns an empty string if it has none. If the node corrects its
+/// clock, describes the corrected clock rather than the hardware clock.
 pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
     let Some(clock) = trace.lane(node).map(|lane| &lane.clock) else { return String::new() };
     let corrected = trace.correction(node, now).map(|by| {
         let beyond = clock.wall(now.at, now.rank).saturating_add(by).saturating_sub(now.at.0 as i64);
-        // As exactly as can be read while it changes.
+        // Round the offset so that it stays readable while it changes.
         let step = if beyond.abs() < 1_000_000 { 1_000 } else { 100_000 };
         (beyond + beyond.signum() * step / 2) / step * step
     });
     words_of(clock.segment(now.at, now.rank), now.at, corrected)
 }
 
-/// Whether the picture tells what the nodes' clocks show. Where many clocks are off, a scene does so only if it names their pictures.
+/// Whether to show clock readings. With a focus and more than three inaccurate clocks, they appear only if the view
+/// asks for `clock`.
 pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
     let is_off = |segment: &Segment| !words_of(segment, segment.from, None).is_empty();
     let mut off = trace.lanes().filter(|(_, lane)| lane.clock.segments().iter().any(is_off));
@@ -32,11 +33,11 @@ pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
     view.focus.is_none() || is_named || off.nth(3).is_none()
 }
 
-/// A time with more signs is told in short: nobody wrote it.
+/// An offset whose text is longer than this is rounded, since it is unlikely to be a value that the user typed.
 const EXACT: usize = 10;
 
 pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
-    // How far it had drifted when it was last set counts, too: a clock that is set to true time is not ahead.
+    // Include the drift accumulated before this segment, so that a clock set to true time shows no offset.
     let drifted = (segment.monotonic as i64).saturating_sub(segment.from.0 as i64);
     let offset = corrected.unwrap_or_else(|| segment.offset_at(now).saturating_add(drifted));
     let drift_ppm = segment.drift_ppm;
@@ -73,7 +74,7 @@ pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> St
     if parts.is_empty() { String::new() } else { format!("clock {}", parts.join(", ")) }
 }
 
-/// Whether a node runs, in a word; empty if it does.
+/// A node's fault state, such as `down` or `paused`. Empty for a healthy node.
 pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> &'static str {
     Faults::default().condition(trace, node, now)
 }
@@ -110,7 +111,7 @@ impl Faults {
     }
 }
 
-/// What a lane says in one of its statuses.
+/// Describes a node in the status at index `status` of its lane.
 pub(crate) fn status_text(session: &dyn Session, node: &str, line: &Lane, status: usize) -> String {
     match line.statuses[status].1 {
         None => format!("{node} is down"),

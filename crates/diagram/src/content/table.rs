@@ -9,7 +9,7 @@ use lightcone_sim::trace::{Cause, EventKind, FateKind, Trace};
 
 use crate::content::names::name_of;
 
-/// The sorts of events that one can ask for: their name, and what belongs to it.
+/// The event categories to filter by, as (name, event kinds).
 pub const SORTS: [(&str, &[EventKind]); 7] = [
     ("message", &[EventKind::Message]),
     ("timer", &[EventKind::Timer]),
@@ -34,19 +34,18 @@ const NODE_FAULTS: ([EventKind; EventKind::ALL.len()], usize) = {
     (faults, count)
 };
 
-/// Which events are asked for; all, if nothing is.
+/// An event filter. The default matches every event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// What must stand in the sentence, in upper or lower case.
+    /// A case-insensitive substring of the event's sentence.
     pub text: String,
-    /// Whose.
     pub node: Option<NodeId>,
-    /// Of which sort: an index into [`SORTS`].
+    /// The category, as an index into `SORTS`.
     pub sort: Option<usize>,
 }
 
 impl Filter {
-    /// Whether an event is of the node and of the sort that are asked for, whatever its text.
+    /// Whether an event matches the filter's node and category. Ignores `text`.
     pub fn takes(&self, trace: &Trace, id: EventId) -> bool {
         let kinds = self.sort.and_then(|sort| SORTS.get(sort)).map(|(_, kinds)| kinds);
         self.node.is_none_or(|node| node == id.node)
@@ -63,12 +62,12 @@ pub fn is_error(session: &dyn Session, id: EventId) -> bool {
             && session.words(id).is_some_and(reports_error)
 }
 
-/// The sort of an event.
+/// The name of the category in `SORTS` that contains `kind`.
 pub fn sort_of(kind: EventKind) -> &'static str {
     SORTS.iter().find(|(_, kinds)| kinds.contains(&kind)).map_or("", |(name, _)| name)
 }
 
-/// The events up to a moment that are asked for, in order. Fates are known as they are at `known_until`.
+/// The events up to `until` that match `filter`, in order. Message fates are as of `known_until`.
 pub fn events(session: &dyn Session, filter: &Filter, until: Key, known_until: Key) -> Vec<EventId> {
     let trace = session.trace();
     let text = filter.text.trim().to_ascii_lowercase();
@@ -79,8 +78,8 @@ pub fn events(session: &dyn Session, filter: &Filter, until: Key, known_until: K
     trace.order()[..trace.count_until(until)].iter().copied().filter(is_match).collect()
 }
 
-/// What an event was, in a few words: `D got vote? 2 from A`. It is the title of its explanation with the nodes' own
-/// names, and costs no more than looking up what came in.
+/// A short title for an event, such as `D got vote? 2 from A`. Like the title of its explanation, but with display
+/// names, and cheaper for messages, timers and calls.
 pub fn title(session: &dyn Session, id: EventId) -> String {
     let trace = session.trace();
     let Some(event) = trace.event(id) else { return String::new() };
@@ -111,7 +110,7 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
     }
 }
 
-/// What an event was, and what it sent: `D: election timeout; sends vote? 2 to A, B (lost), C`.
+/// Describes an event and its sends: `D: election timeout; sends vote? 2 to A, B (lost), C`.
 pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String {
     let trace = session.trace();
     // A message sent to several nodes is listed once.
@@ -147,7 +146,7 @@ pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String 
     text
 }
 
-/// How long the message of an event waited at a node that stood still or was busy, in whole ms. `None`: less than one.
+/// The time that the event's message waited at a paused or busy node, rounded down to ms. `None` if under 1 ms.
 fn wait_before(trace: &Trace, id: EventId) -> Option<Ns> {
     let event = trace.event(id)?;
     let Cause::Message(message) = event.cause else { return None };

@@ -7,7 +7,7 @@ use lightcone_sim::trace::{Cause, EventKind, EventRecord, FateKind, Trace};
 
 use crate::content::names::name_of;
 
-/// Whether the crash before this recovery took the disk.
+/// Whether the last crash up to event `index` wiped the disk.
 pub(crate) fn lost_its_disk(trace: &Trace, lane: usize, index: u32) -> bool {
     let Some((_, line)) = trace.lanes().nth(lane) else { return false };
     let before = &line.events[..(index as usize).min(line.events.len())];
@@ -15,7 +15,7 @@ pub(crate) fn lost_its_disk(trace: &Trace, lane: usize, index: u32) -> bool {
     crash.is_some_and(|event| event.kind == EventKind::Amnesia)
 }
 
-/// A tooltip: what happened, when, and on the node's own clock.
+/// An event's tooltip: its id, a description and its time.
 pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &EventRecord) -> String {
     let node = id.node;
     if let Some(words) = session.words(id) {
@@ -52,13 +52,13 @@ pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &E
     format!("{id}: {what}{by_chance}, at {}", trace.when(event.key.at))
 }
 
-/// What happened, and what was sent then.
+/// Describes an event, the node's role and the messages sent.
 pub(crate) fn describe_event(session: &dyn Session, id: EventId) -> Option<String> {
     let trace = session.trace();
     let event = trace.event(id)?;
     let name = |node| name_of(session.scenario(), node);
     let title = title(session, trace, id, event);
-    // Its id comes last: it says least.
+    // Move the id to the end, since it is the least informative part.
     let title = title.split_once(": ").map_or(title.as_str(), |(_, rest)| rest);
     let sends: Vec<String> = trace
         .sends(id)
@@ -77,7 +77,7 @@ pub(crate) fn describe_event(session: &dyn Session, id: EventId) -> Option<Strin
     Some(format!("{title}{role}{sends}. Event {id}"))
 }
 
-/// Who sent what to whom, and what became of it as far as that is known.
+/// Describes a message: its label, sender, receiver, and fate as of `until`.
 pub(crate) fn describe_message(session: &dyn Session, id: MsgId, until: Key) -> Option<String> {
     let record = session.trace().message(id)?;
     let name = |node| name_of(session.scenario(), node);

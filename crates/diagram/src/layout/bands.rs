@@ -1,5 +1,5 @@
-//! Places partitions as walls between tinted islands, single cuts as small bands at the receiver, and changes of the load as
-//! bands before the clients.
+//! Places the bands for script entries. A partition is a wall between tinted sides, a single cut is a small band at the
+//! receiver, and a load change is a band beside the clients.
 
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;
@@ -16,10 +16,9 @@ use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, 
 use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::lanes::Lanes;
 
-/// The hues of sides that no epoch tells apart. The first two are not those of the first epochs.
+/// The hues for partition sides that do not differ in epoch. The first two avoid the hues of the first epochs.
 const PLAIN: [usize; 4] = [3, 4, 6, 5];
 
-/// A script entry that cuts links or changes the load, with its place across.
 #[derive(Clone, Debug)]
 pub(crate) struct Band {
     pub entry: EntryId,
@@ -31,7 +30,7 @@ pub(crate) struct Band {
     pub is_partition: bool,
     pub is_load: bool,
     pub strips: Vec<Strip>,
-    /// The lanes of its sides, each with the side's hue.
+    /// The tinted areas of a partition's sides, as (hue, extent).
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
 }
@@ -40,11 +39,11 @@ pub(crate) struct Band {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Gate {
     pub sent: Instant,
-    /// Where the message meets the wall's two edges.
+    /// The points at which the message crosses the wall's two edges.
     pub way: [Place; 2],
 }
 
-/// Where a band runs across.
+/// A band's extent across the lanes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Strip {
     /// The lanes to either side, by `Nodes::index`.
@@ -53,7 +52,6 @@ pub(crate) struct Strip {
     pub far: f64,
 }
 
-/// All bands of a run.
 pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &View) -> Vec<Band> {
     let spans = cut_spans(trace);
     scenario
@@ -88,7 +86,8 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
         .collect()
 }
 
-/// The band of a change of the load. Without an end of its own, it lasts until the next such change.
+/// The band of a load change. It ends at its `until` or at the next open-ended change for the same clients, whichever
+/// is first.
 fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry: &Entry) -> Option<Band> {
     let Action::Load { percent, client, until, .. } = entry.action else { return None };
     let overrules = |next: &&Entry| {
@@ -116,7 +115,7 @@ fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry:
     })
 }
 
-/// The hue of each side. Colour means the epoch, so sides that have come to different epochs get those.
+/// The hue of each side: that of its latest epoch if all sides differ in it, and otherwise one from `PLAIN`.
 fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> Vec<usize> {
     let end = view.focus.as_ref().and_then(|focus| focus.to).or((!view.hide_future).then_some(Ns::NEVER));
     let epoch = |group: &Vec<NodeId>| {
@@ -131,12 +130,14 @@ fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> 
     (0..groups.len()).map(|side| PLAIN[side % PLAIN.len()]).collect()
 }
 
-/// Neighbouring lanes on one side: that side, and the places of the first and the last among the shown lanes.
+/// Adjacent lanes on one side of a partition, as (side, first index, last index) among the shown lanes.
 type Run = (usize, usize, usize);
 
-/// A partition's walls and its islands. Where a wall would part one side, there is none: the band then runs before the
-/// first lane, and only the tints tell the sides. The same holds where a message that is delivered within `span` would cross
-/// it. Only a scene gives a span: in a run that is being edited a wall stays where it was drawn, and gets gates.
+/// Returns a partition's walls and the tinted area of each side.
+///
+/// If a side is not contiguous, or a message delivered within `span` would cross a wall, a single strip before the
+/// first lane replaces the walls. `span` is set only with a focus. Otherwise the walls stay in place during edits, and
+/// get openings for such messages.
 fn parted(
     trace: &Trace,
     lanes: &Lanes,
@@ -146,7 +147,7 @@ fn parted(
     let shown = lanes.shown();
     let lane = |place: usize| trace.nodes().index(shown[place]).unwrap_or(0);
     let across = |place: usize| lanes.across_at(lane(place)).unwrap_or(0.0);
-    // Between a lane and the one before it.
+    // The boundary between the lane at `place` and the previous one.
     let border = |place: usize| match place {
         0 => lanes.from,
         _ if place == shown.len() => (across(place - 1) + lanes.gap / 2.0).max(lanes.to),
@@ -179,7 +180,7 @@ fn parted(
     (strips, runs.iter().map(island).collect())
 }
 
-/// The places of the lanes that have a wall before them; `None` if walls would mislead.
+/// The indices of the shown lanes that have a wall before them. `None` if walls would mislead.
 fn walls(trace: &Trace, lanes: &Lanes, runs: &[Run], span: Option<(Instant, Instant)>) -> Option<Vec<usize>> {
     if !lie_together(runs.iter().map(|run| run.0)) {
         return None;
@@ -206,7 +207,7 @@ fn strip_at(trace: &Trace, lanes: &Lanes, from: NodeId, to: NodeId, text: f64) -
 }
 
 impl Band {
-    /// Where a strip begins and ends along the axis, on its near and on its far side.
+    /// A strip's (start, end) along the axis, on its near and on its far side.
     pub fn span(&self, strip: &Strip, event_layout: &EventLayout) -> [(f64, f64); 2] {
         [strip.lanes.0, strip.lanes.1].map(|lane| {
             let end =
@@ -216,7 +217,7 @@ impl Band {
     }
 }
 
-/// Lets every message that is cut end at the edge of the band that cuts it, and opens a gate for each that is delivered.
+/// Ends each cut message at the edge of the band that cuts it, and opens a gate in the wall for each delivered message.
 pub(crate) fn stop_at_bands(
     bands: &mut [Band],
     trace: &Trace,
@@ -262,7 +263,7 @@ fn gates(band: &Band, strip: &Strip, lanes: &Lanes, event_layout: &EventLayout) 
     drawn.filter_map(gate).collect()
 }
 
-/// The part of the way at which it meets the band.
+/// The fraction of an arrow at which it meets the band.
 fn crossing(
     band: &Band,
     event_layout: &EventLayout,
@@ -276,7 +277,7 @@ fn crossing(
             return None;
         }
         let [(begin, _), _] = band.span(strip, event_layout);
-        // What set out before the links were cut has come as far as it had by then.
+        // A message sent before the cut travels at least until the cut begins.
         let late = if x1 > x0 && event_layout.axis.is_timed() { (begin - x0) / (x1 - x0) } else { 0.0 };
         Some(part.max(late).clamp(0.1, 0.94))
     });

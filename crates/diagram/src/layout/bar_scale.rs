@@ -7,19 +7,18 @@ use lightcone_sim::time::Ns;
 
 use crate::base::text::grouped;
 
-/// What a full bar stands for.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Scale {
-    /// Events, on a server's lane and on a client's; 0 where there are none in sight.
+    /// The events in a full bar, for servers and for clients. 0 if none are visible.
     pub full: [u32; 2],
-    /// The span of time that a bar is wide, as exactly as it matters.
+    /// The time span of one bar, rounded.
     pub span: Ns,
-    /// Whether that is a time; else it stands for so many events.
+    /// False if the run has no timestamps, in which case `span` measures events.
     pub(crate) is_timed: bool,
 }
 
 impl Scale {
-    /// What a count stands for: `4 in 44 ms`, or where there are no times `4 of 5 events`.
+    /// Formats a count as `4 in 44 ms`, or as `4 of 5 events` without timestamps.
     pub(crate) fn summary(&self, count: u32, noun: &str) -> String {
         let count = grouped(count as usize);
         match self.is_timed {

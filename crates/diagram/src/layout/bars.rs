@@ -10,56 +10,52 @@ use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 
-/// Where an operation's bar stands in the body, in px.
+/// The bounds of an operation's bar in the body, in px. `from` and `to` run along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Extent {
-    /// Where it begins along the time axis.
     pub from: f64,
-    /// Where it ends.
     pub to: f64,
-    /// The edge across the lanes that is nearer to its own.
+    /// The across coordinate of the edge nearer to the client's lane.
     pub near: f64,
-    /// The other edge.
+    /// The across coordinate of the edge farther from the client's lane.
     pub far: f64,
 }
 
-/// An operation with its place.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
     pub id: OpId,
-    /// When it was called.
     pub called: Instant,
-    /// When it returned, if it did.
+    /// `None` if the operation never returned.
     pub returned: Option<Instant>,
     pub from: f64,
     pub to: f64,
-    /// Where the next one begins that stands at the same height.
+    /// The limit for the label: the start of the next bar in the same row, or the end of the focus window.
     pub free: f64,
-    /// The frame of a focus, if it reaches into that: its words stand there, once.
+    /// The focus window, if the bar overlaps it. The bar is then labelled once, inside the window.
     pub frame: Option<(f64, f64)>,
-    /// Whether there is a focus, and neither it nor one of its ends is in it.
+    /// Whether there is a focus that excludes the operation and its call and return events.
     pub is_aside: bool,
-    /// Across: the edges of the bar.
+    /// `near` and `far` are the bar's edges across the lanes.
     pub near: f64,
     pub far: f64,
 }
 
-/// How far below its lane a bar begins, and how high it is, by the size of text.
+/// A bar's offset from its lane and its height, in px, for the font size `text`.
 fn room(text: f64) -> (f64, f64) {
     (text * 0.7, text * 1.5)
 }
 
-/// The room that a bar without words takes across, in px.
+/// The row height of an unlabelled bar, in px.
 const THIN: f64 = 3.0;
 
 impl Bar {
-    /// Whether it is a mere line, because its client has too many calls under way.
+    /// Whether the bar is drawn as a thin line because its client has too many concurrent calls.
     pub fn is_thin(&self) -> bool {
         self.far - self.near < THIN
     }
 }
 
-/// All operations of a run, by where they begin. Those of one client that overlap stand beside each other.
+/// Places the bars of all operations. Overlapping operations of one client go into separate rows.
 pub(crate) fn bars(
     trace: &Trace,
     lanes: &Lanes,
@@ -103,7 +99,7 @@ pub(crate) fn bars(
             });
         }
         let room = (near, room - below - text * 0.3);
-        // Where not all have room for words, those in focus get it.
+        // If not all bars fit in labelled rows, reserve those rows for the bars in focus.
         if !stack(&mut bars[first..], room, height, false) {
             stack(&mut bars[first..], room, height, true);
         }
@@ -111,8 +107,8 @@ pub(crate) fn bars(
     Bars::of(bars)
 }
 
-/// Gives each of a client's bars a row within a room across, and says whether all got one with room for words. The others are
-/// thin lines beyond those rows.
+/// Assigns one client's bars to rows. Bars that get no full-height row become thin lines beyond those rows. Returns
+/// whether all bars got one.
 fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bool) -> bool {
     let spare = if is_crowded { 3.0 * THIN } else { 0.0 };
     let rows = (((room - spare) / (height + 2.0)) as usize).max(1);
@@ -139,17 +135,16 @@ fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bo
     all_fit
 }
 
-/// All bars of a picture, so kept that those in sight are found without a look at the rest.
+/// The bars of a diagram, indexed for range queries.
 #[derive(Debug, Default)]
 pub(crate) struct Bars {
-    /// By where they begin.
+    /// Sorted by `from`.
     list: Vec<Bar>,
-    /// How far any of them reaches, up to each.
+    /// The running maximum of `to` over `list`.
     reach: Vec<f64>,
 }
 
 impl Bars {
-    /// All of these.
     pub fn of(mut list: Vec<Bar>) -> Bars {
         list.sort_by(|one, other| one.from.total_cmp(&other.from));
         let reach = list.iter().scan(f64::NEG_INFINITY, |reach, bar| {
@@ -159,18 +154,16 @@ impl Bars {
         Bars { reach: reach.collect(), list }
     }
 
-    /// All of them, by where they begin.
+    /// Sorted by `from`.
     pub fn all(&self) -> &[Bar] {
         &self.list
     }
 
-    /// Some of them, each as it is changed.
     pub fn filter_map(&self, pick: impl FnMut(&Bar) -> Option<Bar>) -> Bars {
         Bars::of(self.list.iter().filter_map(pick).collect())
     }
 
-    /// Those that begin before `to`, without the first of them that all end before `from`. Among the others may be some
-    /// that end before it too.
+    /// A slice that contains all bars overlapping `from..to`. It may also contain some that end before `from`.
     pub fn within(&self, from: f64, to: f64) -> &[Bar] {
         let behind = self.list.partition_point(|bar| bar.from < to);
         let first = self.reach.partition_point(|&reach| reach < from).min(behind);
@@ -178,7 +171,7 @@ impl Bars {
     }
 }
 
-/// A long bar says what it is so often that one sees it wherever one looks, in px.
+/// The distance in px at which a long bar repeats its label, so that one is always visible.
 pub(crate) const AGAIN: f64 = 440.0;
 
 /// A bar's label: the request, and the response once it has arrived.
@@ -190,7 +183,8 @@ pub(crate) fn words(texts: Option<&(String, Option<String>)>, open: bool) -> Str
     }
 }
 
-/// The most that fits on a bar, or if all of it does, beside it; and whether it is that.
+/// Chooses a bar's label: the full text on the bar, else the full text beside it, else the shortened request. The bool
+/// is true if the label goes beside the bar.
 pub(crate) fn fitting(
     texts: Option<&(String, Option<String>)>,
     open: bool,
@@ -205,7 +199,7 @@ pub(crate) fn fitting(
     if wide <= room { Some((whole, false)) } else { Some((shorten(&texts?.0, text, room)?, false)) }
 }
 
-/// How far a bar reaches with what stands beside it, where that ends before a place along the axis.
+/// The end of a bar along the axis, including a label beside it that fits before `to`.
 pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
     let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
     if bar.is_thin() {
@@ -218,6 +212,6 @@ pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64
         Some((words, true)) => end + 2.0 * lead + width(&words, text),
         _ => end,
     };
-    // In a frame there is room for its words before it returns, too.
+    // In a focus window, also reserve room for the label shown while the call is pending.
     reach(bar.returned.is_none()).max(if bar.frame.is_some() { reach(true) } else { end })
 }

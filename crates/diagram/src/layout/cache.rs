@@ -14,25 +14,23 @@ use crate::content::status::Faults;
 use crate::layout::bar_scale::Scale;
 use crate::layout::labels::Caption;
 
-/// What scenes of one layout have in common.
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
-    /// By name and chunk: the last shapes of a layer, and what they were drawn for.
+    /// Each layer's last shapes and their inputs, by (name, chunk).
     pub layers: Map<(&'static str, u32), CachedLayer>,
     pub captions: Map<u32, Rc<Vec<Caption>>>,
-    /// The captions within the frame of a focus.
+    /// The captions inside the focus window.
     pub framed: Option<Rc<Vec<Caption>>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,
-    /// Clocks of events, as far as they were asked for.
+    /// The logical clock values computed so far.
     pub ghosts: ClockCache,
 }
 
-/// A layer as it was last drawn.
 pub(crate) type CachedLayer = (LayerInputs, Rc<Vec<Shape>>);
 
-/// What a layer was drawn for: while that is the same, so is the layer.
+/// A layer's cache key. The layer is redrawn when this changes.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LayerInputs {
     /// The playhead, if anything in the layer depends on it.
@@ -40,15 +38,15 @@ pub(crate) struct LayerInputs {
     pub selected: Option<Selected>,
 }
 
-/// A window that has been counted, and what it looked like.
+/// The cached overview of one window.
 #[derive(Clone, Debug)]
 pub(crate) struct CachedWindow {
     pub window: (f64, f64),
-    /// The playhead, where the future is hidden.
+    /// The playhead, if the future is hidden.
     pub until: Option<Key>,
     pub ground: Vec<Layer>,
     pub scale: Scale,
 }
 
-/// Layers as they were last drawn, by name and chunk, and for which playhead if they depend on it.
+/// Each layer's last shapes by (name, chunk), with the playhead if the layer depends on it.
 pub(super) type LayerCache = Map<(&'static str, u32), (Option<Key>, Rc<Vec<Shape>>)>;

@@ -1,4 +1,4 @@
-//! Where the cuts of a sketch and their verdicts stand.
+//! Places a sketch's cuts and their consistency verdicts.
 
 use lightcone_sim::session::{CutLine, Session};
 
@@ -7,20 +7,19 @@ use crate::base::scene::Anchor;
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 
-/// A cut in the picture.
 pub(crate) struct PlacedCut<'a> {
-    /// Its place among the cuts.
+    /// The index among the sketch's cuts.
     pub number: usize,
     pub cut: &'a CutLine,
-    /// Its corners, from before the first lane to after the last.
+    /// The vertices, from before the first lane to after the last.
     pub corners: Vec<Place>,
-    /// Why it is inconsistent, if the picture says so.
+    /// The reason why the cut is inconsistent. `None` if it is consistent or the verdict is hidden.
     pub flaw: Option<&'a String>,
     pub verdict: PlacedText,
 }
 
 impl Layout {
-    /// The cuts that cross a lane in sight.
+    /// The cuts that cross a visible lane.
     pub(crate) fn cut_lines<'a>(&self, session: &'a dyn Session) -> Vec<PlacedCut<'a>> {
         session
             .cut_lines()
@@ -32,7 +31,7 @@ impl Layout {
 
     fn cut_line<'a>(&self, number: usize, cut: &'a CutLine) -> Option<PlacedCut<'a>> {
         let (text, flow) = (self.view.text_px, self.view.flow);
-        // In logical order, all times after a lane's last event stand at that event.
+        // On the logical scale, times after a lane's last event map to that event, so shift the line past it.
         let shift = if self.view.scale == TimeScale::Logical { text } else { 0.0 };
         let crossing = |&node| {
             let time = *cut.times.get(self.nodes.index(node)?)?;
@@ -50,7 +49,7 @@ impl Layout {
             label if asks => label.to_owned(),
             label => format!("{label}: {verdict}"),
         };
-        // The verdicts of neighbouring cuts stand at opposite ends.
+        // Alternate the end at which the verdict appears.
         let (x, y) = flow.xy(ends[number % 2]);
         let (x, y, anchor) = match (flow, number % 2) {
             (Flow::LeftToRight, 0) => (x + text * 0.4, y, Anchor::Start),

@@ -1,4 +1,4 @@
-//! The room that the labels of the time axis take, so that a view can begin without cutting one.
+//! Measures the labels of the time axis, so that the viewport can start without cutting one.
 
 use lightcone_sim::time::Ns;
 
@@ -8,7 +8,7 @@ use crate::layout::Layout;
 use crate::layout::measures::LEAD;
 use crate::layout::scale::Break;
 
-/// Where an edge of what is seen cuts no number of the axis, at a place or shortly before it.
+/// Moves `x` back to the start of the axis label that it would cut, if any.
 pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
     let (axis, text) = (&layout.event_layout.axis, layout.view.text_px);
     if layout.view.flow == Flow::TopToBottom {
@@ -31,12 +31,12 @@ pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
     cut.unwrap_or(x).max(0.0)
 }
 
-/// What stands at a break of the axis.
+/// The label of an axis break.
 pub(crate) fn left_out(gap: &Break) -> String {
     format!("⋯ {} ⋯", idle(gap.span))
 }
 
-/// Columns of logical time, every fifth.
+/// The axis labels of the logical scale, at every fifth column.
 pub(crate) fn columns(layout: &Layout, from: f64, to: f64) -> Vec<(f64, String)> {
     let column = layout.column();
     let first = ((from - LEAD) / column).ceil().max(0.0) as u64;
@@ -48,7 +48,7 @@ pub(crate) fn columns(layout: &Layout, from: f64, to: f64) -> Vec<(f64, String)>
         .collect()
 }
 
-/// How long nothing happened, as exactly as it matters.
+/// Formats an idle duration, rounded.
 pub(crate) fn idle(span: Ns) -> String {
     if span >= Ns::s(1) {
         format!("{:.2} s", span.as_secs_f64())
@@ -58,7 +58,7 @@ pub(crate) fn idle(span: Ns) -> String {
 }
 
 impl Layout {
-    /// The nearest place at or before one along the axis at which what is seen can begin without cutting a number of the axis.
+    /// The nearest position at or before `x` at which the viewport can start without cutting an axis label.
     pub fn clear_edge(&self, x: f64) -> f64 {
         clear_edge(self, x)
     }

@@ -1,4 +1,4 @@
-//! Positions each event on its line, and each message between two events.
+//! Positions each event on its lane, and each message between two events.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::layout::measures::{CHUNK, COLUMN, LEAD, TAIL, measures};
 use crate::layout::scale::{Axis, Gaps};
 use crate::layout::slots::{Marks, axis, place_quiet};
 
-/// A message on the picture. Times are the run's, places are px along the axis.
+/// The geometry and style of a message. Positions are px along the time axis.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Arrow {
     pub id: MsgId,
@@ -25,56 +25,57 @@ pub(crate) struct Arrow {
     pub from: usize,
     pub to: usize,
     pub sent: Instant,
-    /// When it arrives or is lost; `Ns::NEVER` for a message that is held.
+    /// The instant of arrival or loss. `Ns::NEVER` for a held message.
     pub over: Instant,
-    /// Up to where it then waits on its receiver's lane, and until when; `Ns::NEVER`: nobody has handled it yet.
+    /// If the message waits at its receiver, the position and instant at which the wait ends. `Ns::NEVER` if it has not
+    /// been handled yet.
     pub wait: Option<(f64, Instant)>,
-    /// Where it sets out.
+    /// The position of the send.
     pub x0: f64,
-    /// Where it lands, or would have.
+    /// The position of the arrival, or where a lost message would have arrived.
     pub x1: f64,
-    /// How much of the way it makes: 1 unless it is lost.
+    /// The fraction of the path travelled: 1 unless the message is lost.
     pub part: f64,
     pub fate: FateKind,
     pub held: bool,
     pub by_hand: bool,
-    /// The receiver's event that handles it, or 0.
+    /// The index of the receive event, or 0 if there is none.
     pub landed: u32,
-    /// The sender's event.
+    /// The index of the send event.
     pub event: u32,
     pub epoch: Option<u8>,
     pub routine: bool,
-    /// Its shaft is drawn in ink, apart from the phases before and after it.
+    /// Whether the shaft uses the text colour, to stand out from the neighbouring phases.
     pub inked: bool,
-    /// It goes to a client or comes from one.
+    /// Whether the sender or the receiver is a client.
     pub client: bool,
-    /// It says something else than its sender said.
+    /// Whether the content differs from what the sender sent.
     pub forged: bool,
-    /// Drawn only while it is under way or selected.
+    /// A folded arrow is drawn only while in flight or selected.
     pub folded: bool,
     /// Never drawn.
     pub hidden: bool,
-    /// How far beside their lanes its ends stand: where two runs lie over one another, each has its own side.
+    /// The offsets of the two ends from their lanes. In an overlay, each run uses its own side of the lane.
     pub lift: (f64, f64),
 }
 
 impl Arrow {
-    /// How far along it is where it ends.
+    /// The position along the axis at which the drawn arrow ends.
     pub fn x_end(&self) -> f64 {
         self.x0 + (self.x1 - self.x0) * self.part
     }
 }
 
-/// A stretch of the time axis, with the messages that set out in it.
+/// A fixed-length part of the time axis, with the messages sent in it.
 #[derive(Clone, Debug)]
 pub(crate) struct Chunk {
-    /// Indices into [`EventLayout::arrows`].
+    /// Indices into the layout's arrows.
     pub arrows: Vec<u32>,
-    /// How many of them are drawn though nothing is under way or selected.
+    /// The number of arrows that are not folded.
     pub drawn: usize,
-    /// How far any of them reaches.
+    /// The largest `x1` of the arrows.
     pub reach: f64,
-    /// The first sending and the last end among them.
+    /// The earliest `sent` and the latest `over` of the arrows.
     pub times: Option<(Instant, Instant)>,
 }
 
@@ -82,41 +83,41 @@ pub(crate) struct Chunk {
 const DENSE: usize = 420;
 
 impl Chunk {
-    /// Whether there is too much in it for each to be seen.
+    /// Whether the chunk has too many arrows to draw individually.
     pub fn is_dense(&self) -> bool {
         self.drawn > DENSE
     }
 }
 
-/// So far apart, at text of 12 px, are messages that would lie over one another.
+/// The offset between arrows that would otherwise coincide, in px at a 12 px font.
 const TWINS: f64 = 5.0;
 
-/// Everything with its place.
+/// The time axis, with the positions of all events and messages on it.
 #[derive(Debug)]
 pub(crate) struct EventLayout {
     pub axis: Axis,
-    /// By lane and event: how far along it is.
+    /// Event positions along the axis, by lane and event.
     pub events: Vec<Vec<f64>>,
     pub arrows: Vec<Arrow>,
-    /// When messages were lost, in order.
+    /// The instants at which messages were lost, sorted.
     pub lost: Vec<Instant>,
-    /// By lane: where its own messages begin among the arrows.
+    /// By lane: the index in `arrows` of its first message.
     first: Vec<u32>,
     copies: Map<MsgId, u32>,
     pub chunks: Vec<Chunk>,
     pub length: f64,
-    /// Where the run ends; beyond it is only what is still under way then.
+    /// The position of the run's end. Only messages still in flight extend beyond it.
     pub end: f64,
-    /// Width of a column in logical order.
+    /// The column width of the logical scale.
     pub column: f64,
-    /// The part that holds the focus, if that is framed.
+    /// The range that contains the focus, in a framed layout.
     pub window: Option<(f64, f64)>,
-    /// What has a place; nothing from afar.
+    /// Kept for reuse at another zoom. `None` in overviews, overlays and framed layouts.
     marks: Option<Rc<Marks>>,
 }
 
 impl EventLayout {
-    /// Gives everything in a run its place. Reuses results computed for the same run at another zoom.
+    /// Places all events and messages. Reuses results from `known`, a layout of the same run.
     pub fn new(
         known: Option<&EventLayout>,
         session: &dyn Session,
@@ -135,7 +136,7 @@ impl EventLayout {
         }
     }
 
-    /// Gives all but what is drawn of events its place along an axis (those have theirs; others: NaN).
+    /// Places the arrows, and the events whose position is still NaN, on a given axis.
     pub fn on_axis(
         trace: &Trace,
         view: &View,
@@ -173,7 +174,7 @@ impl EventLayout {
         event_layout
     }
 
-    /// True time, in which nothing has a place of its own.
+    /// A linear axis without events or arrows, for the overview.
     pub fn bare(trace: &Trace, px_per_s: f64) -> EventLayout {
         let axis = Axis::straight(LEAD, px_per_s);
         let end = axis.x_of((trace.reached(), u32::MAX));
@@ -195,12 +196,11 @@ impl EventLayout {
         event_layout
     }
 
-    /// How far along an event is.
+    /// An event's position along the axis. `index` counts from 1.
     pub fn event(&self, lane: usize, index: u32) -> Option<f64> {
         self.events.get(lane)?.get(index.checked_sub(1)? as usize).copied()
     }
 
-    /// A message's arrow.
     pub fn arrow(&self, trace: &Trace, id: MsgId) -> Option<&Arrow> {
         let place = if id.is_copy() {
             *self.copies.get(&id)?
@@ -236,10 +236,9 @@ impl EventLayout {
         }
     }
 
-    /// Messages that set out and arrive together would be one line: each but the first keeps beside the one before, so that
-    /// all are seen and can be pointed at.
+    /// Shifts an arrow that would coincide with an earlier one, so that both are visible and clickable.
     fn part_twins(&self, arrow: &mut Arrow, apart: f64) {
-        // A step says hardly more than a few things to each of few nodes; where it says more, they are far apart.
+        // Check only the last few arrows, since an event rarely sends more.
         let last = &self.arrows[self.arrows.len().saturating_sub(8)..];
         let is_twin = |other: &&Arrow| {
             (other.from, other.event, other.to) == (arrow.from, arrow.event, arrow.to) && !other.folded
@@ -283,7 +282,7 @@ impl EventLayout {
             None => self.axis.x_on(to, fate.at).max(x0 + least),
         };
         let (mut over, part) = ending(message);
-        // Cause before effect knows no time in which it could wait.
+        // The logical scale has no time, and so shows no waits.
         let waits = message.waits_from().filter(|_| self.axis.is_timed());
         let wait = waits.map(|arrived| {
             let until = if fate.kind == FateKind::InFlight { (Ns::NEVER, 0) } else { over };
@@ -324,12 +323,12 @@ impl EventLayout {
         let end = self.axis.x_of((trace.reached(), u32::MAX));
         let last = self.events.iter().filter_map(|xs| xs.last().copied()).fold(end, f64::max);
         let reach = self.arrows.iter().filter(|arrow| !arrow.hidden).map(Arrow::x_end).fold(last, f64::max);
-        // What is still under way where the run ends may be under way for long.
+        // Cap the overhang of messages still in flight at the end, since they may arrive much later.
         self.end = last;
         self.length = reach.min(last + 7.0 * TAIL) + TAIL;
     }
 
-    /// Sorts what is drawn of messages by where it sets out.
+    /// Assigns the visible arrows to chunks by their start position.
     pub fn cut_into_chunks(&mut self) {
         let count = (self.length / CHUNK).ceil().max(1.0) as usize;
         self.chunks = vec![Chunk { arrows: Vec::new(), drawn: 0, reach: 0.0, times: None }; count];
@@ -343,7 +342,7 @@ impl EventLayout {
         }
     }
 
-    /// The chunks of which something lies between two places.
+    /// The chunks that overlap `window`, or whose arrows reach into it.
     pub fn chunks_within(&self, window: (f64, f64)) -> impl Iterator<Item = usize> + '_ {
         self.chunks.iter().enumerate().filter_map(move |(place, chunk)| {
             let from = place as f64 * CHUNK;
@@ -352,7 +351,6 @@ impl EventLayout {
     }
 }
 
-/// The events of a lane in a chunk, by index.
 pub(crate) fn events_in(
     event_layout: &EventLayout,
     lane: usize,
@@ -361,7 +359,6 @@ pub(crate) fn events_in(
     events_between(event_layout, lane, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
 }
 
-/// The same between two places.
 pub(crate) fn events_between(
     event_layout: &EventLayout,
     lane: usize,

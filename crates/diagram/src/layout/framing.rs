@@ -1,7 +1,7 @@
-//! Frames a focus: chooses the axis on which it fills the room.
+//! Scales the time axis so that a focus fills the viewport.
 //!
-//! Between the first and the last mark of the focus, only the focus and faults have places of their own. The rest stands where
-//! its time is, or is left out where the axis is broken. One factor scales all distances, and a few tries find it.
+//! Within the focus's time span, only marks in focus and faults get their own slots on the axis. Other marks are placed
+//! by their time, or omitted inside axis breaks. A single factor scales all distances, and is found iteratively.
 
 use std::rc::Rc;
 
@@ -25,15 +25,15 @@ use crate::layout::{Layout, longest};
 /// The time axis, and the position of each lane's events on it.
 type Positions = (Axis, Vec<Vec<f64>>);
 
-/// The least factor: marks are still told apart.
+/// The smallest scale factor at which marks are still distinct.
 const TIGHTEST: f64 = 0.3;
 
-/// With more dim messages than this in the frame, none of them is drawn.
+/// If the focus window has more dimmed messages than this, none of them is drawn.
 const MOST_DIM: usize = 240;
 
 impl Layout {
-    /// The layout in which the view's focus fills `space.along_px`, less the heads and the tail. [`Layout::window`] is that
-    /// part of it. It chooses the zoom by itself. A view without a focus has the default one.
+    /// Builds a layout in which the view's focus fills `space.along_px`, minus the heads and state pictures. Ignores
+    /// the given zoom, and uses the default focus if the view has none. `Layout::window` returns the range to show.
     pub fn framed(session: &dyn Session, view: &View, space: Space) -> Layout {
         let focus = Some(view.focus.clone().unwrap_or_default());
         let view = View { focus, stretch: 1.0, overview: false, ..view.clone() };
@@ -45,7 +45,7 @@ impl Layout {
             (plain.room(), view.text_px * if view.flow == Flow::TopToBottom { 2.2 } else { 4.0 });
         let factor = framing.factor(room, margin.min(room / 4.0));
         let (placed, (first, last)) = framing.place(factor);
-        // Room that the focus leaves goes to what led to it, more than to what follows.
+        // Put more of the spare room before the focus than after it.
         let long = room.max(last - first + 2.0 * margin.min(room / 4.0) - 0.5);
         let spare = long - (last - first);
         let from = (first - (spare / 2.0).max(spare * 0.6 - margin * 0.2)).max(0.0).round();
@@ -62,8 +62,8 @@ impl Layout {
         Layout { is_folded: false, tail: plain.tail, ..framed }
     }
 
-    /// The part of the body that holds the focus, in px along the time axis; `None` unless the layout is [`Layout::framed`].
-    /// It is longer than the room where the focus does not fit.
+    /// The range of the body that contains the focus, in px along the time axis. `None` unless built by
+    /// `Layout::framed`. Exceeds the viewport if the focus does not fit.
     pub fn window(&self) -> Option<(f64, f64)> {
         self.event_layout.window
     }
@@ -74,13 +74,13 @@ impl Layout {
     }
 }
 
-/// What all tries have in common.
+/// The inputs shared by all iterations of the search for a scale factor.
 struct Framing<'a> {
     session: &'a dyn Session,
     view: &'a View,
     space: Space,
     focus: &'a InFocus,
-    /// From when to when the frame goes.
+    /// The time span of the focus window.
     span: (Ns, Ns),
     /// The zoom at a factor of 1.
     px_per_s: f64,
@@ -99,13 +99,14 @@ impl<'a> Framing<'a> {
             Some(&flight) => flight.clamp(natural / 8, natural.saturating_mul(64)),
             None => natural.max(focus.span.1.since(focus.span.0).0 / 4 * 3),
         };
-        // The frame holds the playhead, and where what is then under way will soon land.
+        // Include the playhead, and the arrivals of messages in flight that land soon after it.
         let to =
             view.focus.as_ref().and_then(|focus| focus.to).map_or(focus.span.1, |to| to.min(trace.reached()));
         let soon = (to + Ns(usual.saturating_mul(3))).min(trace.reached());
         let end = records().map(|record| record.fate.at.0).filter(|&at| at <= soon).fold(to, Ns::max);
         let span = (focus.span.0, if view.hide_future { to } else { end });
-        // A span of the state, such as a commit wait, is no idle time: it gets the room of a few messages, unbroken.
+        // A state span, such as a commit wait, is not idle time. Give it the room of a few messages, without an axis
+        // break.
         let busy = busy(session, plain, span);
         let usual = busy.iter().map(|(from, to)| to.since(*from).0 / 3).fold(usual.max(1), u64::max);
         let mut slots = slots(trace, plain, focus, span, end);
@@ -113,7 +114,7 @@ impl<'a> Framing<'a> {
             let steps = from.0.div_ceil(usual)..=to.0 / usual;
             slots.extend(steps.map(|step| free((Ns(step * usual), 0), None)));
         }
-        // Short work after a long wait is seen, too.
+        // Add a slot where queueing ends, so that short work after a long wait stays visible.
         let starts = focus.stays.iter().filter(|stay| stay.served.waited.0 > 0).map(|stay| stay.times[1]);
         slots.extend(starts.filter(|at| (span.0..span.1).contains(at)).map(|at| free((at, 0), None)));
         slots.sort_by_key(|slot| slot.at);
@@ -125,7 +126,7 @@ impl<'a> Framing<'a> {
         (self.px_per_s * factor).min(longest(self.session.trace().reached()))
     }
 
-    /// The axis and the events' places at a factor, and from where to where the focus then reaches.
+    /// Lays out the axis at a scale factor. Also returns the focus's (start, end) in px.
     fn place(&self, factor: f64) -> (Positions, (f64, f64)) {
         let trace = self.session.trace();
         let measures = scaled(self.session, self.view, factor);
@@ -139,7 +140,7 @@ impl<'a> Framing<'a> {
         for x in self.focus.events.iter().filter_map(|&id| x(id)) {
             reach = (reach.0.min(x), reach.1.max(x));
         }
-        // What no event handles has a way all the same.
+        // Lost and held messages have no receive event, but their arrows still need room.
         for &id in &self.focus.messages {
             let way = match trace.message(id) {
                 Some(record) if record.is_held() => 2.0,
@@ -159,7 +160,7 @@ impl<'a> Framing<'a> {
         match (self.view.scale, self.view.flow) {
             (TimeScale::True, _) if self.span.0 < self.span.1 => self.solve(wanted, (1e-6, 1e4)),
             (_, Flow::LeftToRight) => self.solve(wanted, (TIGHTEST, 12.0)),
-            // Where time runs down, labels need more room, and readers scroll: up to two screens.
+            // When time runs down, labels need more room and readers can scroll, so allow up to two screens.
             (_, Flow::TopToBottom) => {
                 let fitting = self.solve(wanted, (TIGHTEST, 5.0));
                 if fitting >= 0.7 { fitting } else { self.solve(wanted + room, (TIGHTEST, 0.7)) }
@@ -167,7 +168,8 @@ impl<'a> Framing<'a> {
         }
     }
 
-    /// The greatest factor in a range at which the focus is no longer than wanted. Its length is nearly linear in the factor.
+    /// Finds the largest factor in the range at which the focus fits `wanted` px. Interpolates, since the length is
+    /// nearly linear in the factor.
     fn solve(&self, wanted: f64, (least, most): (f64, f64)) -> f64 {
         let excess = |factor: f64| {
             let (_, (first, last)) = self.place(factor);
@@ -178,7 +180,7 @@ impl<'a> Framing<'a> {
             return if high.1 <= 0.0 { most } else { least };
         }
         for _ in 0..6 {
-            // It aims a little short, so that it ends on the side that fits.
+            // Aim 2 px short, to converge on the side that fits.
             let next = excess((low.0 + (high.0 - low.0) * (-2.0 - low.1) / (high.1 - low.1)).max(low.0));
             *(if next.1 <= 0.0 { &mut low } else { &mut high }) = next;
             if low.1 > -6.0 {
@@ -188,7 +190,7 @@ impl<'a> Framing<'a> {
         low.0
     }
 
-    /// Folds the dim traffic for which the frame has no room: in breaks of the axis, or all if it is too much.
+    /// Folds the dimmed messages and events that fall into axis breaks, or all of them if there are too many.
     fn leave_out(&self, axis: &Axis, folds: &mut Folds) {
         let trace = self.session.trace();
         let within = |at: Ns| (self.span.0..=self.span.1).contains(&at);
@@ -222,8 +224,8 @@ impl<'a> Framing<'a> {
     }
 }
 
-/// From when to when the spans of the state last that begin in the frame at an event in focus, and when calls wait or
-/// are worked on.
+/// The intervals that must not count as idle: state spans that start at an event in focus, and the queueing and service
+/// time of calls.
 fn busy(session: &dyn Session, plain: &Layout, (from, to): (Ns, Ns)) -> Vec<(Ns, Ns)> {
     let time = |id: EventId| session.trace().event(id).map(|event| event.at());
     let window = (plain.x_of((from, 0)) - 1.0, plain.x_of((to, u32::MAX)));
@@ -239,18 +241,18 @@ fn busy(session: &dyn Session, plain: &Layout, (from, to): (Ns, Ns)) -> Vec<(Ns,
     lasts.chain(parts.filter(|(from, to)| from < to)).collect()
 }
 
-/// A place on the axis that belongs to no lane.
+/// A slot on the axis that belongs to no lane.
 fn free(at: Instant, cause: Option<MsgId>) -> Slot {
     Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause }
 }
 
-/// Whether an event has a place of its own within the frame.
+/// Whether an event gets its own slot inside the focus window.
 fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
     focus.events.contains(&id) || trace.event(id).is_some_and(|event| !event.kind.is_activation())
 }
 
-/// What needs a place: outside the span all as ever, within it the focus and the faults. From there until the last message
-/// in focus lands, a hidden future has no places that would bend the arrows under way.
+/// The slots of a framed layout. Inside `span`, only the focus and faults keep theirs. Between its end and `landed`,
+/// hidden future events get none, since they would change the slope of arrows in flight.
 fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed: Ns) -> Vec<Slot> {
     let mut slots = collect_slots(trace, &plain.view, &plain.lanes, &plain.folds);
     let is_logical = plain.view.scale == TimeScale::Logical;
@@ -268,7 +270,7 @@ fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed:
         if !is_caused && !is_logical {
             slot.cause = None;
         }
-        // In causal order no place follows from a time.
+        // The logical scale cannot derive a position from a time, so it keeps every slot.
         stays || is_logical
     });
     for &id in &focus.messages {

@@ -1,4 +1,4 @@
-//! Places labels: no label covers another, a head, a mark or a lane, and as few arrows as can be.
+//! Places labels so that they avoid other labels, arrowheads, marks and lanes, and cross as few arrows as possible.
 
 use std::rc::Rc;
 
@@ -10,7 +10,8 @@ use crate::base::scene::{Anchor, Target};
 use crate::base::text::wrap_evenly;
 use crate::base::view::MIN_TEXT_PX;
 
-/// Sine and cosine of an angle of no more than a right angle, in degrees. As near as text needs, and the same everywhere.
+/// The sine and cosine of an angle of up to 90 degrees. Uses a Taylor series, which is precise enough for text and
+/// identical on all platforms.
 pub(crate) fn turn(degrees: f64) -> (f64, f64) {
     let x = degrees.to_radians();
     let y = x * x;
@@ -20,24 +21,23 @@ pub(crate) fn turn(degrees: f64) -> (f64, f64) {
     (sin, cos)
 }
 
-/// A rectangle at an angle, on the screen.
+/// A rotated rectangle on the screen, centred at (x, y).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Area {
     pub x: f64,
     pub y: f64,
-    /// Half its width and half its height, along its own axes.
+    /// Half the width and half the height, before rotation.
     pub half: (f64, f64),
-    /// Cosine and sine of its angle.
+    /// The cosine and sine of the rotation.
     pub turn: (f64, f64),
 }
 
 impl Area {
-    /// An upright rectangle.
     pub fn upright(x: f64, y: f64, half_width: f64, half_height: f64) -> Area {
         Area { x, y, half: (half_width, half_height), turn: (1.0, 0.0) }
     }
 
-    /// What a text covers.
+    /// The rectangle that a line of text covers.
     pub fn of(words: &PlacedText) -> Area {
         let (half_width, half_height) = (words.width() / 2.0, words.size * 0.52);
         let (sin, cos) = turn(words.rotate);
@@ -56,7 +56,7 @@ impl Area {
         }
     }
 
-    /// What the lines of a sentence cover together; they are upright.
+    /// The axis-aligned bounding box of several lines of text.
     pub fn around(lines: &[PlacedText]) -> Area {
         let (mut from, mut to) = ((f64::INFINITY, f64::INFINITY), (f64::NEG_INFINITY, f64::NEG_INFINITY));
         for area in lines.iter().map(Area::of) {
@@ -68,18 +68,17 @@ impl Area {
         Area::upright(from.0 + half.0, from.1 + half.1, half.0, half.1)
     }
 
-    /// The same area with a margin along its line and across it.
+    /// Adds padding along and across the direction of the text.
     pub fn padded(self, along: f64, across: f64) -> Area {
         Area { half: (self.half.0 + along, self.half.1 + across), ..self }
     }
 
-    /// How far it reaches to each side, upright.
+    /// Half the width and half the height of the axis-aligned bounding box.
     pub fn reach(&self) -> (f64, f64) {
         let (cos, sin) = (self.turn.0.abs(), self.turn.1.abs());
         (self.half.0 * cos + self.half.1 * sin, self.half.0 * sin + self.half.1 * cos)
     }
 
-    /// Whether two share any ground.
     pub fn overlaps(&self, other: &Area) -> bool {
         let between = (other.x - self.x, other.y - self.y);
         let apart = |axis: (f64, f64)| {
@@ -94,7 +93,7 @@ impl Area {
         !axes(self).into_iter().chain(axes(other)).any(apart)
     }
 
-    /// Whether a straight line passes through.
+    /// Whether the segment from `from` to `to` intersects the rectangle.
     pub fn is_crossed(&self, from: (f64, f64), to: (f64, f64)) -> bool {
         let (cos, sin) = self.turn;
         let own = |(x, y): (f64, f64)| {
@@ -117,53 +116,53 @@ impl Area {
     }
 }
 
-/// A line that labels had better not cross.
+/// A line segment that labels should avoid.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Line {
     pub from: (f64, f64),
     pub to: (f64, f64),
 }
 
-/// Which ground is taken, in a grid.
+/// A spatial index (a uniform grid) of the areas and lines that labels must avoid.
 #[derive(Debug)]
 pub(crate) struct Occupancy {
     bounds: (f64, f64, f64, f64),
     columns: usize,
     rows: usize,
     areas: Vec<Area>,
-    /// The areas over which a label may lie that has no other place, each with the cost of that.
+    /// The areas that a label may cover as a last resort, as (index into `areas`, cost).
     soft: Vec<(u32, usize)>,
     lines: Vec<Line>,
     cells: Vec<Cell>,
 }
 
-/// What lies in a cell, by index.
+/// The indices of the areas and lines that touch a grid cell.
 #[derive(Clone, Debug, Default)]
 struct Cell {
     areas: Vec<u32>,
     lines: Vec<u32>,
 }
 
-/// So far from a text's ends a line must pass not to cross it, in px.
+/// The clearance between a line and the ends of a text, in px.
 const CLEAR: f64 = 2.0;
 
-/// So much air is about a text, in parts of its size: two that touch would read as one.
+/// The horizontal and vertical padding around a text, in em, so that two texts do not read as one.
 const AIR: (f64, f64) = (0.5, 0.25);
 
-/// Another arrow is near a label within so much of its ends and of its sides, in parts of its size.
+/// The distance from a label's ends and sides within which another arrow counts as near, in em.
 const NEAR: (f64, f64) = (0.9, 0.3);
 
-/// What it costs a label in focus to lie over a lane.
+/// The cost of a label covering a lane.
 pub(crate) const OVER_LANE: usize = 2;
 
-/// The same over a mark, which is its last resort.
+/// The cost of a label covering a mark.
 pub(crate) const OVER_MARK: usize = 20;
 
-/// The side of a cell in px.
+/// The side of a grid cell, in px.
 const CELL: f64 = 56.0;
 
 impl Occupancy {
-    /// Free ground within (left, top, right, bottom): nothing may stand beyond.
+    /// An empty grid. Labels must stay within `bounds`: (left, top, right, bottom).
     pub fn new(bounds: (f64, f64, f64, f64)) -> Occupancy {
         let columns = ((bounds.2 - bounds.0) / CELL).ceil().max(1.0) as usize;
         let rows = ((bounds.3 - bounds.1) / CELL).ceil().max(1.0) as usize;
@@ -171,7 +170,6 @@ impl Occupancy {
         Occupancy { bounds, columns, rows, areas: Vec::new(), soft: Vec::new(), lines: Vec::new(), cells }
     }
 
-    /// The cells that an upright rectangle touches.
     fn cells(&self, left: f64, top: f64, right: f64, bottom: f64) -> impl Iterator<Item = usize> + use<> {
         let column = |x: f64| (((x - self.bounds.0) / CELL).floor().max(0.0) as usize).min(self.columns - 1);
         let row = |y: f64| (((y - self.bounds.1) / CELL).floor().max(0.0) as usize).min(self.rows - 1);
@@ -185,7 +183,6 @@ impl Occupancy {
         self.cells(area.x - dx, area.y - dy, area.x + dx, area.y + dy)
     }
 
-    /// Takes an area.
     pub fn take(&mut self, area: Area) {
         let index = self.areas.len() as u32;
         self.areas.push(area);
@@ -194,18 +191,18 @@ impl Occupancy {
         }
     }
 
-    /// Takes an area that a label in focus may cover at a cost.
+    /// Reserves an area that a label in focus may still cover, at a cost.
     pub fn take_softly(&mut self, area: Area, cost: usize) {
         self.soft.push((self.areas.len() as u32, cost));
         self.take(area);
     }
 
-    /// Takes a text's area, and the air about it.
+    /// Reserves a text's area, with padding.
     pub fn take_text(&mut self, words: &PlacedText) {
         self.take(Area::of(words).padded(words.size * AIR.0, words.size * AIR.1));
     }
 
-    /// Draws a line over the ground.
+    /// Adds a line as an obstacle.
     pub fn cross(&mut self, line: Line) {
         let index = self.lines.len() as u32;
         self.lines.push(line);
@@ -237,8 +234,8 @@ impl Occupancy {
         area.x - dx >= left && area.y - dy >= top && area.x + dx <= right && area.y + dy <= bottom
     }
 
-    /// How badly a place suits the label of an arrow, if it is free and costs no more than `most`. Lanes, marks and arrows under
-    /// it count, and other arrows so near that it would seem to be theirs.
+    /// The cost of this position for the label of the arrow `own`. Counts the lanes, marks and arrows that the label
+    /// covers, and other arrows nearby. `None` if the position is blocked or those costs exceed `most`.
     pub fn cost_at_arrow(&self, words: &PlacedText, own: Line, most: usize) -> Option<usize> {
         let area = Some(Area::of(words)).filter(|area| self.holds(area))?;
         let near = area.padded(words.size * NEAR.0, words.size * NEAR.1);
@@ -263,22 +260,22 @@ impl Occupancy {
                 return None;
             }
         }
-        // Among other arrows, a label that neither runs along its own nor lies on it could be any one's.
+        // Near other arrows, a label is ambiguous unless it runs along its own arrow or lies on it.
         let is_bound = lines.is_empty() || words.rotate != 0.0 || area.is_crossed(own.from, own.to);
         Some(cost + if is_bound { 0 } else { 2 })
     }
 
-    /// Whether an area is free, and how many lines cross it.
+    /// The number of lines that cross `area`. `None` if it is occupied or out of bounds.
     pub fn crossings(&self, area: &Area) -> Option<usize> {
         self.crossings_over(area, 0)
     }
 
-    /// The same for what may lie over lanes.
+    /// Like `crossings`, but the area may cover lanes.
     pub fn crossings_over_lanes(&self, area: &Area) -> Option<usize> {
         self.crossings_over(area, OVER_LANE)
     }
 
-    /// The same for what may cover areas of at most this cost.
+    /// Like `crossings`, but the area may cover obstacles that cost at most `most`.
     fn crossings_over(&self, area: &Area, most: usize) -> Option<usize> {
         if !self.holds(area) {
             return None;
@@ -304,7 +301,7 @@ impl Occupancy {
         Some(lines.len())
     }
 
-    /// The first place of those proposed that is free and that the fewest arrows cross, at most `most`; it is taken.
+    /// Reserves and returns the first free candidate with the fewest arrow crossings, if those are at most `most`.
     pub fn place(
         &mut self,
         proposals: impl IntoIterator<Item = PlacedText>,
@@ -326,7 +323,8 @@ impl Occupancy {
         Some(words)
     }
 
-    /// Places a sentence where no arrow crosses it, as near to a point as can be: in any width, and large text smaller if need be.
+    /// Places wrapped text as close to `near` as possible without crossing an arrow. Tries several widths, then a
+    /// smaller font.
     pub fn place_sentence(&mut self, words: &PlacedText, near: (f64, f64)) -> Option<Vec<PlacedText>> {
         let (left, top, right, bottom) = self.bounds;
         let steps = |from: f64, to: f64, step: f64| {
@@ -362,8 +360,7 @@ impl Occupancy {
         Some(block)
     }
 
-    /// Places several lines of text as one block, all or none: the first place that is free and that the fewest
-    /// arrows cross, at most `most`.
+    /// Like `place`, for candidates that consist of several lines of text.
     pub fn place_block<'a>(
         &mut self,
         blocks: impl IntoIterator<Item = &'a Vec<PlacedText>>,
@@ -388,7 +385,6 @@ impl Occupancy {
     }
 }
 
-/// A text with its place.
 #[derive(Clone, Debug)]
 pub(crate) struct Caption {
     pub key: String,
@@ -396,23 +392,22 @@ pub(crate) struct Caption {
     pub hue: Option<u8>,
     pub target: Option<Target>,
     pub words: PlacedText,
-    /// Of a line of a sentence: the ground of all its lines, and the whole sentence.
+    /// For one line of a wrapped text: the bounding box of all its lines, and the full text.
     pub block: Option<(Area, Rc<str>)>,
-    /// A line to what it is about, on the screen, where that is far.
+    /// A leader line to the caption's event if that is far away, in screen coordinates.
     pub leader: Option<Line>,
-    /// When there is something to say.
+    /// The instant from which the caption applies.
     pub from: Instant,
     pub about: CaptionTarget,
 }
 
-/// What a caption is about, to be dimmed with it.
+/// A caption's subject. The caption is dimmed when its subject is.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum CaptionTarget {
-    /// An event, with its lane.
+    /// A lane index and an event.
     Event(usize, EventId),
-    /// A message, by its place among the arrows.
+    /// A message, as an index into the layout's arrows.
     Arrow(u32),
-    /// Anything else.
     Other,
 }
 

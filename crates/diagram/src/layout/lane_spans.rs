@@ -1,21 +1,20 @@
-//! Places the stretches in which a node is paused or its clock stands still.
+//! Places the intervals in which a node is paused, writing to disk, or Byzantine.
 
 use lightcone_sim::trace::{EventKind, Instant, Trace};
 
 use crate::layout::event_layout::EventLayout;
 
-/// What a node does for a while, besides what its role says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LaneSpanKind {
-    /// It stands still.
+    /// The node is paused.
     Stands,
-    /// It waits for its disk.
+    /// The node waits for a disk write.
     Writes,
-    /// It is byzantine.
+    /// The node is Byzantine.
     Lies,
 }
 
-/// A part of a lane that is marked.
+/// An interval of a lane in which the node is paused, writing to disk, or Byzantine.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LaneSpan {
     pub kind: LaneSpanKind,
@@ -25,11 +24,10 @@ pub(crate) struct LaneSpan {
     pub since: Instant,
 }
 
-/// All stretches in which nodes stand still, wait for their disks or are byzantine.
 pub(crate) fn lane_spans(trace: &Trace, event_layout: &EventLayout) -> Vec<LaneSpan> {
     let mut lane_spans = Vec::new();
     for (lane, (_, line)) in trace.lanes().enumerate() {
-        // Of each sort the one that goes on: standing still, and being byzantine.
+        // The open pause and the open Byzantine interval.
         let mut open: [Option<LaneSpan>; 2] = [None, None];
         for (event, index) in line.events.iter().zip(1u32..) {
             let (kind, begins) = match event.kind {

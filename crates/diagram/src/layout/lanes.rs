@@ -5,32 +5,32 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use crate::base::view::{Flow, Space, View};
 use crate::content::groups::Group;
 
-/// The lanes of a view.
 #[derive(Clone, Debug)]
 pub(crate) struct Lanes {
     nodes: Nodes,
     /// Shown nodes in order.
     shown: Vec<NodeId>,
-    /// By `Nodes::index`: how far across; `None`: hidden.
+    /// Each lane's across coordinate, by `Nodes::index`. `None` if hidden.
     across: Vec<Option<f64>>,
-    /// By `Nodes::index`: the first node on the same lane, by the same.
+    /// For each node index, the index of the first node that shares its lane.
     rows: Vec<usize>,
-    /// From one to the next.
+    /// The distance between adjacent lanes, in px.
     pub gap: f64,
-    /// Where lanes begin and end across, margins not included.
+    /// `from` and `to` bound the lanes across the time axis, without margins.
     pub from: f64,
     pub to: f64,
-    /// All of it, margins included.
+    /// The total size across, including margins.
     pub size: f64,
 }
 
-/// More room between groups of nodes, and between the servers and the clients, in gaps.
+/// Extra space between groups of nodes, and between servers and clients, in lane gaps.
 const GROUPS_APART: f64 = 0.35;
 
-/// More room beyond the last client, in gaps: its calls stand there.
+/// Extra space after the last client for its call bars, in lane gaps.
 const CALLS: f64 = 0.3;
 
-/// Whether this lane is the first of the clients, or a group of several lanes begins or has ended here.
+/// Whether a boundary lies just before the lane at `place`: between servers and clients, or at either end of a group of
+/// lanes.
 fn begins_a_group(shown: &[NodeId], belong: &[Group], place: usize) -> bool {
     let group = |place: usize| {
         let node = shown.get(place)?;
@@ -44,7 +44,8 @@ fn begins_a_group(shown: &[NodeId], belong: &[Group], place: usize) -> bool {
 }
 
 impl Lanes {
-    /// Places the lanes of a view; `before` and `after` are margins across, and nodes that belong together stand together.
+    /// Places the lanes of a view. `before` and `after` are the margins, and the groups in `belong` are set apart by
+    /// extra space.
     pub fn new(
         nodes: Nodes,
         belong: &[Group],
@@ -60,10 +61,10 @@ impl Lanes {
         let steps = shown.len() as f64 + groups as f64 * GROUPS_APART + calls;
         let room = (space.across_px - before - after).max(0.0);
         let least = least_gap(view, shown.len(), is_log);
-        // Names stand side by side above lanes that run down.
+        // The maximum gap, which is smaller for vertical lanes.
         let most = view.text_px * if view.flow == Flow::TopToBottom { 16.0 } else { 24.0 };
         let most = most.max(least).max(view.lane_gap_px);
-        // In whole parts of a px: all gaps together are no more than the room.
+        // Round down to 1/64 px, so that the gaps cannot add up to more than the room.
         let gap = ((room / steps.max(1.0) * 64.0).floor() / 64.0).clamp(least, most);
         let mut across = vec![None; nodes.len()];
         let mut next = before + gap / 2.0;
@@ -89,7 +90,7 @@ impl Lanes {
         Lanes { nodes, shown, across, rows, gap, from: before, to, size: to + after }
     }
 
-    /// The same lanes for a run that has only some of the nodes.
+    /// Restricts the lanes to `nodes`, keeping their positions.
     pub fn only(&self, nodes: Nodes) -> Lanes {
         let across = nodes.iter().map(|node| self.across(node)).collect();
         let shown = self.shown.iter().copied().filter(|&node| nodes.index(node).is_some()).collect();
@@ -101,32 +102,31 @@ impl Lanes {
         Lanes { nodes, shown, across, rows, ..*self }
     }
 
-    /// How far across a node's lane is; `None`: it is hidden.
+    /// The across coordinate of a node's lane. `None` if hidden.
     pub fn across(&self, node: NodeId) -> Option<f64> {
         self.nodes.index(node).and_then(|index| self.across[index])
     }
 
-    /// The same by place among all nodes.
+    /// Like `across`, by node index.
     pub fn across_at(&self, index: usize) -> Option<f64> {
         self.across.get(index).copied().flatten()
     }
 
-    /// How much room there is below a lane until the next one, or the axis.
+    /// The space between a lane and the next lane or the axis.
     pub fn below(&self, across: f64) -> f64 {
         self.gap.min(self.to - across)
     }
 
-    /// The place of the first node on the same lane, by places among all nodes.
+    /// The index of the first node that shares a lane with node `index`.
     pub fn row(&self, index: usize) -> usize {
         self.rows.get(index).copied().unwrap_or(index)
     }
 
-    /// The same of all nodes.
     pub fn rows(&self) -> &[usize] {
         &self.rows
     }
 
-    /// The nodes that share a lane with this one, which is one of them.
+    /// All nodes on the lane of `node`, including itself.
     pub fn together(&self, node: NodeId) -> Vec<NodeId> {
         let Some(row) = self.nodes.index(node).map(|index| self.row(index)) else { return vec![node] };
         self.rows
@@ -137,7 +137,7 @@ impl Lanes {
             .collect()
     }
 
-    /// Shown nodes in order; of a group that shares a lane, the first.
+    /// The visible nodes in lane order. A shared lane is represented by its first node.
     pub fn shown(&self) -> &[NodeId] {
         &self.shown
     }
@@ -150,7 +150,7 @@ impl Lanes {
     }
 }
 
-/// Lanes come closer as there are more of them, but keep room for a line of text each.
+/// The minimum distance between lanes. Shrinks as their number grows, but always fits a line of text.
 fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
     let text = view.text_px;
     match (view.flow, count) {
@@ -164,7 +164,6 @@ fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
     }
 }
 
-/// The nodes that a view shows, in its order.
 pub(crate) fn shown(nodes: Nodes, view: &View) -> Vec<NodeId> {
     let mut covered = view.hidden_nodes.clone();
     let known = view.order.iter().copied().filter(|&node| nodes.index(node).is_some());
@@ -172,7 +171,7 @@ pub(crate) fn shown(nodes: Nodes, view: &View) -> Vec<NodeId> {
     for node in known.chain(nodes.iter()) {
         if covered.insert(node) {
             lanes.push(node);
-            // The others of its group stand on its lane.
+            // The other nodes of the group share this lane.
             covered.extend(view.groups.iter().filter(|group| group.contains(&node)).flatten().copied());
         }
     }

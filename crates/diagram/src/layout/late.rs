@@ -1,4 +1,4 @@
-//! The steps of a layout that only scenes need. See [`LazyFn`].
+//! The lazily linked layout steps for the focus and the state pictures. See `Late`.
 
 use lightcone_sim::session::Session;
 
@@ -8,7 +8,6 @@ use crate::content::focus::{Marks, NotFound, gather};
 use crate::layout::Layout;
 use crate::layout::captions::writer::Writer;
 
-/// The steps.
 #[derive(Clone, Copy)]
 pub(crate) struct Steps {
     pub gather: fn(&dyn Session, &Focus) -> (Marks, Option<NotFound>),
@@ -29,7 +28,7 @@ pub(crate) fn load() {
     STEPS.load(linked());
 }
 
-/// The steps, unless they are still to be loaded.
+/// `None` if the steps have not been loaded yet.
 pub(crate) fn steps() -> Option<Steps> {
     STEPS.or_linked(linked)
 }

@@ -9,40 +9,40 @@ use crate::base::view::{Labels, Space, Stamps, View};
 use crate::content::stamps;
 use crate::layout::scale::Gaps;
 
-/// What keeps marks apart at a zoom, and the width of a column in logical order.
+/// The minimum gaps between marks at the given zoom, and the column width of the logical scale.
 pub(crate) fn measures(session: &dyn Session, view: &View, space: &Space) -> (Gaps, f64) {
     let zoom = space.px_per_s / view.stretch / natural_zoom(session);
     with_words(session, view, zoom, (gaps(view, zoom), column(view, zoom)))
 }
 
-/// The same in a frame, where one factor scales all distances.
+/// Like `measures`, for a framed focus, where one factor scales all distances.
 pub(crate) fn scaled(session: &dyn Session, view: &View, factor: f64) -> (Gaps, f64) {
     let (usual, by) = (gaps(view, 1.0), factor.clamp(0.2, 12.0));
     let gaps = Gaps {
         neighbours: usual.neighbours * by,
         line: usual.line * by.max(0.45),
         slant: usual.slant * by,
-        // Idle time is cut short sooner, where that gains room.
+        // Grow the idle threshold more slowly than the rest, so that axis breaks save more room.
         idle: usual.idle * (by / 2.0).max(0.75).min(by),
         broken: usual.broken * (by * 0.4).clamp(0.35, 1.2),
     };
     with_words(session, view, by.min(1.0), (gaps, column(view, 1.0) * by))
 }
 
-/// Widens gaps and columns for the words that stand at each event.
+/// Widens the gaps and columns to fit timestamps and log text at each event.
 fn with_words(session: &dyn Session, view: &View, zoom: f64, (gaps, column): (Gaps, f64)) -> (Gaps, f64) {
     let mut room: f64 = 0.0;
     if view.stamps != Stamps::None {
         room = (stamps::width(session, view) + 1.2) * view.text_px;
     }
     if view.labels != Labels::None && is_recorded(session.scenario()) && !session.trace().is_sketch() {
-        // The nearer, the more of it is read.
+        // Zooming in shows more of the log text.
         room = room.max(stamps::LOG_WORDS * view.text_px * zoom.clamp(0.0, 4.0));
     }
     (Gaps { line: gaps.line.max(room), ..gaps }, column.max(room))
 }
 
-/// What keeps marks apart, by the size of text, and more or less of it by the zoom.
+/// The minimum gaps between marks, scaled by font size and zoom.
 fn gaps(view: &View, zoom: f64) -> Gaps {
     let unit = view.text_px / 12.0;
     let wide = unit * zoom.sqrt().clamp(0.35, 4.0);
@@ -55,32 +55,32 @@ fn gaps(view: &View, zoom: f64) -> Gaps {
     }
 }
 
-/// Width of a column in logical order, before zoom.
+/// The column width of the logical scale in px, before zoom.
 pub(crate) const COLUMN: f64 = 44.0;
 
-/// Width of a column in logical order.
 fn column(view: &View, zoom: f64) -> f64 {
     COLUMN * view.text_px / 12.0 * zoom.sqrt().clamp(0.35, 4.0) * view.stretch
 }
 
-/// What a usual message gets along the axis: px and ns.
+/// The length of a typical message along the axis (48 px) times ns per second. Dividing by a latency in ns gives px per
+/// second.
 pub(crate) const USUAL: f64 = 48.0 * 1e9;
 
-/// What a usual event of a log gets along the axis, in px.
+/// The mean distance between a log's events at the default zoom, in px.
 const RECORDED: f64 = 24.0;
 
-/// What a sketch's unit of time gets along the axis, in px.
+/// The length of a sketch's time unit, in px.
 const SKETCHED: f64 = 56.0;
 
-/// A zoom at which a usual message is seen to slant. It follows from the network and not from what happens in it, so that
-/// no edit moves what was before it.
+/// The default zoom, at which a typical message has a visible slope. For a simulation it depends only on the network
+/// settings, so an edit does not move earlier marks.
 pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
     let trace = session.trace();
     if trace.is_sketch() {
         return SKETCHED / STEP.as_secs_f64();
     }
     if is_recorded(session.scenario()) {
-        // A log has no network of ours: it counts how often something happens.
+        // A log has no network model, so use the mean time between events.
         let usual = trace.reached().0 as f64 / trace.order().len().max(1) as f64;
         return RECORDED * 1e9 / usual.max(1.0);
     }
@@ -88,7 +88,7 @@ pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
     let bounded = match network.timing {
         Timing::Asynchronous => None,
         Timing::SemiSynchronous { unit, c, .. } => Some(unit.0 / 2_000 * (1_000 + u64::from(c))),
-        // So far that a round is seen whole, with what everybody sends in it.
+        // Leave enough room to see all messages of a round.
         Timing::Synchronous { round } => Some(round.0 / 2),
     };
     if let Some(usual) = bounded {
@@ -107,21 +107,21 @@ pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
     USUAL / spans[spans.len() / 2].max(1) as f64
 }
 
-/// Room for the mark of a stretch of routine.
+/// The space for the mark of folded routine messages, in px.
 pub(crate) fn stretch_room(text: f64) -> f64 {
     text * 4.2
 }
 
-/// Length of a chunk in px.
+/// The length in px of a chunk: the unit of the time axis in which shapes are drawn and cached.
 pub(crate) const CHUNK: f64 = 1024.0;
 
-/// Before the first event.
+/// The margin before the first event, in px.
 pub(crate) const LEAD: f64 = 22.0;
 
-/// After the last.
+/// The margin after the last event, in px.
 pub(crate) const TAIL: f64 = 40.0;
 
-/// The room that a bunch needs on its lane.
+/// The space for the mark of folded local events, in px.
 pub(crate) fn room(text: f64) -> f64 {
     text * 1.4
 }

@@ -1,5 +1,5 @@
-//! Stage 2, where: the [`Layout`] of a run holds all positions. It is computed once per run, view and size, and does not
-//! depend on the playhead.
+//! Stage 2, layout: the [`Layout`] of a run holds all positions. It is computed once per run, view and size, and does
+//! not depend on the playhead.
 
 pub(crate) mod bands;
 pub(crate) mod bar_scale;
@@ -68,9 +68,9 @@ use crate::layout::strips::{Strip, strips};
 use crate::layout::tail::Tail;
 use crate::layout::through::{IndirectArrow, throughs};
 
-/// Where everything in a run stands. It does not depend on the playhead: a step moves no mark.
+/// The positions of everything in a run. They do not depend on the playhead, so stepping moves nothing.
 ///
-/// It holds for the run as far as it was computed when it was made, and for that session alone.
+/// A layout is valid only for the session it was built from, and only as far as that had been simulated.
 #[derive(Debug)]
 pub struct Layout {
     pub(crate) view: View,
@@ -85,26 +85,25 @@ pub struct Layout {
     pub(crate) pulses: Vec<Pulse>,
     pub(crate) lane_spans: Vec<LaneSpan>,
     pub(crate) stales: Rc<Vec<Stale>>,
-    /// Who talked through hidden nodes.
+    /// Communication that passes through hidden nodes.
     pub(crate) throughs: Vec<IndirectArrow>,
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
-    /// Whether `folds` are this run's: an overview does without.
+    /// Whether `folds` can be reused for another layout. An overview may skip them, and framing alters them.
     pub(crate) is_folded: bool,
-    /// What an overview needs to know of the whole run, once there was one.
+    /// The overview's index. Built on first use and passed on to later layouts.
     pub(crate) index: Option<Rc<Index>>,
     pub(crate) cache: RefCell<Cache>,
 }
 
 impl Layout {
-    /// Gives everything in a run its place.
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
         Layout::whole(None, None, session, view, space)
     }
 
-    /// The same run, as far as it was computed for this layout, in another room or view. What follows from the run alone
-    /// is not worked out again: to ask what each message says costs more than to place it.
+    /// Lays out the same run for another view or viewport. The session must not have advanced. Reuses the results that
+    /// depend only on the run, since querying each message costs more than placing it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
         Layout::whole(Some(self), None, session, view, space)
@@ -121,7 +120,7 @@ impl Layout {
         Layout::whole(None, earlier, session, view, space)
     }
 
-    /// The layout with its pictures of state.
+    /// Builds the layout, including the state pictures.
     fn whole(
         known: Option<&Layout>,
         earlier: Option<Earlier<'_>>,
@@ -168,7 +167,7 @@ impl Layout {
         Layout { index: known.and_then(|known| known.index.clone()), ..layout }
     }
 
-    /// The rest, once events and messages have their places.
+    /// Completes a layout once events and messages are placed.
     pub(crate) fn assemble(
         session: &dyn Session,
         (view, space): (View, Space),
@@ -209,7 +208,7 @@ impl Layout {
         }
     }
 
-    /// Time is true, and no event has a place of its own: nothing is done for each of them.
+    /// Builds an overview layout, which uses true time and places no individual events.
     fn far(
         known: Option<&Layout>,
         session: &dyn Session,
@@ -250,7 +249,7 @@ impl Layout {
         }
     }
 
-    /// Whether its folds are those of a view too.
+    /// Whether this layout's folds can be reused for `view`.
     fn folds_as(&self, view: &View) -> bool {
         self.is_folded
             && self.view.fold_routine == view.fold_routine
@@ -260,7 +259,7 @@ impl Layout {
             && self.view.focus == view.focus
     }
 
-    /// Whether the run is seen from afar; then [`crate::overview`] draws it.
+    /// Whether this is a zoomed-out layout, to be drawn with `overview`.
     pub fn is_overview(&self) -> bool {
         self.view.overview
     }
@@ -280,27 +279,28 @@ impl Layout {
         self.gutter
     }
 
-    /// How much room the pictures of state take at the lanes' ends, in px along the time axis.
+    /// The length of the state pictures at the lanes' ends, in px along the time axis.
     pub fn tail(&self) -> f64 {
         self.tail.size
     }
 
-    /// The room that heads and pictures of state take together, in px along the time axis. Neither scrolls.
+    /// The combined length of the heads and the state pictures, in px along the time axis. Neither scrolls.
     pub fn pinned(&self) -> f64 {
         self.gutter() + self.tail()
     }
 
-    /// The view that it was made for, with sizes made sane.
+    /// The layout's view, with sizes clamped to valid ranges.
     pub fn view(&self) -> &View {
         &self.view
     }
 
-    /// How far along an instant is, in px of the body (in logical order: where it is farthest).
+    /// An instant's position along the time axis, in px of the body. On the logical scale, the farthest position on any
+    /// lane.
     pub fn x_of(&self, at: Instant) -> f64 {
         self.event_layout.axis.x_of(at).min(self.event_layout.length)
     }
 
-    /// How far along an instant is on a node's lane.
+    /// An instant's position along a node's lane, in px.
     pub fn x_on(&self, node: NodeId, at: Instant) -> f64 {
         let lane = self.nodes.index(node).unwrap_or(0);
         self.event_layout.axis.x_on(lane, at).min(self.event_layout.length)
@@ -311,24 +311,24 @@ impl Layout {
         self.event_layout.axis.time_at(x)
     }
 
-    /// The node whose lane is nearest to a place across the lanes.
+    /// The node whose lane is nearest to the coordinate `across`.
     pub fn lane_at(&self, across: f64) -> Option<NodeId> {
         self.lanes.nearest(across)
     }
 
-    /// How far across a node's lane is; `None` if it is hidden.
+    /// The coordinate of a node's lane across the time axis. `None` if the lane is hidden.
     pub fn lane_y(&self, node: NodeId) -> Option<f64> {
         self.lanes.across(node)
     }
 
-    /// Where an event stands, as (x, y) in the body; `None` if it is hidden.
+    /// An event's (x, y) in the body. `None` if it is hidden.
     pub fn event_at(&self, id: EventId) -> Option<(f64, f64)> {
         let lane = self.nodes.index(id.node)?;
         let place = at(self.event_layout.event(lane, id.index)?, self.lanes.across(id.node)?);
         Some(self.view.flow.xy(place))
     }
 
-    /// The bars of clients' operations as they are drawn at a moment, by where they begin.
+    /// The bars of client operations as drawn at `now`, sorted by start.
     pub fn ops(&self, now: Key) -> impl Iterator<Item = (OpId, Extent)> {
         let known = if self.view.hide_future { self.x_of(now.instant()) } else { f64::INFINITY };
         self.bars.all().iter().map(move |bar| {
@@ -337,19 +337,19 @@ impl Layout {
         })
     }
 
-    /// Where a message sets out and where it lands (or would have), as (x, y) in the body.
+    /// The start and end of a message's arrow, as (x, y) in the body. A lost message ends where it would have arrived.
     pub fn message_at(&self, session: &dyn Session, id: MsgId) -> Option<((f64, f64), (f64, f64))> {
         let arrow = self.event_layout.arrow(session.trace(), id).filter(|arrow| !arrow.hidden)?;
         let shaft = Shaft::of(arrow, &self.lanes)?;
         Some((self.view.flow.xy(shaft.from), self.view.flow.xy(shaft.to)))
     }
 
-    /// Whether an event stands for others that fold with it into one mark.
+    /// Whether the event is the first of a group of folded local events.
     pub fn is_bunch(&self, id: EventId) -> bool {
         self.nodes.index(id.node).is_some_and(|lane| self.folds.bunch(lane, id.index).is_some())
     }
 
-    /// How far across the axis of time is.
+    /// The across coordinate of the time axis.
     pub(crate) fn axis_across(&self) -> f64 {
         match self.view.flow {
             Flow::LeftToRight => self.lanes.to + self.view.text_px * 0.5,
@@ -357,17 +357,16 @@ impl Layout {
         }
     }
 
-    /// Width of a column in logical order.
     pub(crate) fn column(&self) -> f64 {
         self.event_layout.column
     }
 
-    /// How far along a node's lane has come.
+    /// The playhead's position along a lane.
     pub(crate) fn frontier(&self, lane: usize, now: Key) -> f64 {
         self.event_layout.axis.x_on(lane, now.instant()).min(self.event_layout.end)
     }
 
-    /// The cones of what is selected.
+    /// The light cones of the selection, cached.
     pub(crate) fn related(&self, session: &dyn Session, selected: Option<Selected>) -> Option<Rc<Related>> {
         let selected = selected?;
         if let Some((known, related)) = &self.cache.borrow().related
@@ -385,7 +384,6 @@ impl Layout {
         self.cache.borrow_mut().faults.or_default(node).condition(trace, node, now)
     }
 
-    /// The chunks that a window touches.
     pub(crate) fn chunks_in(&self, window: (f64, f64)) -> std::ops::Range<usize> {
         let count = self.event_layout.chunks.len();
         let first = ((window.0 / CHUNK).floor().max(0.0) as usize).min(count);
@@ -394,12 +392,12 @@ impl Layout {
     }
 }
 
-/// Farther apart than this, what belongs together is no longer seen together.
+/// The maximum stretch factor. Beyond it, related marks are too far apart to see together.
 const STRETCH: f64 = 3.0;
-/// A sketch is squeezed so far at most, if it then fits.
+/// The minimum stretch factor, used to squeeze a sketch into the viewport.
 const SQUEEZE: f64 = 0.3;
 
-/// A view and a room with sizes made sane, for runs that have come so far.
+/// Clamps the view's sizes and the zoom to valid ranges for a run of length `reached`.
 pub(crate) fn sane(view: &View, space: Space, reached: Ns) -> (View, Space) {
     let mut view = view.clone();
     view.text_px = if view.text_px.is_finite() { view.text_px.clamp(MIN_TEXT_PX, 48.0) } else { MIN_TEXT_PX };
@@ -409,9 +407,8 @@ pub(crate) fn sane(view: &View, space: Space, reached: Ns) -> (View, Space) {
     (view, Space { px_per_s, ..space })
 }
 
-/// The lanes of a view.
 pub(crate) fn lanes_of(nodes: Nodes, scenario: &Scenario, view: &View, space: &Space) -> Lanes {
-    // A lane of its own says whose it is.
+    // Without custom names, the lanes need no grouping.
     let belong = if scenario.names.is_empty() { Vec::new() } else { named_alike(scenario) };
     Lanes::new(nodes, &belong, view, space, margins(view), is_recorded(scenario))
 }
@@ -420,16 +417,16 @@ fn sane_zoom(px_per_s: f64) -> f64 {
     if px_per_s.is_finite() { px_per_s.clamp(1e-3, 1e10) } else { 1_000.0 }
 }
 
-/// The zoom at which a run has as many px as a picture may have.
+/// The maximum zoom, which limits the diagram to 40 million px.
 fn longest(reached: Ns) -> f64 {
     4e7 / reached.as_secs_f64().max(1e-9)
 }
 
-/// Room across before the first lane and after the last: for the playhead's pill and the axis.
+/// The margins before the first lane and after the last, for the playhead's label and the axis.
 fn margins(view: &View) -> (f64, f64) {
     let text = view.text_px;
     match view.flow {
-        // From afar, what happened between two numbers is counted below them.
+        // The overview needs an extra row for the counts below the axis labels.
         Flow::LeftToRight if view.overview => (text * 2.4, text * 4.1),
         Flow::LeftToRight => (text * 2.4, text * 2.6),
         Flow::TopToBottom => (text * 5.4, text * 0.8),

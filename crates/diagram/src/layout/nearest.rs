@@ -1,4 +1,4 @@
-//! Finds the event or message that a pointer means.
+//! Hit testing: finds the event or message under the pointer.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
@@ -9,7 +9,7 @@ use crate::layout::Layout;
 use crate::layout::shaft::Shaft;
 
 impl Layout {
-    /// What is nearest to a point of the body, at most `within` px away: an event first, then a message.
+    /// The nearest event, or else message, at most `within` px from a point of the body.
     pub fn nearest(&self, session: &dyn Session, x: f64, y: f64, within: f64) -> Option<Target> {
         let place = self.view.flow.place(x, y);
         self.nearest_event(place, within).map(Target::Event).or_else(|| {
@@ -51,7 +51,7 @@ impl Layout {
     }
 }
 
-/// From a point to a line between two others.
+/// The distance from a point to a line segment.
 fn distance(point: Place, from: Place, to: Place) -> f64 {
     let (dx, dy) = (to.along - from.along, to.across - from.across);
     let length = dx * dx + dy * dy;

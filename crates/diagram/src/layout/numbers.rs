@@ -10,20 +10,18 @@ use crate::layout::measures::LEAD;
 use crate::layout::scale::{Axis, Break};
 use crate::layout::ticks::nice_step;
 
-/// The steps of an axis.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Numbers {
-    /// Between two breaks each.
+    /// The parts of the axis between breaks.
     spans: Vec<Span>,
     /// Digits after the point.
     digits: usize,
-    /// Whether they are times; else they count events.
+    /// Whether the labels are times rather than event numbers.
     pub is_timed: bool,
-    /// Whether they are the times of a sketch, which have no unit.
+    /// Whether the labels are a sketch's times, which have no unit.
     is_sketch: bool,
 }
 
-/// A part of the axis that is not broken.
 #[derive(Clone, Copy, Debug)]
 struct Span {
     from: f64,
@@ -32,11 +30,11 @@ struct Span {
     step: f64,
 }
 
-/// No more numbers than this are tried in a span: a picture may be very long.
+/// The maximum number of ticks tried per span, since a diagram can be very long.
 const MOST: usize = 100_000;
 
 impl Numbers {
-    /// The steps of an axis that is so long.
+    /// Chooses the tick steps for an axis of `length` px.
     pub fn new(trace: &Trace, axis: &Axis, (view, px_per_s): (&View, f64), length: f64) -> Numbers {
         if !axis.is_timed() {
             return Numbers::default();
@@ -47,7 +45,7 @@ impl Numbers {
             Flow::LeftToRight => width(&seconds_text(end, digits), text) + text * 1.2,
             Flow::TopToBottom => text * 2.2,
         };
-        // Where time is true; elsewhere there is as much room or more.
+        // Start with a step that fits on a linear axis. Warped parts have at least as much room.
         let mut coarse = nice_step(room_for(1) / px_per_s);
         coarse = nice_step(room_for(digits_of(coarse)) / px_per_s);
         let most = digits_of(nice_step(coarse / FINER));
@@ -76,7 +74,7 @@ impl Numbers {
         Numbers { spans, digits, is_timed: trace.is_timed(), is_sketch: trace.is_sketch() }
     }
 
-    /// The numbers between two places, with their own.
+    /// The tick labels between two positions, as (position, text).
     pub fn within(&self, axis: &Axis, from: f64, to: f64) -> Vec<(f64, String)> {
         let first = self.spans.partition_point(|span| span.to < from);
         let spans = self.spans[first..].iter().take_while(|span| span.from < to);
@@ -89,7 +87,7 @@ impl Numbers {
 }
 
 impl Numbers {
-    /// A time, or the event that stands there, if one does.
+    /// Formats a tick as a time or, without timestamps, as an event number. `None` between two events.
     fn label(&self, seconds: f64) -> Option<String> {
         if self.is_timed {
             return Some(seconds_text(seconds, self.digits));
@@ -104,7 +102,7 @@ fn middle(gap: &Break) -> f64 {
     (gap.from + gap.to) / 2.0
 }
 
-/// How far from the middle of a break the next number may stand.
+/// The minimum distance from the middle of a break to a tick label.
 fn break_room(gap: &Break, view: &View) -> f64 {
     let half = (gap.to - gap.from) / 2.0;
     match view.flow {
@@ -113,11 +111,11 @@ fn break_room(gap: &Break, view: &View) -> f64 {
     }
 }
 
-/// From a step to the next finer one of 1, 2, 5, ….
+/// Dividing a step by this and rounding up gives the next finer step in the series 1, 2, 5, ….
 const FINER: f64 = 2.6;
 
-/// The finest round step, with so many digits at most, at which the numbers of a span keep so far apart; no coarser
-/// than a given one.
+/// The finest round step that keeps a span's labels `room` px apart, with at most `most` decimals. Never exceeds
+/// `coarse`.
 fn step_of(axis: &Axis, span: (f64, f64), (coarse, most): (f64, usize), room: f64) -> f64 {
     let mut best = coarse;
     loop {
@@ -138,7 +136,7 @@ fn step_of(axis: &Axis, span: (f64, f64), (coarse, most): (f64, usize), room: f6
     }
 }
 
-/// Where the multiples of a step stand.
+/// The multiples of `step` between two positions, as (position, seconds).
 fn places(axis: &Axis, (from, to): (f64, f64), step: f64) -> impl Iterator<Item = (f64, f64)> {
     let first = (axis.time_at(from).as_secs_f64() / step).floor().max(0.0);
     (0..MOST)
@@ -148,7 +146,7 @@ fn places(axis: &Axis, (from, to): (f64, f64), step: f64) -> impl Iterator<Item 
         .take_while(move |&(x, _)| x <= to)
 }
 
-/// Digits after the point that the multiples of a step need.
+/// The number of decimals needed to print multiples of `step`.
 pub(crate) fn digits_of(step: f64) -> usize {
     let mut digits = 0;
     let mut unit = 1.0;
@@ -159,7 +157,6 @@ pub(crate) fn digits_of(step: f64) -> usize {
     digits
 }
 
-/// A time in seconds, with so many digits after the point.
 pub(crate) fn seconds_text(seconds: f64, digits: usize) -> String {
     format!("{seconds:.digits$} s")
 }

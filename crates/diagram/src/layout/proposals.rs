@@ -6,8 +6,8 @@ use crate::base::text::{shorten, wrap};
 use crate::base::view::Flow;
 use crate::layout::labels::{Area, Line};
 
-/// Places for a text by a point of a lane: above it and behind, above and before, below; and worse ones: farther away, or
-/// turned along a lane that runs down.
+/// Candidate positions for a label beside a point on a lane, as (near, far). The far ones are fallbacks, and are
+/// rotated if time runs down.
 pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &PlacedText) -> [Vec<PlacedText>; 2] {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
@@ -64,7 +64,7 @@ pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &PlacedText) -> [Ve
     places
 }
 
-/// Places for the count of a folded stretch, close to its mark.
+/// Candidate positions for the count beside the mark of folded messages.
 pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Vec<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
@@ -87,7 +87,7 @@ pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &PlacedText) 
     places.map(|(dx, dy, anchor)| PlacedText { x: x + dx, y: y + dy, anchor, ..words.clone() }).to_vec()
 }
 
-/// The place for the number at a tick.
+/// The position of a clock tick's label.
 pub(crate) fn by_tick(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Option<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
@@ -99,7 +99,7 @@ pub(crate) fn by_tick(flow: Flow, along: f64, across: f64, words: &PlacedText) -
     })
 }
 
-/// Places for a text in a band between two ends of the axis, or if it does not fit just outside.
+/// Candidate positions for a label inside a band, or just outside if the band is too thin.
 pub(crate) fn in_strip(
     flow: Flow,
     (from, to): (f64, f64),
@@ -130,10 +130,10 @@ pub(crate) fn in_strip(
     places.into_iter().map(turned).collect()
 }
 
-/// How far from an arrow's middle a label may stand, in parts of its way.
+/// The label offsets to try from an arrow's middle, as fractions of its length.
 const FROM_MIDDLE: [f64; 11] = [0.0, 0.06, 0.12, 0.18, 0.24, 0.28, 0.32, 0.36, 0.39, 0.42, 0.44];
 
-/// Places for a label at an arrow on the screen: along it if it is no steeper than 45°, or beside it.
+/// Candidate positions for an arrow's label: first along the arrow if it is no steeper than 45°, then beside it.
 pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> Vec<PlacedText> {
     let (from, to) = if to.0 < from.0 { (to, from) } else { (from, to) };
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
@@ -143,7 +143,7 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> 
     let place = |x, y, anchor, rotate| PlacedText { x, y, anchor, rotate, ..words.clone() };
     let (mut along, mut beside) = (Vec::new(), Vec::new());
     let is_flat = dy.abs() <= dx;
-    // Beside a steep line, far enough that it does not cut a corner of the text.
+    // The offset from a steep line that keeps the line clear of the text's corners.
     let away = size * 0.36 + size * 0.56 * dx / dy.abs().max(1e-9);
     for part in parts {
         let (x, y) = (from.0 + dx * part, from.1 + dy * part);
@@ -158,7 +158,7 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> 
                 along.push(place(x + up * sin, y - up * cos, Anchor::Middle, dy.atan2(dx).to_degrees()));
             }
         }
-        // Where it slants enough, with a corner at it.
+        // If the arrow is steep enough, also try horizontal text with one corner next to it.
         if dy.abs() > dx * 0.3 {
             let (above, below) =
                 if dy > 0.0 { (Anchor::Start, Anchor::End) } else { (Anchor::End, Anchor::Start) };
@@ -170,7 +170,7 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> 
     along
 }
 
-/// Places for an upright label on an arrow, which passes behind it.
+/// Candidate positions for a horizontal label that covers its arrow.
 pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> Vec<PlacedText> {
     let parts = FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]);
     let places = parts.flat_map(|part| {
@@ -184,9 +184,11 @@ pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> 
     places.collect()
 }
 
-/// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last cut
-/// short. When time runs to the right, prefer above or below the point to beside it: the viewport may end on either side,
-/// and the whole sentence must be readable whenever the point is visible.
+/// Groups of candidate positions for wrapped text beside a point on a lane, best group first: close by in several
+/// widths, then farther away, then truncated.
+///
+/// When time runs to the right, positions above or below the point come first. The viewport may end on either side, and
+/// the whole text must be readable whenever the point is visible.
 pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Vec<Vec<Vec<PlacedText>>> {
     let size = words.size;
     let columns = match flow {
@@ -240,7 +242,7 @@ pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &PlacedText) ->
     attempts
 }
 
-/// Places for some lines close to their point, on these sides of it.
+/// Candidate positions for wrapped text just above and below its point, with each alignment in `sides`.
 fn close(
     lines: &[String],
     size: f64,
@@ -255,13 +257,13 @@ fn close(
     rows.iter().flat_map(at).collect()
 }
 
-/// A line from an event to a sentence that stands far from it.
+/// A leader line from an event to its text. `None` if the text is close.
 pub(crate) fn leader(event: (f64, f64), block: &[PlacedText], text: f64) -> Option<Line> {
     let Area { x, y, half, .. } = Area::around(block);
     let nearest = (event.0.clamp(x - half.0, x + half.0), event.1.clamp(y - half.1, y + half.1));
     let away = (nearest.0 - event.0).hypot(nearest.1 - event.1);
     (away > text * 2.5).then(|| {
-        // It begins at the ring about the event.
+        // Start at the ring around the event.
         let part = text * 0.9 / away;
         let start = (event.0 + (nearest.0 - event.0) * part, event.1 + (nearest.1 - event.1) * part);
         Line { from: start, to: nearest }

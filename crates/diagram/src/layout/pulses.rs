@@ -1,4 +1,4 @@
-//! Places the marks that stand for folded routine.
+//! Places the marks for folded routine messages.
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::{EventKind, Trace};
@@ -8,22 +8,22 @@ use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
 
-/// A part of a stretch of routine that fits in sight, with its mark.
+/// The mark for a series of folded messages, or for one part of a long series.
 #[derive(Clone, Debug)]
 pub(crate) struct Pulse {
     pub stretch: Stretch,
     pub lane: usize,
     pub x: f64,
-    /// Whether it began with a message sent again, and not with routine.
+    /// Whether the messages are retries rather than routine messages.
     pub is_retry: bool,
-    /// How far beside its lane it stands; see [`Arrow::lift`](crate::layout::event_layout::Arrow::lift).
+    /// The offset from the lane in an overlay, in px. See `Arrow::lift`.
     pub lift: f64,
 }
 
-/// Longer stretches than this get several marks, so that one is in sight.
+/// A series longer than this many px gets several marks, so that one is always visible.
 const PULSE: f64 = 280.0;
 
-/// Gives each stretch of routine its marks along the axis.
+/// Places the marks of all folded series, sorted by position.
 pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: &EventLayout) -> Vec<Pulse> {
     let mut pulses = Vec::new();
     for stretch in &folds.stretches {
@@ -85,7 +85,6 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: 
     pulses
 }
 
-/// The pulses of a chunk.
 pub(crate) fn pulses_in(pulses: &[Pulse], chunk: usize) -> &[Pulse] {
     let from = pulses.partition_point(|pulse| pulse.x < chunk as f64 * CHUNK);
     let to = pulses.partition_point(|pulse| pulse.x < (chunk + 1) as f64 * CHUNK);

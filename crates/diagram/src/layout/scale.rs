@@ -3,22 +3,21 @@
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
-/// A monotone curve from time to px, straight between its points.
+/// A monotone, piecewise linear map from time to px.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Curve {
-    /// In order of both.
+    /// Sorted by time, and so by position.
     points: Vec<(Instant, f64)>,
-    /// px per ns before the first and after the last point.
+    /// The slope after the last point, in px per ns.
     rate: f64,
 }
 
 impl Curve {
-    /// A straight line.
     pub fn straight(from: f64, px_per_s: f64) -> Curve {
         Curve { points: vec![((Ns::ZERO, 0), from)], rate: px_per_s / 1e9 }
     }
 
-    /// Adds a point at or beyond the last one. A second point at the same instant moves it onward.
+    /// Appends a point. If the last point has the same instant, keeps the larger position.
     fn add(&mut self, at: Instant, x: f64) {
         match self.points.last_mut() {
             Some(last) if last.0 == at => last.1 = last.1.max(x),
@@ -27,19 +26,19 @@ impl Curve {
         }
     }
 
-    /// How far along an instant is.
+    /// The position of an instant, in px.
     pub fn x(&self, at: Instant) -> f64 {
         self.between(self.points.partition_point(|&(point, _)| point <= at), at)
     }
 
-    /// How far along an instant is, before which so many points stand.
+    /// Interpolates the position of `at`. `after` is the number of points at or before it.
     fn between(&self, after: usize, at: Instant) -> f64 {
         let Some(&(t0, x0)) = after.checked_sub(1).and_then(|before| self.points.get(before)) else {
             return self.points.first().map_or(0.0, |&(_, x)| x);
         };
         let elapsed = at.0.since(t0.0).0 as f64;
         match self.points.get(after) {
-            // Ranks at one time: nothing lies between them.
+            // The two points differ only in rank, so there is no time to interpolate over.
             Some(&(t1, _)) if t1.0 == t0.0 => x0,
             Some(&(t1, x1)) => x0 + (x1 - x0) * (elapsed / t1.0.since(t0.0).0 as f64).min(1.0),
             None if at.0 == Ns::NEVER => f64::INFINITY,
@@ -47,7 +46,7 @@ impl Curve {
         }
     }
 
-    /// How far along instants are that come in order: each is looked for from the one before it on.
+    /// Returns a faster version of `x` for ascending instants, which searches on from the previous result.
     fn walk(&self) -> impl FnMut(Instant) -> f64 + '_ {
         let mut cursor = 0;
         move |at| {
@@ -63,7 +62,7 @@ impl Curve {
         }
     }
 
-    /// The time that stands at a place: the inverse of [`Curve::x`].
+    /// The inverse of `x`.
     pub fn time(&self, x: f64) -> Ns {
         let after = self.points.partition_point(|&(_, point)| point <= x);
         let Some(&(t0, x0)) = after.checked_sub(1).and_then(|before| self.points.get(before)) else {
@@ -79,108 +78,103 @@ impl Curve {
     }
 }
 
-/// An idle span that was cut short.
+/// An axis break: an idle span compressed to the px range `from..to`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Break {
-    /// From where along the axis.
     pub from: f64,
-    /// To where.
     pub to: f64,
-    /// From where on a place has a time of its own again: what stands at one instant may take some room.
+    /// The position at which time advances again. Beyond `to` if several marks share the instant that ends the break.
     pub clear: f64,
-    /// How long it was.
+    /// The duration of the idle span.
     pub span: Ns,
 }
 
-/// Something that wants a place of its own along the axis.
+/// An item that needs its own position along the axis.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Mark {
     pub at: Instant,
-    /// Which line it is on; `usize::MAX`: none.
+    /// The lane index, or `usize::MAX` for none.
     pub lane: usize,
-    /// The mark that it follows from, by its place in the list of all marks.
+    /// The index of the mark that causes this one.
     pub after: Option<usize>,
-    /// Room that it wants behind it on its line, in px.
+    /// The extra space needed after the mark on its lane, in px.
     pub room: f64,
-    /// Whether it is drawn: what is not has a place, and no column of its own.
+    /// A mark that is not drawn gets a position, but no column of its own.
     pub drawn: bool,
 }
 
 /// The time axis of a layout.
 #[derive(Clone, Debug)]
 pub(crate) struct Axis {
-    /// How far along each instant is; in logical order, where it is farthest.
+    /// The position of each instant. On the logical scale, the farthest position on any lane.
     front: Curve,
-    /// In logical order: each line's own marks.
+    /// Each lane's own positions. Only on the logical scale.
     lines: Option<Vec<Curve>>,
     pub breaks: Vec<Break>,
 }
 
 impl Axis {
-    /// How far along an instant is on a line.
+    /// The position of an instant on a lane.
     pub fn x_on(&self, lane: usize, at: Instant) -> f64 {
         let front = self.front.x(at);
         let Some(line) = self.lines.as_ref().and_then(|lines| lines.get(lane)) else { return front };
-        // With the others, but neither before the line's own last mark nor beyond its next.
+        // Follow the front, clamped between this lane's previous and next mark.
         let after = line.points.partition_point(|&(point, _)| point <= at);
         let last = after.checked_sub(1).map_or(front, |before| line.points[before].1);
         let next = line.points.get(after).map_or(f64::INFINITY, |&(_, x)| x);
         front.max(last).min(next)
     }
 
-    /// How far along instants are that come in order, where all lines have one time.
+    /// Returns a faster version of `x_of` for ascending instants. `None` on the logical scale.
     pub fn walk(&self) -> Option<impl FnMut(Instant) -> f64 + '_> {
         self.is_timed().then(|| self.front.walk())
     }
 
-    /// Whether distance has to do with time.
+    /// False on the logical scale.
     pub fn is_timed(&self) -> bool {
         self.lines.is_none()
     }
 
-    /// How far along an instant is where it is farthest.
+    /// The position of an instant. On the logical scale, the farthest position on any lane.
     pub fn x_of(&self, at: Instant) -> f64 {
         self.front.x(at)
     }
 
-    /// The time at a place: the inverse of [`Axis::x_of`].
+    /// The inverse of `x_of`.
     pub fn time_at(&self, x: f64) -> Ns {
         self.front.time(x)
     }
 
-    /// True time.
     pub fn straight(from: f64, px_per_s: f64) -> Axis {
         Axis { front: Curve::straight(from, px_per_s), lines: None, breaks: Vec::new() }
     }
 
-    /// Warped time.
     pub fn warped(front: Curve, breaks: Vec<Break>) -> Axis {
         Axis { front, lines: None, breaks }
     }
 
-    /// Causal order: how far the farthest mark is, and each line's own marks.
     pub fn logical(front: Curve, lines: Vec<Curve>) -> Axis {
         Axis { front, lines: Some(lines), breaks: Vec::new() }
     }
 }
 
-/// What keeps marks apart, in px.
+/// The spacing of marks along the axis, in px.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Gaps {
-    /// Between neighbours on different lines.
+    /// The minimum between consecutive marks on different lanes.
     pub neighbours: f64,
-    /// Between neighbours on one line.
+    /// The minimum between consecutive marks on one lane.
     pub line: f64,
-    /// From sending to arrival.
+    /// The minimum between a message's send and its arrival.
     pub slant: f64,
-    /// More than this without a mark breaks the axis.
+    /// A gap between marks that is longer than this becomes an axis break.
     pub idle: f64,
-    /// What is left of a broken span.
+    /// The length of an axis break.
     pub broken: f64,
 }
 
-/// Places marks, in order of time, in one pass: at the true rate where that keeps them apart, farther apart where it
-/// does not, and nearer where nothing happens. Gives each mark's place too.
+/// Builds the warped axis from marks sorted by time: linear where that keeps them apart, stretched where it does not,
+/// and broken where nothing happens. Returns the curve, the breaks and each mark's position.
 pub(crate) fn warp(
     marks: &[Mark],
     lanes: usize,
@@ -209,7 +203,7 @@ pub(crate) fn warp(
             x = to;
             now = at;
         }
-        // What stands at one instant on several lines stands in one column; on one line, one behind the other.
+        // Simultaneous marks share a column if they are on different lanes, and follow each other if on the same lane.
         let mut column = x;
         let is_broken = breaks.last().is_some_and(|gap: &Break| gap.to == x);
         for mark in &marks[place..place + count] {
@@ -246,12 +240,12 @@ pub(crate) fn warp(
     (curve, breaks, xs)
 }
 
-/// How many columns what has no cause may stand behind the farthest mark of its time.
+/// The number of columns by which a mark without a cause may lag behind the farthest mark so far.
 const BEHIND: f64 = 2.0;
 
-/// Places marks by cause and effect: each at least one column beyond its line's last mark and beyond its cause, and
-/// what nobody else caused not far from what else happens at its time. Gives the farthest place by time, each line's
-/// own marks, and each mark's place.
+/// Builds the logical axis. Each drawn mark goes at least one column after its cause and after its lane's previous
+/// mark. A mark without a cause stays near the other marks of its time. Returns the farthest position over time, each
+/// lane's curve, and each mark's position.
 pub(crate) fn order(
     marks: &[Mark],
     lanes: usize,
@@ -317,7 +311,7 @@ mod tests {
         assert_eq!(xs, [10.0, 20.0, 30.0, 20.0]);
         let axis = Axis::logical(front, lines);
         assert_eq!(axis.x_of((Ns::ms(2), 0)), 30.0);
-        // The first line's last mark stands at 20, and the present is at 30.
+        // The first lane's last mark is at 20, and the playhead is at 30.
         assert_eq!(axis.x_on(0, (Ns::ms(2), 0)), 30.0);
         assert_eq!(axis.x_on(2, (Ns::ms(2), 0)), 20.0);
     }

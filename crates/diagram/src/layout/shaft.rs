@@ -4,7 +4,6 @@ use crate::base::place::{Place, at};
 use crate::layout::event_layout::Arrow;
 use crate::layout::lanes::Lanes;
 
-/// The way of an arrow: its ends, and how lines run along it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Shaft {
     pub from: Place,
@@ -12,7 +11,7 @@ pub(crate) struct Shaft {
 }
 
 impl Shaft {
-    /// From lane to lane, as if nothing befell the message.
+    /// The full segment from lane to lane, even if the message is lost. `None` if either lane is hidden.
     pub fn of(arrow: &Arrow, lanes: &Lanes) -> Option<Shaft> {
         let (from, to) = (lanes.across_at(arrow.from)?, lanes.across_at(arrow.to)?);
         Some(Shaft { from: at(arrow.x0, from + arrow.lift.0), to: at(arrow.x1, to + arrow.lift.1) })
@@ -22,7 +21,7 @@ impl Shaft {
         (self.to.along - self.from.along).hypot(self.to.across - self.from.across)
     }
 
-    /// The place after a part of the way.
+    /// The point at the fraction `part` of the segment.
     pub fn after(self, part: f64) -> Place {
         at(
             self.from.along + (self.to.along - self.from.along) * part,
@@ -30,13 +29,13 @@ impl Shaft {
         )
     }
 
-    /// The part of the way that so many px are.
+    /// Converts a length in px to a fraction of the segment.
     pub fn part(self, px: f64) -> f64 {
         let length = self.length();
         if length > 0.0 { px / length } else { 0.0 }
     }
 
-    /// A place so many px back from a part of the way, and so many to its side.
+    /// The point `back` px before the fraction `part`, offset sideways by `side` px.
     pub fn beside(self, part: f64, back: f64, side: f64) -> Place {
         let length = self.length().max(1e-9);
         let (along, across) =

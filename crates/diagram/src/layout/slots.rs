@@ -1,4 +1,4 @@
-//! Collects all that needs a place along the time axis, and builds the axis from it.
+//! Collects the slots (items that need a position on the time axis) and builds the axis from them.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use crate::layout::measures;
 use crate::layout::measures::{LEAD, stretch_room};
 use crate::layout::scale::{Axis, Gaps, Mark, order, warp};
 
-/// Builds the time axis, and gives each event that is drawn its place (others: NaN).
+/// Builds the time axis. Also returns event positions by lane, with NaN for events without a slot.
 pub(super) fn axis(
     trace: &Trace,
     view: &View,
@@ -33,7 +33,7 @@ pub(super) fn axis(
     } else {
         let last = (trace.reached(), u32::MAX);
         let (front, mut lines, xs) = order(&marks.list, count, LEAD, column, last);
-        // Those that share a lane share its places.
+        // Nodes that share a lane share its curve.
         for (place, &row) in marks.of.2.1.iter().enumerate().filter(|(place, row)| *place != **row) {
             lines[place] = lines[row].clone();
         }
@@ -47,10 +47,10 @@ pub(super) fn axis(
     (axis, events)
 }
 
-/// A lane and an event of it.
+/// The event that a slot belongs to, as (lane index, event index).
 pub(crate) type Owner = Option<(usize, u32)>;
 
-/// A place that is needed on the axis. It becomes a `Mark` once its cause has been looked up.
+/// A request for a position on the axis. Becomes a `Mark` once its cause is resolved.
 pub(crate) struct Slot {
     pub at: Instant,
     pub lane: usize,
@@ -60,22 +60,22 @@ pub(crate) struct Slot {
     pub cause: Option<MsgId>,
 }
 
-/// The lanes that are shown, and of each node the first node on its lane.
+/// The values of `Lanes::shown` and `Lanes::rows`.
 type LaneOrder = (Vec<NodeId>, Vec<usize>);
 
-/// Everything that needs a place. That does not depend on the zoom, so it is kept from one to the next.
+/// All marks that need a position on the axis. Independent of the zoom, and so reused across zoom levels.
 #[derive(Debug)]
 pub(crate) struct Marks {
-    /// In order of time.
+    /// Sorted by time.
     list: Vec<Mark>,
-    /// The event that each belongs to.
+    /// The event of each mark in `list`.
     owners: Vec<Owner>,
-    /// What it follows from, besides the run: the scale, the size of text, the lanes and what folds.
+    /// The cache key: scale, font size, lanes and folds.
     of: (TimeScale, f64, LaneOrder, Rc<Folds>),
 }
 
 impl Marks {
-    /// Those of a run and a view; those that are known, if they are the same.
+    /// Collects the marks of a run, or reuses `known` if its inputs are unchanged.
     pub(super) fn of(
         known: Option<&Rc<Marks>>,
         trace: &Trace,
@@ -89,7 +89,7 @@ impl Marks {
             (*scale, *text) == (view.scale, view.text_px) && is_same && Rc::ptr_eq(of, folds)
         });
         known.cloned().unwrap_or_else(|| {
-            // In true time everything stands where its time is.
+            // On the true scale, positions follow from time alone.
             let (list, owners) = match view.scale {
                 TimeScale::True => (Vec::new(), Vec::new()),
                 _ => marks(trace, collect_slots(trace, view, lanes, folds)),
@@ -100,7 +100,7 @@ impl Marks {
         })
     }
 
-    /// Those of slots that were chosen for one layout alone.
+    /// Builds marks from custom slots. The result is never reused.
     pub(super) fn of_slots(trace: &Trace, view: &View, lanes: &Lanes, slots: Vec<Slot>) -> Marks {
         let (list, owners) = marks(trace, slots);
         let shown = (lanes.shown().to_vec(), lanes.rows().to_vec());
@@ -108,7 +108,7 @@ impl Marks {
     }
 }
 
-/// The marks of slots, and the event that each belongs to.
+/// Resolves each slot's cause. Returns the marks and their events.
 fn marks(trace: &Trace, slots: Vec<Slot>) -> (Vec<Mark>, Vec<Owner>) {
     let nodes = trace.nodes();
     let mut place_of: Vec<Vec<u32>> =
@@ -129,7 +129,7 @@ fn marks(trace: &Trace, slots: Vec<Slot>) -> (Vec<Mark>, Vec<Owner>) {
     (marks, slots.into_iter().map(|slot| slot.owner).collect())
 }
 
-/// Everything that needs a place, in order of time.
+/// The slots of a run, sorted by time.
 pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> Vec<Slot> {
     let nodes = trace.nodes();
     let first = |stretch: &Stretch| EventId { node: stretch.node, index: stretch.events.0 };
@@ -142,7 +142,7 @@ pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &F
         }
         let is_first = firsts.contains(&id);
         let drawn = is_first || !folds.is_quiet(lane, id.index);
-        // In causal order what folds still stands after its cause; in warped time it goes where its time is.
+        // A folded event needs a slot only on the logical scale, to stay after its cause. Otherwise its time places it.
         if !drawn && view.scale != TimeScale::Logical {
             continue;
         }
@@ -150,7 +150,7 @@ pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &F
         let sent = |message: &MsgId| trace.message(*message).map(|message| message.sent);
         let cause = trace.received_at(id).max_by_key(sent);
         if view.scale == TimeScale::Logical {
-            // Where an event heard of several others, each of them pushes it on.
+            // An event that receives several messages must come after each of their senders.
             let others = trace.received_at(id).filter(|&message| Some(message) != cause);
             slots.extend(others.map(|message| Slot {
                 at,
@@ -176,13 +176,13 @@ pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &F
         if message.fate.kind == FateKind::ToCrashed {
             add_slot(message.fate.at, lane);
         }
-        // What waits for its receiver arrives somewhere.
+        // A message that waits at its receiver needs a slot for its arrival.
         let waits = message.waits_from().filter(|_| view.scale == TimeScale::Warped);
         if let Some(arrived) = waits.filter(|_| !is_folded(folds, nodes, id)) {
             add_slot(arrived, usize::MAX);
         }
     }
-    // Without them, what lasts would end in a stretch that is drawn shorter than it was.
+    // Give the ends of spans a slot, or they could fall inside an axis break.
     let ends = folds.ends.iter().filter(|_| view.scale == TimeScale::Warped);
     slots.extend(ends.map(|&at| Slot {
         at,
@@ -202,7 +202,7 @@ fn is_folded(folds: &Folds, nodes: Nodes, id: MsgId) -> bool {
     nodes.index(id.node).and_then(|lane| folds.summary(lane, id)).is_some_and(|summary| summary.folded)
 }
 
-/// Gives the events that are not drawn a place between those that are.
+/// Fills in the positions of events without a slot from their times.
 pub(super) fn place_quiet(trace: &Trace, axis: &Axis, events: &mut [Vec<f64>]) {
     for (index, (_, lane)) in trace.lanes().enumerate() {
         let mut walk = axis.walk();

@@ -1,4 +1,4 @@
-//! Places the waiting and the working of the calls in focus as bars beside the servers' lanes.
+//! Places the queueing and service time of the calls in focus as bars beside the servers' lanes.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
@@ -7,37 +7,35 @@ use crate::base::text::{bold_width, brief};
 use crate::content::focus::Stay;
 use crate::layout::Layout;
 
-/// The room that a row of bars takes across, by the size of text, and the least that words need.
+/// The preferred height of a row of bars (`ROW`) and the minimum that fits text (`LEAST`), in em.
 const ROW: f64 = 1.55;
 const LEAST: f64 = 1.25;
 
-/// A stay with its place.
 #[derive(Debug)]
 pub(crate) struct PlacedStay<'a> {
     pub stay: &'a Stay,
-    /// Where its [times](Stay::times) are along the axis.
+    /// The positions of `stay.times` along the axis.
     pub xs: [f64; 4],
-    /// Its middle across, and half its height.
+    /// The across coordinate of the bar's centre. `half` is half its height.
     pub middle: f64,
     pub half: f64,
     pub labels: Vec<Label>,
-    /// Where bar and labels together begin and end.
+    /// The (start, end) along the axis, including labels.
     pub reach: (f64, f64),
 }
 
-/// Words in a bar or beside it.
 #[derive(Debug)]
 pub(crate) struct Label {
     pub text: String,
     pub start: f64,
-    /// Whether it stands on the solid part.
+    /// Whether the label lies on the solid part of the bar, which shows service time.
     pub is_on_work: bool,
-    /// From when on it is known.
+    /// The time from which the label may be shown.
     pub known: Ns,
 }
 
 impl Layout {
-    /// The stays of the calls in focus.
+    /// Places a bar for each server visit of the calls in focus.
     pub(crate) fn stays(&self) -> Vec<PlacedStay<'_>> {
         let Some(focus) = self.folds.focus.as_ref().filter(|_| !self.is_overview()) else {
             return Vec::new();
@@ -70,7 +68,8 @@ impl Layout {
         Some(PlacedStay { stay, xs, middle: 0.0, half: 0.0, labels, reach })
     }
 
-    /// Each part has its words within it. What does not fit stands behind the bar, or else before it.
+    /// Labels the waiting and working parts of a bar. Text that does not fit inside goes after the bar, or else before
+    /// it.
     fn labels(&self, stay: &Stay, xs: [f64; 4]) -> Vec<Label> {
         let (text, air) = (self.view.text_px, self.view.text_px * 0.4);
         let (first, last) = self.window().unwrap_or((0.0, self.length()));
@@ -80,7 +79,7 @@ impl Layout {
             if span == Ns::ZERO || xs[part] > last {
                 continue;
             }
-            // A hidden future does not tell how long it will take.
+            // If the future is hidden, show a duration only once it has elapsed.
             let mut since = stay.times[part + usize::from(self.view.hide_future)];
             let mut words = format!("{verb} {}", brief(span));
             match self.hidden_after() {
@@ -106,8 +105,8 @@ impl Layout {
         labels
     }
 
-    /// Stays that overlap get a row each, on both sides of the lane. If they are too many for that, the rows before the lane keep
-    /// their words, and the others share the room behind it without any.
+    /// Assigns overlapping bars to rows on both sides of the lane. If there are too many, the rows before the lane keep
+    /// their labels, and the rest are squeezed in after it without labels.
     fn stack(&self, node: NodeId, stays: &mut [PlacedStay<'_>]) {
         let (text, across) = (self.view.text_px, self.lanes.across(node).unwrap_or(0.0));
         let (air, room) = (text * 0.35, (self.lanes.gap / 2.0 - text * 0.35).max(text * LEAST));
@@ -126,7 +125,7 @@ impl Layout {
     }
 }
 
-/// For each interval the first row that is free.
+/// Assigns each interval to the first free row.
 fn rows_of(intervals: impl Iterator<Item = (f64, f64)>) -> Vec<usize> {
     let mut ends: Vec<f64> = Vec::new();
     let row = |(from, to)| {

@@ -1,4 +1,4 @@
-//! Fits a picture to its room: chooses the zoom, and stretches a short picture so that its words find room.
+//! Fits a diagram to the viewport: chooses the zoom, and stretches a short run to give its labels more room.
 
 use lightcone_sim::session::Session;
 
@@ -6,23 +6,23 @@ use crate::base::view::{Flow, Space, View};
 use crate::layout::measures::{TAIL, natural_zoom};
 use crate::layout::{Layout, SQUEEZE, STRETCH, sane_zoom};
 
-/// A burst of fewer messages than this is read well in any width.
+/// A burst of fewer messages than this is readable without extra stretch.
 const BUSY: usize = 16;
 
 impl Layout {
-    /// A zoom at which a usual message is seen to slant: the px that a second of true time gets.
+    /// The default zoom in px per second, at which a typical message has a visible slope.
     pub fn natural_zoom(session: &dyn Session) -> f64 {
         sane_zoom(natural_zoom(session))
     }
 
-    /// The zoom at which the whole run has so many px, if time is true.
+    /// The zoom at which the whole run, with margins, fits `along_px` on the true scale.
     pub fn fitting_zoom(session: &dyn Session, along_px: f64) -> f64 {
         let seconds = session.trace().reached().as_secs_f64().max(1e-9);
         sane_zoom((along_px - 180.0).max(100.0) / seconds)
     }
 
-    /// The greatest zoom at which the whole picture, heads included, is no longer than the room along the time axis; at
-    /// most the natural one. Where marks keep apart whatever the zoom, the picture may be longer all the same.
+    /// The largest zoom, up to the default, at which the whole diagram fits the viewport. The minimum gaps between
+    /// marks can still make it overflow.
     pub fn fitted_zoom(session: &dyn Session, view: &View, space: Space) -> f64 {
         let natural = Layout::natural_zoom(session);
         let known = Layout::new(session, view, Space { px_per_s: natural, ..space });
@@ -34,7 +34,7 @@ impl Layout {
         if fits(natural) {
             return natural;
         }
-        // Between a ten-thousandth of it and it, by halves of their ratio.
+        // Binary search on a logarithmic scale.
         let (mut low, mut high) = (natural * 1e-4, natural);
         for _ in 0..14 {
             let middle = (low * high).sqrt();
@@ -43,8 +43,7 @@ impl Layout {
         sane_zoom(low)
     }
 
-    /// How far a picture that is shorter than the room along the time axis can be stretched so that words find more room:
-    /// at most as far as is comfortable.
+    /// The largest `View::stretch`, up to a limit, at which the diagram still fits the viewport.
     pub fn stretch(session: &dyn Session, view: &View, space: Space) -> f64 {
         let known = Layout::new(session, view, space);
         let fits = |stretch: f64| {
@@ -65,8 +64,8 @@ impl Layout {
         low
     }
 
-    /// The stretch with which a run opens in a window that scrolls. It is [`Layout::stretch`], unless most messages come in
-    /// a first burst that would get less than half of the room: then that burst gets the room, and the rest is scrolled to.
+    /// The initial stretch in a scrolling viewport. Equals `Layout::stretch`, unless most messages are in a first burst
+    /// that would fill less than half the viewport. In that case, stretches the burst to fill it.
     pub fn opening_stretch(session: &dyn Session, view: &View, space: Space) -> f64 {
         let whole = Layout::stretch(session, view, space);
         let layout = Layout::new(session, &View { stretch: whole, ..view.clone() }, space);

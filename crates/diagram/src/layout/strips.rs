@@ -1,4 +1,4 @@
-//! Places the spans of a trace as strips beside their lanes. A span within another lies below it.
+//! Places tracing spans as strips beside their lanes, with children below their parents.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
@@ -12,7 +12,6 @@ use crate::base::view::Flow;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 
-/// An event that lasted, with its place.
 #[derive(Clone, Debug)]
 pub(crate) struct Strip {
     pub event: EventId,
@@ -21,16 +20,16 @@ pub(crate) struct Strip {
     pub has_failed: bool,
     pub from: f64,
     pub to: f64,
-    /// Across: the edges of the strip.
+    /// `near` and `far` are the strip's edges across the lanes.
     pub near: f64,
     pub far: f64,
     pub hue: u8,
-    /// Where its name must end: the next strip of a full row may begin before this one is over.
+    /// The limit for the label. Less than `to` if the next strip in the row overlaps this one.
     pub name_to: f64,
 }
 
 impl Strip {
-    /// Its name and duration, as far as they fit before `known`.
+    /// The label (name and duration), truncated to end before the position `known`. `None` if there is no room.
     pub fn name(&self, session: &dyn Session, flow: Flow, text: f64, known: f64) -> Option<String> {
         if flow != Flow::LeftToRight || self.far - self.near < text * 1.05 {
             return None;
@@ -39,7 +38,7 @@ impl Strip {
         shorten(&whole, text, self.name_to.min(known) - self.from - text * 0.7)
     }
 
-    /// Its corners, as far as it lies between two places along the axis.
+    /// Two opposite corners of the strip, clipped to a range of the axis.
     pub fn within(&self, (from, to): (f64, f64)) -> Option<(Place, Place)> {
         (self.from < to && self.to > from)
             .then(|| (at(self.from.max(from), self.near), at(self.to.min(to), self.far)))
@@ -92,10 +91,10 @@ pub(crate) fn strips(
     strips
 }
 
-/// In which row below a lane each of its events lies that lasted.
+/// The assignment of a lane's spans to rows.
 struct Rows {
     places: Vec<Option<usize>>,
-    /// When the last in each row is over.
+    /// The end time of the last span in each row.
     ends: Vec<Ns>,
 }
 
@@ -108,12 +107,12 @@ impl Rows {
         rows
     }
 
-    /// Gives an event the first free row below that of which it is a part.
+    /// Assigns a span to the first free row below its parent's.
     fn place(&mut self, session: &dyn Session, id: EventId, line: &Lane, most: usize) {
-        // Clocks of milliseconds may show a part before the whole, so the whole is placed first.
+        // With millisecond timestamps a child may sort before its parent, so place the ancestors first.
         let mut chain = vec![id];
         while let Some(outer) = chain.last().and_then(|&last| session.span(last)?.parent) {
-            // A run that is still computed may not have come to it.
+            // The parent may be missing if the run is not fully computed yet.
             let is_open = outer.node == id.node && self.places.get(outer.index as usize - 1) == Some(&None);
             if !is_open || chain.contains(&outer) {
                 break;

@@ -11,22 +11,22 @@ use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 
-/// From an event to one that heard of it through hidden nodes.
+/// An arrow between two events that are connected through hidden nodes.
 #[derive(Clone, Debug)]
 pub(crate) struct IndirectArrow {
     pub from: EventId,
     pub to: EventId,
-    /// The message that brought it.
+    /// The last message of the chain.
     pub last: MsgId,
     pub shaft: Shaft,
     pub over: Instant,
 }
 
-/// Of so many events at most a hidden node is taken to pass on what it has heard of last.
+/// The maximum number of source events tracked per event of a hidden node.
 const MOST: usize = 4;
 
-/// Finds who talked through hidden nodes. A simulated node passes on what it handles; of a log, it is taken to pass on what
-/// its host has heard last.
+/// Finds communication through hidden nodes. A simulated event forwards the messages that it handles. In a log, an
+/// event is assumed to forward the last messages that its host received.
 pub(crate) fn throughs(
     session: &dyn Session,
     lanes: &Lanes,
@@ -41,7 +41,7 @@ pub(crate) fn throughs(
         return found;
     }
     let inherits = is_recorded(session.scenario());
-    // By hidden node and event: of what it may speak.
+    // By hidden node and event: the visible events whose information it may forward.
     let mut known: Vec<Vec<Vec<EventId>>> = vec![Vec::new(); nodes.len()];
     for &id in trace.order() {
         let Some(lane) = nodes.index(id.node) else { continue };

@@ -8,13 +8,12 @@ use crate::base::view::{TimeScale, View};
 use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::CHUNK;
 
-/// A tick of a node's own clock.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Tick {
     pub x: f64,
-    /// What the node's wall clock shows, in seconds.
+    /// The reading of the node's wall clock, in seconds.
     pub local: f64,
-    /// Every fifth.
+    /// True for every fifth tick.
     pub is_long: bool,
 }
 
@@ -30,7 +29,7 @@ pub(crate) fn ticks_of(
     }
     let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(event_layout.length));
     let window = (event_layout.axis.time_at(from), event_layout.axis.time_at(to));
-    // A fast clock's ticks stand closer, down to a quarter.
+    // A fast clock's ticks are closer together, down to a quarter of the usual spacing.
     let fastest = line.clock.segments().iter().map(|span| span.pace().abs()).fold(0.0, f64::max);
     let step = nice_step(30.0 * view.text_px / 12.0 / px_per_s * (fastest / 4.0).max(1.0));
     let mut ticks = Vec::new();
@@ -40,7 +39,7 @@ pub(crate) fn ticks_of(
     (ticks, step)
 }
 
-/// The spans in which a clock runs evenly, with their ends, as far as they touch a window of time.
+/// The clock's constant-rate segments that overlap `window`, each with its end time.
 fn segments(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (&Segment, Ns)> {
     let segments = line.clock.segments();
     segments.iter().enumerate().filter_map(move |(place, segment)| {
@@ -56,7 +55,7 @@ fn tick_segment(
     window: (Ns, Ns),
     step: f64,
 ) {
-    // A clock that runs backward is a clock of the opposite time.
+    // Handle a clock that runs backward by negating its readings.
     let sign = segment.pace().signum();
     let rate = segment.pace().abs();
     if rate == 0.0 {
@@ -71,7 +70,7 @@ fn tick_segment(
         let elapsed = (count * step - origin) / rate;
         let time = segment.from + Ns((elapsed.max(0.0) * 1e9).round() as u64);
         let x = event_layout.axis.x_of((time, u32::MAX));
-        // Where the axis is broken its ticks would say nothing.
+        // Skip ticks inside an axis break.
         let after = event_layout.axis.breaks.partition_point(|gap| gap.to <= x);
         if let Some(gap) = event_layout.axis.breaks.get(after).filter(|gap| gap.from < x) {
             count = (local(event_layout.axis.time_at(gap.to)) / step).floor().max(count) + 1.0;
@@ -82,7 +81,7 @@ fn tick_segment(
     }
 }
 
-/// The least of 1, 2, 5, 10, … (and their tenths, …) that is no less than so many seconds.
+/// The smallest value of 1, 2 or 5 times a power of ten that is at least `least`.
 pub(crate) fn nice_step(least: f64) -> f64 {
     let least = least.max(1e-9);
     let (mut tens, mut parts) = (1.0, 1.0);

@@ -12,17 +12,17 @@ use crate::content::names::name_of;
 use crate::content::titles::{describe_event, describe_message};
 use crate::layout::Layout;
 
-/// Where to go from a mark. Left and right are those of time, up and down those of lanes, whichever way the picture is
-/// turned.
+/// A direction for keyboard navigation. `On` and `Back` follow time, and `Up` and `Down` cross lanes, whichever way
+/// time runs on the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// The next mark of the lane.
     On,
-    /// The mark of the lane before it.
+    /// The previous mark of the lane.
     Back,
-    /// The nearest mark of the lane before.
+    /// The nearest mark of the previous lane.
     Up,
-    /// The nearest mark of the lane after.
+    /// The nearest mark of the next lane.
     Down,
     /// The first mark of the lane.
     First,
@@ -31,10 +31,10 @@ pub enum Direction {
 }
 
 impl Layout {
-    /// The mark that lies this way from another. Up to `until` all is known, and nothing beyond it is gone to.
+    /// The next mark from `from` in direction `way`, ignoring marks after `until`.
     pub fn walk(&self, trace: &Trace, from: Selected, way: Direction, until: Key) -> Option<Selected> {
         let (node, x) = self.position(trace, from)?;
-        // Those that share a lane are traversed together.
+        // Nodes that share a lane are traversed together.
         let node = self.nodes.index(node).map_or(node, |lane| self.nodes.at(self.lanes.row(lane)));
         let marks = |node| self.marks_of(trace, node, until);
         match way {
@@ -46,7 +46,7 @@ impl Layout {
                 match (here, way) {
                     (Some(here), Direction::On) => marks.get(here + 1),
                     (Some(here), _) => here.checked_sub(1).and_then(|before| marks.get(before)),
-                    // From what is folded, or from a message on its way: to the nearest on that side.
+                    // A folded event or a single message is not in `marks`, so take the nearest mark in that direction.
                     (None, Direction::On) => marks.iter().find(|mark| mark.0 > x),
                     (None, _) => marks.iter().rev().find(|mark| mark.0 < x),
                 }
@@ -59,7 +59,7 @@ impl Layout {
                     Direction::Up => shown[..here].iter().rev().copied().collect(),
                     _ => shown[here + 1..].to_vec(),
                 };
-                // A lane on which nothing has happened yet is passed over.
+                // Skip lanes that have no marks yet.
                 lanes.into_iter().find_map(|lane| {
                     let marks = marks(lane);
                     let away = |mark: &&(f64, Selected)| (mark.0 - x).abs();
@@ -70,13 +70,13 @@ impl Layout {
         }
     }
 
-    /// Where a mark stands, as (x, y) in the body: of a message the place where it sets out.
+    /// A mark's (x, y) in the body. For a message, the start of its arrow.
     pub fn mark_at(&self, trace: &Trace, mark: Selected) -> Option<(f64, f64)> {
         let (node, along) = self.position(trace, mark)?;
         Some(self.view.flow.xy(at(along, self.lanes.across(node)?)))
     }
 
-    /// The lane that something stands on, and how far along.
+    /// A mark's node and position along the axis.
     pub(crate) fn position(&self, trace: &Trace, mark: Selected) -> Option<(NodeId, f64)> {
         let (node, index) = match mark {
             Selected::Event(id) => (id.node, id.index),
@@ -90,7 +90,7 @@ impl Layout {
         Some((node, self.event_layout.event(self.nodes.index(node)?, index)?))
     }
 
-    /// The marks of a lane in order: events, and stretches of routine by their first message.
+    /// The marks of a lane, sorted by position: events, and folded series identified by their first message.
     pub(crate) fn marks_of(&self, trace: &Trace, node: NodeId, until: Key) -> Vec<(f64, Selected)> {
         let all =
             self.lanes.together(node).into_iter().flat_map(|node| self.marks_of_one(trace, node, until));
@@ -114,7 +114,7 @@ impl Layout {
         marks
     }
 
-    /// Describes a mark in a sentence: what it is, its place and time, its source and target. Omits all after `until`.
+    /// Describes a mark in a sentence. A message's fate is as of `until`.
     pub fn describe(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
         let description = match mark {
             Selected::Event(id) => describe_event(session, id),

@@ -1,5 +1,8 @@
-//! Captions, rings and flags at a moment. Words about what is to come are grey, and no veil lies over them: they stay
-//! readable. Words about what has happened are not, though they stand beyond now. The line of the present cuts through no word.
+//! Draws captions, violation rings and note flags.
+//!
+//! Captions of future events are grey but drawn above the veil that fades the future, so they stay readable. Captions
+//! of past events keep their colour even where they extend past the playhead. The playhead's line never crosses a
+//! caption.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Action;
@@ -14,18 +17,18 @@ use crate::shapes::axis::present;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{FLAG, Pen};
 
-/// Where something stands for the line of the present.
+/// An annotation's stacking order relative to the playhead's line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Depth {
-    /// With its layer: a mark under the veil, words over it.
+    /// In its usual layer: marks under the veil, captions over it.
     Below,
     /// Over the veil and over the line.
     Above,
-    /// It gives way to the line.
+    /// Hidden, because the line would cross it.
     Gone,
 }
 
-/// The line of the present at a moment.
+/// The playhead's line, used to decide the `Depth` of annotations.
 pub(crate) struct PresentLine<'a> {
     layout: &'a Layout,
     moment: &'a Moment<'a>,
@@ -37,7 +40,7 @@ impl<'a> PresentLine<'a> {
         PresentLine { layout, moment, line: present(layout, moment.now) }
     }
 
-    /// Whether anything in a chunk may stand over the line: in its own, and in the next, into which words reach.
+    /// Whether the line is in this chunk or the previous one, and so may affect the chunk's annotations.
     pub fn touches(&self, chunk: usize) -> bool {
         let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
         self.line.iter().any(|place| place.along >= from - CHUNK && place.along < to)
@@ -48,7 +51,7 @@ impl<'a> PresentLine<'a> {
         self.line.iter().all(|place| place.along < chunk as f64 * CHUNK)
     }
 
-    /// How far along the line is between these lanes.
+    /// The line's position along the axis at the coordinate `across`.
     fn along(&self, across: f64) -> f64 {
         let before = self.line.iter().rev().find(|place| place.across <= across);
         before.or(self.line.first()).map_or(0.0, |place| place.along)
@@ -56,7 +59,7 @@ impl<'a> PresentLine<'a> {
 
     fn depth_of_words(&self, caption: &Caption) -> Depth {
         let flow = self.layout.view.flow;
-        // A sentence is seen whole or not at all.
+        // Treat all lines of a wrapped text as one block.
         let own = || Area::of(&caption.words);
         let area = caption.block.as_ref().map_or_else(own, |(area, _)| *area).padded(3.0, 3.0);
         let is_crossed = self.line.windows(2).any(|pair| area.is_crossed(flow.xy(pair[0]), flow.xy(pair[1])));
@@ -71,23 +74,24 @@ impl<'a> PresentLine<'a> {
         }
     }
 
-    /// Rings about what has happened reach beyond now where it has just happened.
+    /// Raises a past event's ring or flag above the playhead's line if the two overlap.
     fn depth_of_mark(&self, place: Place, happened: Instant) -> Depth {
         let reach = 10.0 * self.layout.view.text_px / 12.0;
         let is_here = (place.along - self.along(place.across)).abs() <= reach;
         if is_here && happened <= self.moment.now.instant() { Depth::Above } else { Depth::Below }
     }
 
-    /// Draws the captions of a chunk that stand at a depth, dimmed with what they are about.
+    /// Draws a chunk's captions at `depth`. A caption is dimmed if its subject is.
     pub fn labels(&self, pen: &mut Pen, chunk: usize, depth: Depth) {
         let (layout, moment) = (self.layout, self.moment);
         let known = layout.event_layout.axis.x_of(moment.now.instant());
-        // In what is hidden, what is about a span would float, and what is said of a message would tell its way.
+        // Omit captions in the hidden future: a span's label would float alone, and a message's label would reveal its
+        // path.
         let floats = |caption: &Caption| {
             let (area, flow) = (Area::of(&caption.words), layout.view.flow);
             let along = match caption.about {
                 CaptionTarget::Event(..) => return false,
-                // It was placed at what is seen of its arrow by then.
+                // The label was placed on the part of the arrow that is visible by now.
                 CaptionTarget::Arrow(_) if known >= layout.horizon() => return false,
                 CaptionTarget::Other => flow.place(caption.words.x, caption.words.y).along,
                 CaptionTarget::Arrow(_) => {
@@ -131,7 +135,7 @@ impl<'a> PresentLine<'a> {
         }
     }
 
-    /// Draws the rings about violations and the flags at remarks of a chunk that stand at a depth.
+    /// Draws a chunk's violation rings and note flags at `depth`.
     pub fn faults(&self, pen: &mut Pen, chunk: usize, depth: Depth) {
         let (layout, moment) = (self.layout, self.moment);
         let unit = layout.view.text_px / 12.0;

@@ -13,17 +13,16 @@ use crate::layout::shaft::Shaft;
 use crate::shapes::moment::{IN_FOCUS, Moment};
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
-/// How an arrow looks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Style<'a> {
-    /// Classes beside its fate's.
+    /// Extra CSS classes, in addition to that of the message's fate.
     pub more: &'a str,
-    /// The size of text over 12 px.
+    /// The font size divided by 12 px.
     pub unit: f64,
 }
 
 impl Style<'_> {
-    /// The size of an arrow's signs, and its shaft's classes. In focus both are heavier, and grow with large text.
+    /// The scale of the arrowhead, and the shaft's classes. An arrow in focus is heavier, more so with large text.
     fn weight(self) -> (f64, String) {
         let in_focus = self.more.ends_with(IN_FOCUS);
         let large = if in_focus && self.unit > 1.3 { " large" } else { "" };
@@ -31,7 +30,7 @@ impl Style<'_> {
     }
 }
 
-/// Draws all messages that set out in a chunk, but those that are under way.
+/// Draws the messages sent in a chunk, except those in flight.
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -53,8 +52,8 @@ pub(crate) fn chunk(
     }
 }
 
-/// What is cut off as soon as it is sent ends at the edge of its band, which may lie in a future that is hidden, and how
-/// long something waits is not known before.
+/// If the future is hidden, clips an arrow and its wait to the playhead. Even a message that is already cut needs this,
+/// since it ends at its band's edge, which may be past the playhead.
 pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, mut arrow: Arrow) -> Arrow {
     let on = |lane| event_layout.axis.x_on(lane, moment.now.instant());
     let now = on(arrow.from);
@@ -68,7 +67,7 @@ pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, m
     Arrow { part: part.clamp(0.04, arrow.part.max(0.04)), ..arrow }
 }
 
-/// Draws a message with its whole fate.
+/// Draws a complete arrow, including the mark of its fate.
 pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &Arrow, style: Style<'_>) {
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
     let (u, more) = style.weight();
@@ -95,7 +94,7 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
         return pause_mark(pen, &key, arrow, shaft, style);
     }
     if lands {
-        // What waits has been delivered as far as is known.
+        // A message that is still waiting at its receiver looks delivered.
         let waits = arrow.wait.is_some_and(|(_, until)| until.0 == Ns::NEVER || !moment.shows(until));
         let open = if arrow.fate == FateKind::Delivered || waits { "solid" } else { "open" };
         let copy = if arrow.id.is_copy() { " copy" } else { "" };
@@ -112,7 +111,7 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
     }
 }
 
-/// Draws how long a message waits where it has arrived, on its side of the lane.
+/// Draws a message's wait at its receiver, on the sender's side of the lane.
 fn wait(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, style: Style<'_>) {
     let Some((to, _)) = arrow.wait.filter(|(to, _)| *to > shaft.to.along) else { return };
     let across = shaft.to.across + (shaft.from.across - shaft.to.across).signum() * 5.5 * style.unit;
@@ -126,7 +125,7 @@ fn wait(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, style: Style<'_>)
     line("e", at(to, across), at(to, shaft.to.across));
 }
 
-/// Draws a message that is under way: solid up to now, then dotted to where it will land.
+/// Draws a message in flight: solid up to the playhead, then dotted to its arrival.
 pub(crate) fn under_way(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -166,14 +165,14 @@ pub(crate) fn under_way(
     pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch);
 }
 
-/// How much of its way a message has made: where its line meets the line of the present.
+/// The fraction of an arrow at which it crosses the playhead's line.
 fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaft: Shaft) -> f64 {
     if arrow.held {
         return 0.3;
     }
     let now = moment.now.instant();
     let (here, there) = (event_layout.axis.x_on(arrow.from, now), event_layout.axis.x_on(arrow.to, now));
-    // Along the way the present goes from `here` on the sender's line to `there` on the receiver's.
+    // The playhead's line runs from `here` on the sender's lane to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
     part.clamp(0.04, 0.97)
@@ -192,7 +191,7 @@ fn name_of_fate(arrow: &Arrow) -> &'static str {
     if arrow.held { "held" } else { arrow.fate.name() }
 }
 
-/// A tooltip: who said what to whom, and what became of it as far as it is known.
+/// A message's tooltip: its label, sender, receiver, and fate as far as known.
 fn title(moment: &Moment<'_>, arrow: &Arrow, content: Option<&MsgView>) -> String {
     let nodes = moment.trace.nodes();
     let what = content.map_or("", |content| content.label.as_str());
@@ -231,7 +230,7 @@ fn to_itself(pen: &mut Pen, key: &str, class: &str, arrow: &Arrow, shaft: Shaft,
         .title(title);
 }
 
-/// A triangle with its tip after a part of the way.
+/// Draws an arrowhead with its tip at the fraction `tip` of the shaft.
 pub(crate) fn head<'a>(
     pen: &'a mut Pen,
     key: &str,
@@ -277,7 +276,7 @@ fn grip(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, tip: f64, style: 
         .title(format!("{} was moved by hand", arrow.id));
 }
 
-/// A dense chunk: one path for each hue and fate, each px drawn once.
+/// Draws a dense chunk as one path per hue and fate, merging lines that round to the same px.
 fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, event_layout: &EventLayout, chunk: &Chunk) {
     let mut lines: Vec<(Option<u8>, FateKind, [i64; 4])> = Vec::new();
     let mut count = 0;

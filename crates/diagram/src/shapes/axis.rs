@@ -1,4 +1,4 @@
-//! The axis of time: its numbers, its breaks, and the line of the present.
+//! Draws the time axis, its labels and breaks, and the playhead.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -13,7 +13,7 @@ use crate::layout::measures::{CHUNK, LEAD};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
 
-/// Draws the numbers of a chunk, up to a place along the axis.
+/// Draws a chunk's axis line and labels, up to the position `until`.
 pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
     let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(layout.event_layout.length));
     let places = if layout.view.scale == TimeScale::Logical {
@@ -24,7 +24,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
     let text = layout.view.text_px;
     for (x, content) in places.into_iter().filter(|(x, _)| *x <= until) {
         let words = match layout.view.flow {
-            // The first may be wider than the room before it.
+            // Keep the first label inside the left edge.
             Flow::LeftToRight => PlacedText {
                 x: x.max(width(&content, text) / 2.0 + 1.0),
                 y: layout.axis_across() + text * 1.5,
@@ -35,7 +35,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
                 content,
             },
             Flow::TopToBottom => {
-                // The margin has no room for `event 1234`, and the playhead says what is counted.
+                // The margin has no room for `event 1234`, and the playhead's label already shows the unit.
                 let content = content.trim_start_matches("event ").to_owned();
                 let x_end = layout.axis_across() - text * 0.4;
                 PlacedText {
@@ -61,7 +61,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
     }
 }
 
-/// Draws where a chunk's axis leaves out an idle span, up to a place along the axis.
+/// Draws a chunk's axis breaks, up to the position `until`.
 pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
     let breaks = &layout.event_layout.axis.breaks;
@@ -69,7 +69,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     let mut last = first
         .checked_sub(1)
         .map_or(f64::NEG_INFINITY, |before| (breaks[before].from + breaks[before].to) / 2.0);
-    // One that is not over tells how long nothing will happen.
+    // Skip a break that ends after `until`: it would reveal how long nothing will happen.
     let here = breaks[first..].iter().take_while(|gap| (gap.from + gap.to) / 2.0 < to && gap.to <= until);
     for gap in here {
         let middle = (gap.from + gap.to) / 2.0;
@@ -115,7 +115,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
                 content: format!("+{span}"),
             },
         };
-        // Where breaks crowd, the tooltip has to do.
+        // Omit the label if it is too close to the previous one. The tooltip still has it.
         if middle - last < (words.width() + text).max(text * 2.2) {
             continue;
         }
@@ -124,7 +124,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     }
 }
 
-/// The line of the present, from lane to lane: straight, but in logical order.
+/// The vertices of the playhead's line, which is straight except on the logical scale.
 pub(crate) fn present(layout: &Layout, now: Key) -> Vec<Place> {
     let nodes = layout.nodes;
     let (first, last) = (layout.lanes.from, layout.lanes.to);
@@ -146,12 +146,12 @@ pub(crate) fn present(layout: &Layout, now: Key) -> Vec<Place> {
     places
 }
 
-/// What is to come, made faint.
+/// Draws the translucent veil that fades the future.
 pub(crate) fn veil(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     veil_behind(pen, layout, moment, &present(layout, moment.now));
 }
 
-/// The same behind any line.
+/// Like `veil`, starting at the line through `places`.
 pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
     // A future that is hidden is not drawn at all.
     if moment.hides_future || places.iter().all(|place| place.along >= layout.event_layout.end - 1.0) {
@@ -167,12 +167,12 @@ pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, p
     pen.path("veil", "veil", way);
 }
 
-/// The line of the present, with the time in a pill.
+/// Draws the playhead's line, with the time in a pill.
 pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     now_along(pen, layout, moment, &present(layout, moment.now));
 }
 
-/// The same along any line.
+/// Like `now`, along the line through `places`.
 pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
     let text = layout.view.text_px;
     let (now, trace) = (moment.now.at, moment.trace);
@@ -182,7 +182,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     let high = text * 1.9;
     let (start, end) = (places[0], places[places.len() - 1]);
     let mut way = pen.way();
-    // The pill lies wholly within the frame of a focus, or wholly outside.
+    // Keep the pill entirely inside or entirely outside the focus window.
     let (least, most) = match layout.window() {
         Some((from, _)) if start.along < from => (f64::NEG_INFINITY, from),
         Some((_, to)) if start.along > to => (to, layout.event_layout.length),
@@ -195,7 +195,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
             ((x, 4.0 + high / 2.0), at(x - wide / 2.0, 4.0), at(x + wide / 2.0, 4.0 + high))
         }
         Flow::TopToBottom => {
-            // A time with many figures is wider than the axis, and must not touch the edge.
+            // A long time label is wider than the margin, so keep it off the left edge.
             let right = (layout.axis_across() - 2.0).max(wide + 4.0);
             way = way.to(at(start.along, right));
             let (x, y) =
@@ -229,7 +229,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     pen.words("time", "now-time", &words).target(Target::Now);
 }
 
-/// The time as the pill says it: in seconds to the millisecond, or finer where it is young.
+/// Formats the playhead's time: in seconds with three decimals, or more precisely below 100 ms.
 fn pill_time(at: Ns) -> String {
     if at >= Ns::ms(100) || at == Ns::ZERO {
         format!("{:.3} s", (at.as_secs_f64() * 1e3).floor() / 1e3)

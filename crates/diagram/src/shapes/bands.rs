@@ -1,4 +1,4 @@
-//! Partitions as hatched walls between tinted islands, and single cuts as small bands at the receiver.
+//! Draws partitions as hatched walls between tinted sides, and single cuts as small bands at the receiver.
 
 use lightcone_sim::time::Ns;
 
@@ -13,7 +13,6 @@ use crate::shapes::pen::{PathBuilder, Pen};
 /// Half the width of a gate, in px.
 const GATE: f64 = 8.0;
 
-/// Draws what of the bands lies in a chunk.
 pub(crate) fn draw(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -44,7 +43,8 @@ pub(crate) fn draw(
                 strip_in(pen, moment, (band, place), spans, (from, to));
             }
         }
-        // The next chunk's wall is drawn later, so it opens the gates at its edge again.
+        // Include gates that straddle the chunk's edge: this chunk's wall would paint over the previous chunk's
+        // opening.
         let is_here = |gate: &&Gate| {
             let [one, other] = gate.way.map(|place| place.along);
             moment.shows(gate.sent) && one.min(other) - GATE < to && one.max(other) + GATE > from
@@ -63,7 +63,7 @@ pub(crate) fn draw(
     }
 }
 
-/// The outline of what lies in a chunk of a strip.
+/// A strip's outline, clipped to a chunk.
 fn outline(pen: &Pen, strip: &Strip, [near, far]: [(f64, f64); 2], chunk: (f64, f64)) -> PathBuilder {
     let corner = |along: f64, across: f64| at(along.clamp(chunk.0, chunk.1), across);
     let way = pen.way().to(corner(near.0, strip.near)).line(corner(near.1, strip.near));
@@ -94,7 +94,7 @@ fn strip_in(
     let (left, right) = (cut(near.0.max(far.0)), cut(near.1.min(far.1)));
     let mut along = (left / 8.0).floor() * 8.0 - height;
     while along < right {
-        // From the far edge up to the near one, cut off where the band begins and ends.
+        // A diagonal from the far edge to the near edge, clipped to the band.
         let (a, b) = (along.max(left), (along + height).min(right));
         if b - a > 1.0 {
             hatch = hatch.to(at(a, strip.far - (a - along))).line(at(b, strip.far - (b - along)));

@@ -1,7 +1,7 @@
-//! A history without a run, as a file may hold it: clients' operations as bars, a lane a client.
+//! Draws a client history without a run, such as one loaded from a file: a lane per client and a bar per operation.
 //!
-//! Nothing but the order of beginnings and ends is known for sure, so that is the axis. One pass over them gives each bar the
-//! room that its words need, which brings short operations apart and leaves out idle time. Only what is in sight is drawn.
+//! Only the order of invocations and returns is reliable, so the axis shows that order. Each bar gets the width that
+//! its label needs, which spreads out short operations and omits idle time. Only the visible part is drawn.
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Shape;
@@ -10,71 +10,67 @@ use crate::base::view::Flow;
 use crate::layout::bars::{AGAIN, Extent};
 use crate::shapes::pen::Pen;
 
-/// What became of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It was answered.
+    /// The operation succeeded.
     Ok,
-    /// It did not take effect.
+    /// The operation did not take effect.
     Fail,
-    /// Nobody knows.
+    /// The outcome is unknown.
     Open,
 }
 
-/// One operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Call {
-    /// Whose it is, as a place among the clients.
+    /// An index into the clients.
     pub client: u32,
-    /// When it began, as a place in the order of all beginnings and ends.
+    /// The invocation's index in the sequence of all invocations and returns.
     pub began: u32,
-    /// When it ended, in the same order.
+    /// The return's index in the sequence of all invocations and returns, if the call returned.
     pub ended: Option<u32>,
-    /// What stands on its bar.
+    /// The bar's label.
     pub words: String,
-    /// What became of it.
     pub fate: Fate,
 }
 
-/// The bars of a history, each with its place.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Calls {
     text: f64,
-    /// From lane to lane, by the size of text.
+    /// The distance between lanes, in em.
     gap: f64,
     clients: Vec<String>,
     calls: Vec<Call>,
-    /// How far along each beginning and end is, at the natural size.
+    /// The position of each invocation and return, in px at zoom 1.
     moments: Vec<f64>,
-    /// What each client did, in order.
+    /// By client: the indices of its calls, in order.
     lanes: Vec<Vec<u32>>,
 }
 
-/// A part of the picture, in px.
+/// The visible part of the history, in px.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Part {
-    /// How much larger than its natural size the picture is along the axis.
+    /// The scale factor along the axis.
     pub zoom: f64,
-    /// From where to where along the axis.
+    /// The visible range along the axis.
     pub along: (f64, f64),
-    /// From where to where across the lanes.
+    /// The visible range across the lanes.
     pub across: (f64, f64),
 }
 
-/// More bars than this on a lane are drawn together: their words could not be read.
+/// A lane with more visible bars than this is drawn as one shape, without labels.
 const CROWDED: usize = 150;
 
-/// Lanes are so close where there are many, and so far apart where there are few, by the size of text.
+/// The minimum (`CLOSE`) and maximum (`WIDE`) distance between lanes, in em.
 const CLOSE: f64 = 2.9;
 
 const WIDE: f64 = 7.0;
 
-/// Words take no more than so much, by the size of text.
+/// The maximum width reserved for a label, in em.
 const LONGEST: f64 = 15.0;
 
 impl Calls {
-    /// Gives everything its place. `moments`: how many beginnings and ends there were; then the size of text, and how much
-    /// room there is across the lanes, in px.
+    /// Lays out a history. `moments` is the number of invocations and returns, and `room` the space across the lanes in
+    /// px.
     pub fn new(clients: Vec<String>, calls: Vec<Call>, moments: usize, (text_px, room): (f64, f64)) -> Calls {
         let gap = (room / text_px / (clients.len() + 1) as f64).clamp(CLOSE, WIDE);
         let mut lanes = vec![Vec::new(); clients.len()];
@@ -100,39 +96,37 @@ impl Calls {
         Calls { text: text_px, gap, clients, calls, moments: xs, lanes }
     }
 
-    /// Length of the picture along the axis.
     pub fn length(&self, zoom: f64) -> f64 {
         self.moments.last().copied().unwrap_or_default() * zoom + self.text * 4.0
     }
 
-    /// Size of the picture across the lanes.
     pub fn across(&self) -> f64 {
         self.lane(self.clients.len()) + self.text
     }
 
-    /// How large it is at first: a short history uses the room that there is.
+    /// The initial zoom, which stretches a short history towards `room` px.
     pub fn natural(&self, room: f64) -> f64 {
         let whole = (room - self.text * 4.0) / self.moments.last().copied().unwrap_or_default().max(1.0);
         whole.clamp(1.0, 3.0)
     }
 
-    /// The zoom at which all of it has so much room.
+    /// The zoom at which the whole history fits `room` px, at most 1.
     pub fn fitting(&self, room: f64) -> f64 {
         ((room - self.text * 4.0) / self.moments.last().copied().unwrap_or_default().max(1.0))
             .clamp(1e-6, 1.0)
     }
 
-    /// Where a client's lane begins across. Before the first is room for what is said above it.
+    /// The top of a client's lane. Leaves a margin for text above the first lane.
     fn lane(&self, client: usize) -> f64 {
         self.text * (1.8 + self.gap * client as f64)
     }
 
-    /// How far along a beginning or an end is.
+    /// The position of an invocation or return along the axis.
     pub fn along(&self, moment: u32, zoom: f64) -> Option<f64> {
         self.moments.get(moment as usize).map(|x| x * zoom)
     }
 
-    /// The bar of an operation. What never ended reaches to what its client did next, or to the end.
+    /// An operation's bar. If it never returned, the bar extends to the client's next call or to the end.
     pub fn bar(&self, call: u32, zoom: f64) -> Option<Extent> {
         let (place, call) = (call, self.calls.get(call as usize)?);
         let from = self.along(call.began, zoom)?;
@@ -149,7 +143,7 @@ impl Calls {
         Some(Extent { from, to: to.max(from + 1.0), near, far: near + self.text * 1.7 })
     }
 
-    /// The lanes in sight: their clients' names and where their middles are.
+    /// The visible lanes, as (client index, name, y of the centre).
     pub fn heads(&self, across: (f64, f64)) -> impl Iterator<Item = (usize, &str, f64)> {
         let middle = |client: usize| self.lane(client) + self.text * 1.45;
         self.clients_in_sight(across)
@@ -162,7 +156,6 @@ impl Calls {
         place(from).min(last)..last
     }
 
-    /// The part that is in sight, lane by lane.
     pub fn shapes(&self, part: &Part) -> Vec<Shape> {
         let mut pen = Pen::new(Flow::LeftToRight);
         for client in self.clients_in_sight(part.across) {
@@ -189,7 +182,7 @@ impl Calls {
         pen.shapes
     }
 
-    /// Many bars as one shape. What lies within one px is drawn once.
+    /// Draws many bars as one shape, merging those that touch.
     fn together(&self, pen: &mut Pen, client: usize, calls: &[u32], zoom: f64) {
         let mut corners: Vec<(Place, Place)> = Vec::new();
         for bar in calls.iter().filter_map(|&call| self.bar(call, zoom)) {
@@ -225,7 +218,7 @@ impl Calls {
         self.label(pen, (place, call), bar, part);
     }
 
-    /// Writes on a bar what it is, and along a long one again.
+    /// Labels a bar, and repeats the label along a long one.
     fn label(&self, pen: &mut Pen, (place, call): (u32, &Call), bar: Extent, part: &Part) {
         let class = if call.fate == Fate::Fail { "op-text fail" } else { "op-text" };
         let lead = self.text * 0.4;

@@ -19,7 +19,6 @@ use crate::layout::measures::LEAD;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Tints the past and the future of what is selected.
 pub(crate) fn cones(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -41,7 +40,7 @@ pub(crate) fn cones(
     };
     let past = field(LEAD, &|lane| event_layout.event(lane, *related.past.get(lane)?));
     fill(pen, "past", lanes, LEAD, past);
-    // Where the future is hidden, its cone would tell when messages will arrive.
+    // The future cone would reveal when messages will arrive.
     if moment.hides_future {
         return;
     }
@@ -51,7 +50,7 @@ pub(crate) fn cones(
     fill(pen, "future", lanes, event_layout.length, future);
 }
 
-/// A field between a line through the lanes and an end of the time axis.
+/// Fills the area between the line `edge` and one end of the time axis.
 fn fill(pen: &mut Pen, key: &str, lanes: &Lanes, end: f64, edge: Option<Vec<Place>>) {
     let Some(edge) = edge else { return };
     let (Some(&first), Some(&last)) = (edge.first(), edge.last()) else { return };
@@ -63,7 +62,7 @@ fn fill(pen: &mut Pen, key: &str, lanes: &Lanes, end: f64, edge: Option<Vec<Plac
     pen.path(key, format!("cone {key}"), way);
 }
 
-/// Lets glow what an edit can have changed.
+/// Highlights the parts of the lanes that an edit may have changed.
 pub(crate) fn glow(pen: &mut Pen, trace: &Trace, lanes: &Lanes, event_layout: &EventLayout, cone: &Cone) {
     for &node in lanes.shown() {
         let (Some(across), Some(lane), Some(from)) =
@@ -77,7 +76,7 @@ pub(crate) fn glow(pen: &mut Pen, trace: &Trace, lanes: &Lanes, event_layout: &E
 }
 
 impl Layout {
-    /// Lights stretches of lanes in a scene of this layout, or in what an overview marks.
+    /// Highlights ranges of events by replacing the `glow` layer of a scene or overview.
     pub fn light(&self, session: &dyn Session, stretches: &[Stretch], layers: &mut [Layer]) {
         let Some(layer) = layers.iter_mut().find(|layer| layer.name == "glow") else { return };
         let mut pen = Pen::new(self.view.flow);
@@ -94,7 +93,7 @@ impl Layout {
             let Some(across) = self.lanes.across(stretch.node) else { continue };
             let ends = (x(stretch.node, stretch.first), x(stretch.node, stretch.last));
             if let (Some(from), Some(to)) = ends {
-                // Of a line without a length, not every renderer draws the round ends.
+                // Some renderers skip the round caps of a zero-length line.
                 let to = to.max(from + 0.5);
                 pen.line(stretch.begin().to_string(), "glow", at(from, across), at(to, across));
             }

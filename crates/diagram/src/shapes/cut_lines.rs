@@ -5,7 +5,7 @@ use crate::layout::cut_lines::PlacedCut;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws each cut that is known at the moment.
+/// Draws the cuts, except those that reach into a hidden future.
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     for PlacedCut { number, cut, corners, flaw, verdict } in layout.cut_lines(moment.session) {
         if !cut.times.iter().all(|&time| moment.shows((time, 0))) {

@@ -11,7 +11,7 @@ use crate::content::titles::title as title_of_event;
 use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 
-/// A few words: `raft, 5 servers and 1 client`.
+/// A short title, such as `raft: 5 servers and 1 client`.
 pub(crate) fn title(session: &dyn Session) -> String {
     let nodes = session.trace().nodes();
     let count = |count: u16, what: &str| format!("{count} {what}{}", if count == 1 { "" } else { "s" });
@@ -21,7 +21,7 @@ pub(crate) fn title(session: &dyn Session) -> String {
     format!("{}: {servers}{clients}", session.scenario().protocol)
 }
 
-/// A few sentences: what is drawn, where everyone stands now, what cuts the network, and what went wrong.
+/// Describes the diagram in a few sentences: roles, focus, network cuts, lost messages and violations.
 pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     let trace = moment.trace;
     let mut sentences = vec![format!(
@@ -44,7 +44,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
         sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }
-    // Counted at every step: with a look at every arrow, that alone would take a long run's frame.
+    // Use binary search: this runs on every step, and scanning a long run's arrows would take a whole frame.
     let lost = layout.event_layout.lost.partition_point(|&over| over <= moment.now.instant());
     match lost {
         0 => {}
@@ -86,7 +86,6 @@ fn capital(text: &str) -> String {
     chars.next().map(|first| first.to_uppercase().chain(chars).collect()).unwrap_or_default()
 }
 
-/// What a scale is called.
 pub(crate) fn name_of_scale(scale: TimeScale) -> &'static str {
     match scale {
         TimeScale::True => "true time",

@@ -1,4 +1,4 @@
-//! From a layout and a moment to a scene.
+//! Builds the scene for a layout and a playhead position.
 
 use std::rc::Rc;
 
@@ -25,7 +25,7 @@ use crate::shapes::{
 };
 
 impl Layout {
-    /// What is visible at a moment, as shapes.
+    /// Draws the part of the run that is visible in `frame`.
     pub fn scene(&self, session: &dyn Session, frame: &Frame) -> Scene {
         let related = self.related(session, frame.selected);
         let moment = Moment {
@@ -69,7 +69,7 @@ struct Painter<'a> {
     frame: &'a Frame,
     window: (f64, f64),
     layers: Vec<Layer>,
-    /// Layers of words that go over the veil, so that they stay readable.
+    /// Text layers, deferred until after the veil so that they stay readable.
     words: Vec<Layer>,
 }
 
@@ -80,7 +80,7 @@ impl Painter<'_> {
         let chunks = layout.chunks_in(self.window);
         let hides = moment.hides_future;
         let present = PresentLine::new(layout, moment);
-        // How far along the picture is drawn.
+        // The position along the axis at which drawing stops.
         let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let marked = self.layout.view.marked.map(Selected::Event);
         self.still("cones", 0, false, true, &|pen| {
@@ -144,8 +144,7 @@ impl Painter<'_> {
         });
     }
 
-    /// What stands upon the lanes in a chunk: operations, marks and words. What begins before the first chunk in sight
-    /// is drawn with that.
+    /// Draws a chunk's operations, marks and labels. The first visible chunk also draws the bars that start before it.
     fn upon_lanes(&mut self, chunk: usize, is_first: bool, known: f64, present: &PresentLine<'_>) {
         let (layout, moment) = (self.layout, self.moment);
         let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
@@ -179,7 +178,7 @@ impl Painter<'_> {
         self.words.extend(self.layers.pop());
     }
 
-    /// Two layers that are drawn as one: its marks, and its words.
+    /// Splits the output of `draw` into a shape layer and a deferred text layer.
     fn with_words(&mut self, names: [&'static str; 2], chunk: usize, by_now: bool, draw: &dyn Fn(&mut Pen)) {
         for (name, are_words) in names.into_iter().zip([false, true]) {
             self.still(name, chunk, by_now, false, &|pen| {
@@ -190,7 +189,7 @@ impl Painter<'_> {
         self.words.extend(self.layers.pop());
     }
 
-    /// A layer that stays the same while the playhead moves, unless told that it changes.
+    /// Adds a cached layer. `by_now` and `by_selection` say whether it depends on the playhead and on the selection.
     fn still(
         &mut self,
         name: &'static str,
@@ -206,7 +205,7 @@ impl Painter<'_> {
         self.cached(name, chunk, drawn, draw);
     }
 
-    /// A layer that is drawn anew only if what it is drawn for has changed.
+    /// Adds a layer, redrawing it only if its inputs have changed.
     fn cached(&mut self, name: &'static str, chunk: usize, drawn: LayerInputs, draw: &dyn Fn(&mut Pen)) {
         let key = (name, chunk as u32);
         let before = self.layout.cache.borrow().layers.get(&key).cloned();
@@ -215,7 +214,7 @@ impl Painter<'_> {
             before => {
                 let mut pen = Pen::new(self.layout.view.flow);
                 draw(&mut pen);
-                // What came out the same is the same.
+                // Keep the old `Rc` if the shapes are unchanged, so that renderers can skip the layer.
                 let shapes = match before {
                     Some((_, shapes)) if *shapes == pen.shapes => shapes,
                     _ => Rc::new(pen.shapes),
@@ -227,7 +226,7 @@ impl Painter<'_> {
         self.layers.push(Layer { name, chunk: chunk as u32, shapes });
     }
 
-    /// A small layer that is drawn anew each time.
+    /// Adds a small layer that is redrawn for every frame.
     fn now(&mut self, name: &'static str, draw: &dyn Fn(&mut Pen)) {
         if let Some((drawn, _)) = self.layout.cache.borrow_mut().layers.get_mut(&(name, 0)) {
             drawn.now = None;
@@ -235,7 +234,7 @@ impl Painter<'_> {
         self.still(name, 0, true, true, draw);
     }
 
-    /// Whether something of a chunk is under way: then it is drawn without that.
+    /// Whether any of the chunk's messages may be in flight. Those are drawn in a separate layer.
     fn is_split(&self, chunk: usize) -> bool {
         let now = self.frame.now.instant();
         self.layout.event_layout.chunks[chunk].times.is_some_and(|(first, last)| first <= now && now <= last)
@@ -273,7 +272,7 @@ impl Painter<'_> {
         });
     }
 
-    /// Timers that are set: ghosts where they are due.
+    /// Draws each pending timer as a faint mark at its due time.
     fn timers(&mut self) {
         let (layout, moment, window) = (self.layout, self.moment, self.window);
         self.now("timers", &|pen| {
@@ -300,8 +299,8 @@ impl Painter<'_> {
     }
 }
 
-/// The event that has just happened, and the message that it handled, though they be folded. The veil begins in the
-/// midst of its mark, so that is drawn over it.
+/// Draws the latest event above the veil, which would cover half of its mark. If the event is folded, also draws the
+/// message that it handled.
 fn current(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let last = moment.trace.last_event(moment.now);
     let Some(id) = last.filter(|&id| !layout.folds.is_aside(Target::Event(id))) else { return };
@@ -314,7 +313,7 @@ fn current(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     marks::event_mark(pen, moment, (lane, id, event), layout.view.flow.place(x, y), unit, "");
 }
 
-/// Draws an event that is folded away, and what brought it about.
+/// If the event is folded, draws it and the message that caused it.
 fn unfolded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
     let unit = layout.view.text_px / 12.0;
     let (Some(lane), Some(event)) = (layout.nodes.index(id.node), moment.trace.event(id)) else { return };
@@ -345,7 +344,7 @@ fn folded_message(
     }
 }
 
-/// What is selected, in gold; a fold is opened.
+/// Highlights the selection in gold, and expands it if it is folded.
 fn selection(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let Some(related) = moment.related else { return };
     let unit = layout.view.text_px / 12.0;
@@ -369,7 +368,7 @@ fn selected_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: Event
     pen.circle("selected", "selected", at(x, across), 6.0 * unit)
         .target(Target::Event(id))
         .title(titles::title(moment.session, moment.trace, id, event));
-    // A mark that says what happened is not hidden by that.
+    // Redraw distinctive marks, such as a crash, on top of the highlight.
     use EventKind::{Boot, Local, Message, Op, Written};
     if !matches!(event.kind, Boot | Message | Op | Local | Written) {
         marks::event_mark(pen, moment, (lane, id, event), at(x, across), unit, "");
@@ -394,7 +393,7 @@ fn selected_message(
     }
     debug_assert!(related.is_selected(id));
     if arrow.folded {
-        // The whole stretch that this message stands for.
+        // Expand the whole folded series that this message represents.
         let lane = layout.nodes.index(id.node).unwrap_or(0);
         let stretch = layout.pulses.iter().find(|pulse| pulse.lane == lane && pulse.stretch.first == id);
         let count = stretch.map_or(1, |pulse| pulse.stretch.messages);

@@ -1,4 +1,4 @@
-//! Finds what keeps a picture from being read, and leaves out words that the edge of a window would cut.
+//! Detects readability problems in a diagram, and removes labels that the window's edge would cut.
 
 use std::fmt;
 use std::rc::Rc;
@@ -13,20 +13,19 @@ use crate::content::focus::{Marks, Phase};
 use crate::layout::Layout;
 use crate::layout::labels::Area;
 
-/// Something that keeps a picture from being read.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The focus does not lie within what is seen.
+    /// The focus does not fit the visible window.
     OutOfFrame {
-        /// The length that a picture needs to show it, in px.
+        /// The length needed to show the focus, in px.
         needs: f64,
-        /// The length that there is.
+        /// The length available, in px.
         room: f64,
     },
     /// The edge of the picture cuts this label.
     Cut(String),
-    /// These labels lie over one another.
+    /// These two labels overlap.
     Overlap(String, String),
     /// A group of messages in focus has no room for this label.
     Unlabelled(String),
@@ -47,10 +46,11 @@ impl fmt::Display for Flaw {
     }
 }
 
-/// The layers whose words stand among the arrows.
+/// The layers with text among the arrows.
 const WORDS: [&str; 4] = ["labels", "said", "op-words", "length-words"];
 
-/// The flaws of a picture at a moment, within the frame's window. Without one, the layout's window or its whole length counts.
+/// Finds the readability problems within `frame.window`. Defaults to the layout's focus window, or else to its whole
+/// length.
 pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw> {
     let window = frame.window.or(layout.window()).unwrap_or((0.0, layout.length()));
     let flow = layout.view.flow;
@@ -90,7 +90,7 @@ pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw>
     flaws
 }
 
-/// Whether a message of a group is drawn, and has been sent.
+/// Whether labels are enabled and some visible message of the group has been sent.
 fn needs_label(layout: &Layout, session: &dyn Session, frame: &Frame, phase: &Phase) -> bool {
     let trace = session.trace();
     let is_drawn = |&id: &MsgId| {
@@ -103,7 +103,7 @@ fn needs_label(layout: &Layout, session: &dyn Session, frame: &Frame, phase: &Ph
 fn out_of_frame(layout: &Layout, focus: &Marks, window: (f64, f64)) -> Option<Flaw> {
     let along = |&id: &EventId| layout.event_at(id).map(|(x, y)| layout.view.flow.place(x, y).along);
     let reach = focus.events.iter().filter_map(along).fold(window, |(from, to), x| (from.min(x), to.max(x)));
-    // Where time runs down, readers scroll.
+    // When time runs down, readers can scroll, so allow two screens.
     let screens = if layout.view.flow == Flow::TopToBottom { 2.0 } else { 1.0 };
     let long = window.1 - window.0;
     let room = if layout.window() == Some(window) { layout.room() * screens } else { long };
@@ -116,7 +116,7 @@ fn words(shape: &Shape) -> Option<PlacedText> {
     Some(PlacedText { x, y, anchor, rotate, size, bold: false, content: content.clone() })
 }
 
-/// From where to where a text reaches along the time axis.
+/// A text's (start, end) along the time axis.
 fn reach(flow: Flow, words: &PlacedText) -> (f64, f64) {
     let area = Area::of(words);
     let (middle, half) = (flow.place(area.x, area.y).along, flow.place(area.reach().0, area.reach().1).along);
@@ -128,7 +128,7 @@ fn is_cut(flow: Flow, words: &PlacedText, window: (f64, f64)) -> bool {
     [window.0, window.1].into_iter().any(|edge| from + 0.5 < edge && edge < to - 0.5)
 }
 
-/// Leaves out the words that the edges of a window would cut. Layers without such words stay the same.
+/// Removes the labels that the window's edges would cut. Unaffected layers keep their `Rc`.
 pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
     let is_cut = |shape: &Shape| words(shape).is_some_and(|words| is_cut(flow, &words, window));
     let has_words =

@@ -1,4 +1,4 @@
-//! The lanes' heads: each node's name, its role and epoch now, whether it runs, and what its clock does.
+//! Draws the lanes' heads: each node's name, current role and epoch, fault state and clock error.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -19,9 +19,8 @@ use crate::layout::Layout;
 use crate::layout::gutter::{APART, LINE, parts, role_lines};
 use crate::shapes::pen::Pen;
 
-/// Draws all heads.
 pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: Key) {
-    // From afar there are no stamps, and beside the axis stands what a bar is worth.
+    // The overview shows no timestamps, and uses this spot for its legend.
     if layout.view.stamps == Stamps::Vector && !layout.is_overview() {
         order_of_entries(pen, layout, session);
     }
@@ -33,7 +32,7 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     }
 }
 
-/// Whose the entries of a vector clock are, where the axis has its numbers.
+/// Draws the node order of vector clock entries, such as `[A B C]`, beside the axis labels.
 fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     let text = layout.view.text_px;
     let names: Vec<String> = layout.nodes.iter().map(|node| name_of(session.scenario(), node)).collect();
@@ -57,7 +56,6 @@ fn is_stale(layout: &Layout, trace: &Trace, node: NodeId, now: Key) -> bool {
     layout.stales.iter().find(is_here).is_some_and(|stale| stale.since <= now.instant())
 }
 
-/// What a head says below the name.
 struct Summary {
     role: String,
     hue: Option<u8>,
@@ -65,7 +63,7 @@ struct Summary {
     clock: String,
 }
 
-/// What the head of a lane is called: a node, or the group that shares it.
+/// The name of a lane's node, or of the group that shares the lane.
 fn name_at(layout: &Layout, session: &dyn Session, node: NodeId) -> String {
     match layout.lanes.together(node).as_slice() {
         [_] | [] => name_of(session.scenario(), node),
@@ -127,7 +125,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
             .target(Target::Lane(node))
             .title(title.clone());
     };
-    // As many lines as there is room for between two lanes.
+    // The number of text lines that fit between two lanes.
     let lines = ((layout.lanes.gap - text * 0.4) / (text * 1.25)).floor();
     let state = [summary.role.as_str(), summary.condition, &summary.clock];
     let classes = ["head-role", "head-condition", "head-clock"];
@@ -142,7 +140,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     } else {
         put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
         let after = bold_width(&name, size) + text * 0.6;
-        // That it still leads matters more than in which epoch.
+        // If space is short, keep the role and drop the epoch.
         let role = session.trace().status(node, now).filter(|_| summary.hue.is_some());
         let role = role.map_or(summary.role.as_str(), |status| status.role);
         let stale = [format!("{}, stale", summary.role), format!("stale {role}"), format!("old {role}")]
@@ -150,7 +148,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
             .find(|words| width(words, text) <= room - after)
             .unwrap_or_else(|| "stale".to_owned());
         let content = match summary.condition {
-            // The colour tells the epoch, too.
+            // The epoch can go, since the colour also shows it.
             "" if width(&summary.role, text) > room - after => role,
             "" => summary.role.as_str(),
             "stale" => &stale,
@@ -206,13 +204,13 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (
     }
 }
 
-/// A name and its size: a long one is smaller before it is cut off, so that no lane is without a name.
+/// Fits a name into `room` px by shrinking the font first, then shortening the name. Returns (font size, text).
 fn name_within(name: &str, large: f64, small: f64, room: f64) -> (f64, Option<String>) {
     let is_whole = |size: &f64| bold_width(name, *size) <= room;
     if let Some(size) = [large, small].into_iter().find(is_whole) {
         return (size, Some(name.to_owned()));
     }
-    // The servers of a tier differ only in their numbers.
+    // Keep a trailing number, since the servers of a tier differ only in that.
     let numbered =
         name.rsplit_once(' ').filter(|(_, number)| number.bytes().all(|byte| byte.is_ascii_digit()));
     let short = numbered.and_then(|(stem, number)| {
@@ -229,7 +227,7 @@ fn title(name: &str, summary: &Summary) -> String {
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
 }
 
-/// Ground to click on.
+/// The clickable area of a lane's head.
 fn hit(layout: &Layout, node: NodeId, y: f64) -> Shape {
     let half = layout.lanes.gap / 2.0;
     let mut pen = Pen::new(Flow::LeftToRight);

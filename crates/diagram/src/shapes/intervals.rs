@@ -1,4 +1,4 @@
-//! Between which times a node believes it to be (Corbett et al., *Spanner*, 2012, §3): a bar along its lane.
+//! Draws a clock's uncertainty interval (Corbett et al., *Spanner*, 2012, §3) as a bar along its lane.
 
 use lightcone_sim::time::Ns;
 
@@ -8,8 +8,8 @@ use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws the interval of every clock that has a bound: at the playhead, or at the event that is selected on its lane. The
-/// axis is true time: what holds the moment is honest.
+/// Draws the interval of each clock that has an error bound, at the playhead or at the selected event on its lane. An
+/// interval that misses the true time gets the class `lie`.
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let axis = &layout.event_layout.axis;
     for &node in layout.lanes.shown().iter().filter(|_| axis.is_timed()) {

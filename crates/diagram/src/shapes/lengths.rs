@@ -1,5 +1,5 @@
-//! How long the events of a log lasted: a strip beside the lane for each span of a trace. Spans within others lie below them, and
-//! say what they are where there is room.
+//! Draws each tracing span of a log as a strip beside its lane, labelled if there is room. Children lie below their
+//! parents.
 
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
@@ -8,7 +8,7 @@ use crate::layout::strips::Strip;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws what lies in a chunk. Strips have no edges, so one that crosses into the next chunk goes on there.
+/// Draws the strips clipped to a chunk. They have no border, so the pieces join seamlessly across chunks.
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,

@@ -1,6 +1,6 @@
-//! Highlights on a diagram: events that a search found, and a request with its critical path.
+//! Highlights for search results and for a request's critical path.
 //!
-//! They are shapes of their own, drawn over those of a [`Layout`], whatever the moment.
+//! These shapes are drawn on top of a scene, and do not depend on the playhead.
 
 use std::rc::Rc;
 
@@ -18,26 +18,25 @@ use crate::content::critical::{CriticalPath, Section, critical_path};
 use crate::layout::Layout;
 use crate::shapes::pen::Pen;
 
-/// Its look, beyond the rules of every diagram: a stylesheet for both themes.
+/// Extra CSS rules for the highlights, for both themes.
 pub const CSS: &str = include_str!("lit.css");
 
-/// The name of the layer that holds it.
 pub const LAYER: &str = "lit";
 
-/// What is lit of a request, as a layer over a scene.
+/// The layer that highlights a request and its critical path. `None` if the event has no critical path.
 pub fn layer(layout: &Layout, session: &dyn Session, request: EventId) -> Option<Layer> {
     let found = critical_path(session, request)?;
     let shapes = path(layout, session, &found, (0.0, layout.length()));
     Some(Layer { name: LAYER, chunk: 0, shapes: Rc::new(shapes) })
 }
 
-/// Where more events than this are found in sight, a tick stands for each, and not a ring.
+/// With more visible search results than this, they are drawn as ticks instead of rings.
 const RINGS: usize = 250;
 
-/// Ticks on one lane keep so far apart, in px.
+/// The minimum distance between ticks on a lane, in px.
 const APART: f64 = 2.5;
 
-/// The events that a search found, in order, as far as they are in sight.
+/// Marks the search results inside `window`. `found` must be in run order.
 pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (f64, f64)) -> Vec<Shape> {
     let trace = session.trace();
     let (first, last) = (layout.time_at(window.0), layout.time_at(window.1));
@@ -73,10 +72,10 @@ pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (
     pen.shapes
 }
 
-/// Of larger requests only so many spans are drawn, those nearest to the root first.
+/// The approximate limit on the spans drawn per request. Spans nearest the root come first.
 const MOST: usize = 2_000;
 
-/// A request by itself with its critical path: all else is veiled.
+/// Draws a request and its critical path, and fades everything else.
 pub fn path(layout: &Layout, session: &dyn Session, path: &CriticalPath, window: (f64, f64)) -> Vec<Shape> {
     let mut pen = Pen::new(layout.view.flow);
     let (from, to) = (window.0.max(0.0), window.1.min(layout.length()));
@@ -100,7 +99,6 @@ pub fn path(layout: &Layout, session: &dyn Session, path: &CriticalPath, window:
     pen.shapes
 }
 
-/// A span of a request, with its row below its lane.
 struct Bar {
     event: EventId,
     from: Ns,
@@ -112,7 +110,6 @@ struct Bar {
 struct Rows<'a> {
     layout: &'a Layout,
     bars: Vec<Bar>,
-    /// How many rows each lane has.
     counts: Map<NodeId, usize>,
 }
 
@@ -121,7 +118,7 @@ impl<'a> Rows<'a> {
         let mut rows = Rows { layout, bars: Vec::new(), counts: Map::new() };
         let mut next = vec![(request, None)];
         let mut place = 0;
-        // What is called comes after what called it, so that it lies below.
+        // Go breadth-first, so that each child can be placed below its parent.
         while let Some(&(event, parent)) = next.get(place) {
             place += 1;
             rows.add(session, event, parent);
@@ -151,7 +148,8 @@ impl<'a> Rows<'a> {
         self.bars.push(Bar { event, from, to, row });
     }
 
-    /// The edges across of a row: as high as its lane has room, and no higher than its words need.
+    /// A row's (near, far) edges across the lanes. Rows share the space below their lane, up to the height that a label
+    /// needs.
     fn edges(&self, node: NodeId, row: usize) -> Option<(f64, f64)> {
         let text = self.layout.view.text_px;
         let lane = self.layout.lanes.across(node)?;
@@ -182,14 +180,14 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// Names come last, so that nothing is drawn over them.
+    /// Labels the spans. Call this after drawing the bars, so that they do not cover the text.
     fn names(&self, pen: &mut Pen, session: &dyn Session) {
         for bar in &self.bars {
             self.name(pen, session, bar);
         }
     }
 
-    /// The name of a span and how long it took, if there is room for it.
+    /// Labels a span with its name and duration, if there is room.
     fn name(&self, pen: &mut Pen, session: &dyn Session, bar: &Bar) {
         let text = self.layout.view.text_px;
         let Some((near, far)) = self.edges(bar.event.node, bar.row) else { return };
@@ -208,7 +206,7 @@ impl<'a> Rows<'a> {
         pen.words(format!("name {}", bar.event), "request-name", &words);
     }
 
-    /// What the messages of the path say, half-way, where one leaves room for the next.
+    /// Labels the path's messages at their midpoints, skipping labels that would overlap.
     fn labels(&self, pen: &mut Pen, session: &dyn Session, path: &CriticalPath) {
         let text = self.layout.view.text_px;
         let mut taken: Vec<(f64, f64, f64)> = Vec::new();
@@ -236,7 +234,7 @@ impl<'a> Rows<'a> {
         lane_hue(self.layout.nodes.index(node).unwrap_or(0))
     }
 
-    /// Draws what was waited for in a stretch of time, and tells where that begins and ends.
+    /// Draws one section of the critical path, and returns its end points.
     fn section(&self, pen: &mut Pen, section: &Section) -> Option<(Place, Place)> {
         let node = section.event.node;
         let (from, to) = (self.x(section.from), self.x(section.to));

@@ -1,4 +1,4 @@
-//! Marks on lanes: events, timers that fire, crashes and recoveries, and folded routine.
+//! Draws the marks on lanes: events, timers, crashes, recoveries and folded messages.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Weight;
@@ -19,10 +19,9 @@ use crate::layout::pulses::{Pulse, pulses_in};
 use crate::shapes::moment::{ASIDE, Moment};
 use crate::shapes::pen::{AGAIN, CROSS, HEART, Pen, TIMER};
 
-/// More events than this on a lane in a chunk are drawn a px apart at least.
+/// With more events than this on one lane of a chunk, marks less than 1 px apart are skipped.
 pub(crate) const CROWDED: u32 = 260;
 
-/// Draws the marks of a chunk.
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -31,7 +30,7 @@ pub(crate) fn chunk(
     chunk: usize,
     unit: f64,
 ) {
-    // Where messages are drawn together, only what was done to nodes is marked.
+    // In a dense chunk, mark only faults and other events that run no handler.
     let is_dense = event_layout.chunks.get(chunk).is_some_and(Chunk::is_dense);
     for (lane, (node, line)) in moment.trace.lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
@@ -74,7 +73,6 @@ pub(crate) fn chunk(
 /// A triangle, for an error in a log.
 const WARNING: &str = "m0 -8l7.5 13h-15z";
 
-/// Draws the mark of one event.
 pub(crate) fn event_mark(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -98,9 +96,9 @@ pub(crate) fn event_mark(
         EventKind::Boot => pen.circle(key, class("event boot"), place, 3.2 * u),
         EventKind::Message | EventKind::Op | EventKind::Local | EventKind::Written => {
             let (name, r) = if sends { ("event sends", 3.6) } else { ("event", 2.8) };
-            // In a sketch every event matters.
+            // A sketch draws all events large.
             let r = if moment.trace.is_sketch() { 4.0 } else { r };
-            // On a thick line it stands out all the same.
+            // A larger dot stands out on a thick lane.
             let is_thick = status.is_some_and(|status| status.weight == Weight::Thick);
             pen.circle(key, class(name), place, if is_thick { 4.4 * u } else { r * u })
         }
@@ -122,7 +120,7 @@ pub(crate) fn event_mark(
             pen.path(key, class("clock-set"), way)
         }
         EventKind::Byzantine | EventKind::Honest => {
-            // Two faces: a diamond with one half empty; whole again when the node is.
+            // A half-empty diamond for turning Byzantine, and a solid one for turning honest.
             let two = event.kind == EventKind::Byzantine;
             let way = if two { "m0 -6l6 6l-6 6l-6 -6zm0 2v8l-4 -4z" } else { "m0 -5l5 5l-5 5l-5 -5z" };
             let way = pen.way().glyph(place, way, u);
@@ -139,7 +137,7 @@ fn bar(pen: &mut Pen, key: String, class: String, place: Place, half: f64) -> &m
     pen.line(key, class, one, other)
 }
 
-/// A heart, for the heartbeats that fold; a plain outline, so that no font need have it.
+/// Draws a heart for folded heartbeats, or a looping arrow for folded retries. Both are paths, so they need no font.
 pub(crate) fn pulse_mark(pen: &mut Pen, moment: &Moment<'_>, pulse: &Pulse, place: Place, u: f64) {
     let stretch = &pulse.stretch;
     let (class, glyph) = if pulse.is_retry { ("pulse again", AGAIN) } else { ("pulse", HEART) };
@@ -173,7 +171,7 @@ fn pulse_title(moment: &Moment<'_>, pulse: &Pulse) -> String {
     )
 }
 
-/// Draws a bunch: its count on a plate.
+/// Draws a group of folded local events as a badge with their count.
 pub(crate) fn mark(
     pen: &mut Pen,
     moment: &Moment<'_>,

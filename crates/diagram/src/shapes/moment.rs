@@ -10,15 +10,14 @@ use crate::content::focus::Marks;
 use crate::content::related::Related;
 use crate::layout::event_layout::Arrow;
 
-/// A run is always drawn at a particular moment.
 pub(crate) struct Moment<'a> {
     pub session: &'a dyn Session,
     pub trace: &'a Trace,
     pub now: Key,
-    /// Whether what is not known yet is left out.
+    /// Whether everything after `now` is omitted.
     pub hides_future: bool,
     pub related: Option<&'a Related>,
-    /// What is in focus. Then that alone decides what is dim.
+    /// If set, the focus rather than the selection decides which marks are dimmed.
     pub focus: Option<&'a Marks>,
 }
 
@@ -29,27 +28,27 @@ pub(crate) const IN_FOCUS: &str = " in-focus";
 pub(crate) const ASIDE: &str = " dim aside";
 
 impl Moment<'_> {
-    /// Whether something that shows at this instant is drawn at all.
+    /// False if `at` lies in a hidden future.
     pub fn shows(&self, at: Instant) -> bool {
         !self.hides_future || at <= self.now.instant()
     }
 
-    /// Whether an event is drawn at all. Of those at one instant, some may be still to come.
+    /// False if the event lies in a hidden future. Compares keys, since events at the playhead's instant may still be
+    /// pending.
     pub fn shows_event(&self, id: EventId) -> bool {
         !self.hides_future || self.trace.event(id).is_none_or(|event| event.key <= self.now)
     }
 
-    /// Whether a message is drawn at all: once the event that sends it has happened.
+    /// False if the message is sent in a hidden future.
     pub fn shows_arrow(&self, arrow: &Arrow) -> bool {
         self.shows(arrow.sent) && self.shows_event(EventId { node: arrow.id.node, index: arrow.event })
     }
 
-    /// Whether an event has happened.
     pub fn has_happened(&self, id: EventId) -> bool {
         self.trace.event(id).is_some_and(|event| event.key <= self.now)
     }
 
-    /// Whether a message has set out and is neither there nor lost.
+    /// Whether a message is in flight: sent, but neither arrived nor lost.
     pub fn is_under_way(&self, arrow: &Arrow) -> bool {
         let now = self.now.instant();
         if arrow.sent > now || arrow.over < now {
@@ -60,7 +59,7 @@ impl Moment<'_> {
         self.has_happened(sender) && (arrow.over > now || Key::fate(arrow.over, to, arrow.id) > self.now)
     }
 
-    /// ` dim` for what has nothing to do with the focus or the selection. Faults are never out of focus.
+    /// The CSS classes that dim an event outside the focus or the selection's light cones. A focus never dims faults.
     pub fn dim_event(&self, lane: usize, id: EventId) -> &'static str {
         if let Some(focus) = self.focus {
             let is_fault = self.trace.event(id).is_some_and(|event| !event.kind.is_activation());
@@ -72,7 +71,7 @@ impl Moment<'_> {
         }
     }
 
-    /// ` dim` for a message that has nothing to do with the focus or the selection.
+    /// The CSS classes that emphasize a message in focus, or dim one outside the focus or the selection's light cones.
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
             return if focus.messages.contains(&arrow.id) { IN_FOCUS } else { ASIDE };

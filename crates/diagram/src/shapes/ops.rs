@@ -9,17 +9,16 @@ use crate::layout::measures::CHUNK;
 use crate::shapes::moment::{ASIDE, Moment};
 use crate::shapes::pen::Pen;
 
-/// How bars are seen.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Viewport {
-    /// How far along anything is known.
+    /// The position at which a hidden future begins, or infinity.
     pub known: f64,
-    /// Where the line of the present is.
+    /// The playhead's position along the axis.
     pub now: f64,
     pub text: f64,
 }
 
-/// Draws the bars that begin in a chunk, and the words that stand in it.
+/// Draws the bars that start in a chunk, and the labels that lie in it.
 pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
     let near = bars.within(from - viewport.text, to);
@@ -36,7 +35,8 @@ pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usiz
     }
 }
 
-/// Draws the bars that begin before a chunk and reach into it: where it is the first in sight, nobody else does.
+/// Draws the bars that start before a chunk and reach into it. Needed for the first visible chunk, since earlier chunks
+/// are not drawn.
 pub(crate) fn reaching(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
     let from = chunk as f64 * CHUNK;
     for bar in bars
@@ -48,15 +48,14 @@ pub(crate) fn reaching(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: u
     }
 }
 
-/// Where a bar ends on the picture, as far as it is known.
+/// A bar's end along the axis, clipped to a hidden future.
 fn end(bar: &Bar, viewport: Viewport) -> f64 {
     bar.to.min(viewport.known).max(bar.from + viewport.text)
 }
 
-/// More operations than this in a chunk are drawn together.
+/// With more operations than this in a chunk, they are drawn as one shape.
 const CROWDED: usize = 160;
 
-/// Draws many bars as one shape.
 fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport) {
     let mut way = pen.way();
     let mut count = 0;
@@ -71,13 +70,12 @@ fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport
     }
 }
 
-/// Whether an operation has begun and not returned.
 pub(crate) fn is_open(moment: &Moment<'_>, bar: &Bar) -> bool {
     let now = moment.now.instant();
     bar.called <= now && bar.returned.is_none_or(|returned| returned > now)
 }
 
-/// Draws one bar: closed if its return is known, open to the right if not.
+/// Draws one bar, with the class `open` if the call is pending or never returns.
 fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
     let open = is_open(moment, bar);
     let class = if open || bar.returned.is_none() { "op open" } else { "op" };
@@ -90,7 +88,7 @@ fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
         .title(title(moment, bar, &words));
 }
 
-/// Writes on a bar what it is, at its beginning and again along it, as far as that is in a chunk.
+/// Draws the labels of a bar that fall within a chunk: one at its start, then repeats along it.
 fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), viewport: Viewport) {
     let text = viewport.text;
     let lead = text * 0.45;
@@ -107,7 +105,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
         if start >= to.min(end) {
             return;
         }
-        // Only what fits into the whole stretch is said again: a few letters at the end of a bar tell nothing.
+        // A repeat starts with an ellipsis. For a finished call it is skipped unless it fits untruncated.
         let before = if count == 0 { "" } else { "… " };
         let room = (end - start).min(again) - 2.0 * lead - width(before, text);
         let beside = if count == 0 {
@@ -120,9 +118,9 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
             Some((fits, _)) if count == 0 || !fits.ends_with('…') || open => (fits, start),
             _ => continue,
         };
-        // Said again it goes on: it is no second operation.
+        // The leading ellipsis keeps a repeat from looking like a second operation.
         let fits = format!("{before}{fits}");
-        // Nor what the line of the present would cut through.
+        // Skip a repeat that the playhead's line would cross.
         if count > 0 && viewport.now > start && viewport.now < start + lead + width(&fits, text) {
             continue;
         }

@@ -1,4 +1,4 @@
-//! The pen: it thinks in (along the time axis, across the lanes) and draws in (x, y).
+//! Builds shapes from diagram coordinates (along, across), converting them to screen coordinates.
 
 use std::fmt::Write;
 
@@ -8,7 +8,6 @@ use crate::base::place::{Place, PlacedText, px};
 use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::view::Flow;
 
-/// Collects the shapes of a layer.
 #[derive(Debug)]
 pub(crate) struct Pen {
     pub flow: Flow,
@@ -48,7 +47,7 @@ impl Pen {
         self.put(key.into(), class.into(), Geometry::Circle { cx: px(cx), cy: px(cy), r })
     }
 
-    /// A rectangle between two opposite corners.
+    /// Adds a rectangle between two opposite corners.
     pub fn rect(
         &mut self,
         key: impl Into<String>,
@@ -72,7 +71,7 @@ impl Pen {
         self.put(key.into(), class.into(), Geometry::Path(path.d))
     }
 
-    /// Many rectangles of one look, each between two opposite corners.
+    /// Adds a batch of rectangles in one style, each given by two opposite corners.
     pub fn rects(
         &mut self,
         key: impl Into<String>,
@@ -87,7 +86,6 @@ impl Pen {
         self.put(key.into(), class.into(), Geometry::Rects(rects))
     }
 
-    /// Many lines of one look.
     pub fn lines(
         &mut self,
         key: impl Into<String>,
@@ -102,7 +100,6 @@ impl Pen {
         self.put(key.into(), class.into(), Geometry::Lines(lines))
     }
 
-    /// Begins a path of this flow.
     pub fn way(&self) -> PathBuilder {
         PathBuilder { flow: self.flow, d: String::new() }
     }
@@ -137,16 +134,13 @@ impl Shape {
     }
 }
 
-/// A cross, the sign of a crash.
 pub(crate) const CROSS: &str = "m-5 -5l10 10m0 -10l-10 10";
 
-/// The sign of a lost message.
 pub(crate) const LOST: &str = CROSS;
 
 /// A ring with a clock's hands.
 pub(crate) const TIMER: &str = "m-4.6 0c0 -2.5 2.1 -4.6 4.6 -4.6c2.5 0 4.6 2.1 4.6 4.6c0 2.5 -2.1 4.6 -4.6 4.6c-2.5 0 -4.6 -2.1 -4.6 -4.6m4.6 -2.9v2.9h2.3";
 
-/// A heart.
 pub(crate) const HEART: &str = "m0 5c-4.2 -3.4 -5.8 -5.2 -5.8 -7.2c0 -1.9 1.3 -3.2 3 -3.2c1.2 0 2.2 0.7 2.8 1.8c0.6 -1.1 1.6 -1.8 2.8 -1.8c1.7 0 3 1.3 3 3.2c0 2 -1.6 3.8 -5.8 7.2z";
 
 /// An arrow that turns back on itself.
@@ -155,10 +149,8 @@ pub(crate) const AGAIN: &str = "m4.2 -2.6c-1.8 -2.8 -5.6 -3 -7.6 -0.7c-2.4 2.7 -
 /// Two upright bars.
 pub(crate) const PAUSE: &str = "m-2 -3.5v7m4 -7v7";
 
-/// A small flag.
 pub(crate) const FLAG: &str = "m0 0v-14l9 3.5l-9 3.5";
 
-/// Builds the data of an SVG path.
 #[derive(Clone, Debug)]
 pub(crate) struct PathBuilder {
     flow: Flow,
@@ -181,7 +173,7 @@ impl PathBuilder {
         self.step('L', place)
     }
 
-    /// A quadratic curve by way of a control point.
+    /// Adds a quadratic Bézier curve.
     pub fn curve(mut self, control: Place, end: Place) -> PathBuilder {
         let ((cx, cy), (x, y)) = (self.flow.xy(control), self.flow.xy(end));
         let _ = write!(self.d, "Q{} {} {} {}", px(cx), px(cy), px(x), px(y));
@@ -193,8 +185,8 @@ impl PathBuilder {
         self
     }
 
-    /// A small sign at a point on the screen, upright whatever the flow: `d` in relative commands, `u` times as large.
-    /// Every number is scaled, so `d` must have no arcs: their flags would be scaled, too.
+    /// Adds an icon at `place`, upright in either flow. `d` holds relative path commands, scaled by `u`. It must
+    /// contain no arcs, since their flags would be scaled too.
     pub fn glyph(mut self, place: Place, d: &str, u: f64) -> PathBuilder {
         let (x, y) = self.flow.xy(place);
         let _ = write!(self.d, "M{} {}", px(x), px(y));

@@ -1,4 +1,4 @@
-//! Communication through a hidden node: its lane is left out, and dashed arrows connect those on both sides of it.
+//! Draws communication through a hidden node as dashed arrows between the visible nodes.
 
 use lightcone_sim::ids::NodeId;
 
@@ -10,7 +10,7 @@ use crate::shapes::arrows::head;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// The chunks of which such arrows may be in sight.
+/// The start chunks of the arrows that overlap `window`.
 pub(crate) fn chunks(throughs: &[IndirectArrow], window: (f64, f64)) -> Vec<usize> {
     let here =
         throughs.iter().filter(|one| one.shaft.from.along <= window.1 && one.shaft.to.along >= window.0);
@@ -19,7 +19,6 @@ pub(crate) fn chunks(throughs: &[IndirectArrow], window: (f64, f64)) -> Vec<usiz
     chunks
 }
 
-/// Draws those that set out in a chunk.
 pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, throughs: &[IndirectArrow], chunk: usize, unit: f64) {
     let place = |place: usize| throughs.partition_point(|one| one.shaft.from.along < place as f64 * CHUNK);
     let name = |node: NodeId| name_of(moment.session.scenario(), node);

@@ -1,6 +1,7 @@
-//! Draws a verdict's witness on the bars of clients' operations: why no order explains them, or an order that does.
+//! Draws a consistency checker's witness on the bars of client operations: either a valid order, or the reason why none
+//! exists.
 //!
-//! It takes bars from either source: a [`Layout`](crate::Layout) of a run, or [`Calls`](crate::Calls) of a file.
+//! The bars can come from the `Layout` of a run or from the `Calls` of a history file.
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape};
@@ -13,71 +14,67 @@ pub use crate::layout::bars::Extent;
 #[doc(hidden)]
 pub use self::{Precedence as Before, Surface as Ground};
 
-/// Its look, beyond the rules of every diagram: a stylesheet for both themes.
+/// Extra CSS rules for witnesses, for both themes.
 pub const CSS: &str = include_str!("witness.css");
 
-/// What is drawn. Operations are identified by number; the caller supplies their bars.
+/// The witness to draw. Operations are identified by number, and the caller supplies their bars.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Witness {
     /// The operations that contradict each other.
     pub rings: Vec<Ring>,
-    /// What is wrong, in a sentence. It stands beside them.
+    /// A sentence that explains the contradiction, shown beside the operations.
     pub text: String,
-    /// Which must come before which.
+    /// The ordering constraints between operations.
     pub edges: Vec<Precedence>,
-    /// When each takes effect.
+    /// The points at which the operations take effect.
     pub points: Vec<Effect>,
 }
 
-/// An operation that is ringed.
+/// A highlight around one operation's bar.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ring {
-    /// Which.
     pub operation: u32,
-    /// What sentences call it, if that does not stand on its bar: `T7`.
+    /// The operation's name in the explanation, such as `T7`. Empty if its bar already shows the name.
     pub tag: String,
-    /// What was done.
+    /// The tooltip.
     pub title: String,
 }
 
-/// One operation must come before another.
+/// A constraint that operation `from` precedes operation `to`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Precedence {
-    /// The earlier.
     pub from: u32,
-    /// The later.
     pub to: u32,
-    /// Why, in a few letters: `wr x`.
+    /// The reason in short, such as `wr x`.
     pub label: String,
-    /// The same in a sentence.
+    /// The reason as a sentence, for the tooltip.
     pub title: String,
 }
 
-/// When an operation takes effect.
+/// The point at which an operation takes effect.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Effect {
-    /// Which.
     pub operation: u32,
-    /// How far along, in px of the body; `None`: it is only a place in an order, and stands in the middle of its bar.
+    /// The position along the axis, in px of the body. `None` if only the order is known, which puts the point in the
+    /// middle of the bar.
     pub along: Option<f64>,
-    /// Which place it has in the order, from 1 on.
+    /// The operation's rank in the order, counted from 1.
     pub place: u32,
 }
 
-/// What it is drawn upon.
+/// The geometry of the diagram that the witness is drawn on.
 #[derive(Clone, Copy, Debug)]
 pub struct Surface {
-    /// Which way time runs.
     pub flow: Flow,
     /// Size of the smallest text.
     pub text_px: f64,
     /// Length of the body along the time axis, and its size across.
     pub size: (f64, f64),
-    /// What is in sight along the time axis.
+    /// The visible range along the time axis.
     pub window: (f64, f64),
 }
 
-/// The shapes, in painter's order.
+/// Draws a witness. `bar` returns the bounds of an operation's bar.
 pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) -> Vec<Shape> {
     let mut pen = Pen::new(surface.flow);
     points(&mut pen, witness, bar, surface);
@@ -103,7 +100,7 @@ pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: 
     pen.shapes
 }
 
-/// What sentences call an operation, before its bar on the screen.
+/// Draws an operation's tag just before its bar.
 fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, surface: &Surface, taken: &mut Vec<Area>) {
     if ring.tag.is_empty() {
         return;
@@ -118,8 +115,8 @@ fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, surface: &Surface, taken: &mut V
     pen.words(format!("tag-{}", ring.operation), "witness-word", &words);
 }
 
-/// A diamond for each operation, at the edge of its bar so that the words there can be read, with its place in the order
-/// where there is room.
+/// Draws a diamond where each operation takes effect, with its rank if there is room. The diamond sits on the bar's
+/// edge to keep the label readable.
 fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) {
     let unit = surface.text_px / 12.0;
     let mut taken: Vec<Area> = Vec::new();
@@ -149,7 +146,7 @@ fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>,
     }
 }
 
-/// A number is kept apart from so many that were written before it.
+/// The number of preceding rank labels to check for overlap.
 const NEIGHBOURS: usize = 40;
 
 /// A rectangle on the screen: left, top, right, bottom.
@@ -175,7 +172,7 @@ fn edges(
         pen.path(format!("edge-{number}"), "witness-edge", way).title(edge.title.clone());
         let head = head(pen, curve, text * 0.75);
         pen.path(format!("head-{number}"), "witness-head", head);
-        // Where it covers no other label; else in the middle.
+        // Put the label where it covers no other, or else at the middle of the edge.
         let wide = width(&edge.label, text) * 1.14 + text * 0.5;
         let placed = [0.5, 0.36, 0.64, 0.24, 0.76].map(|part| {
             let (x, y) = surface.flow.xy(along(curve, part));
@@ -197,7 +194,7 @@ fn edges(
     }
 }
 
-/// From bar to bar where they are nearest: start, control point, end. What goes there and back goes by two ways.
+/// A curve between the nearest parts of two bars, as start, control point and end. Opposite edges take different paths.
 fn curve(from: Extent, to: Extent, text: f64) -> [Place; 3] {
     let (overlap_from, overlap_to) = (from.from.max(to.from), from.to.min(to.to));
     let (near, far) = (from.far <= to.near, to.far <= from.near);
@@ -208,11 +205,11 @@ fn curve(from: Extent, to: Extent, text: f64) -> [Place; 3] {
     } else if from.to <= to.from {
         (from.to - inset(from, text * 0.6), to.from + inset(to, text * 0.6))
     } else {
-        // Farther from the ends: what goes the other way begins and ends there.
+        // Inset a backward edge farther, to keep it clear of the forward edge.
         (from.from + inset(from, text * 2.4), to.to - inset(to, text * 2.4))
     };
     if !near && !far {
-        // On one lane what goes forth passes on one side of the bars, and what goes back on the other.
+        // On a single lane, forward and backward edges pass on opposite sides of the bars.
         let (from_edge, to_edge, aside) = if start <= end {
             (from.near, to.near, from.near.min(to.near) - text * 2.4)
         } else {
@@ -232,7 +229,7 @@ fn curve(from: Extent, to: Extent, text: f64) -> [Place; 3] {
     [start, middle, end]
 }
 
-/// So far from the end of a bar, or to its middle.
+/// Limits an inset to half the bar's length.
 fn inset(bar: Extent, far: f64) -> f64 {
     ((bar.to - bar.from) / 2.0).min(far)
 }
@@ -251,7 +248,7 @@ fn head(pen: &Pen, [_, control, end]: [Place; 3], long: f64) -> PathBuilder {
     pen.way().to(end).line(side(0.45)).line(side(-0.45)).close()
 }
 
-/// What is wrong, in a box beside the operations: before them on the screen if there is room, else behind them.
+/// Draws the explanation in a box above the operations, or below them if there is no room.
 fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], surface: &Surface, taken: &[Area]) {
     let size = surface.text_px;
     let flow = surface.flow;
@@ -281,7 +278,7 @@ fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], surface: &Surface, take
     }
 }
 
-/// How much of the window the operations that are ringed take up: from where to where along the time axis.
+/// The range along the time axis that the ringed operations cover.
 pub fn reach(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>) -> Option<(f64, f64)> {
     let bars = witness.rings.iter().filter_map(|ring| bar(ring.operation));
     bars.map(|bar| (bar.from, bar.to)).reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))

@@ -1,5 +1,5 @@
-//! Worldlines: role as weight, epoch as hue, gaps where a node is down, ladders where it stands still, tubes where it
-//! waits for its disk, and ticks of the node's own clock.
+//! Draws the nodes' lanes. Line weight shows the role and hue the epoch. A gap means down, a ladder paused, and a
+//! double line waiting for the disk. Ticks show the node's own clock.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Weight;
@@ -20,7 +20,6 @@ use crate::layout::ticks::ticks_of;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws what of the worldlines lies in a chunk.
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -38,7 +37,7 @@ pub(crate) fn chunk(
         let to =
             if moment.hides_future { to.min(event_layout.axis.x_on(lane, moment.now.instant())) } else { to };
         if lanes.together(node).len() > 1 {
-            // A hollow lane: of several, there is no one role to show.
+            // Draw a shared lane hollow, since it has no single role.
             for class in ["lane group", "lane-stale"].into_iter().filter(|_| from.max(LEAD) < to) {
                 pen.line(format!("{node} {class}"), class, at(from.max(LEAD), across), at(to, across))
                     .target(Target::Lane(node));
@@ -76,15 +75,15 @@ pub(crate) fn chunk(
     }
 }
 
-/// A part of a lane that looks the same throughout.
+/// A part of a lane with a single status.
 pub(crate) struct Span {
     pub from: f64,
     pub to: f64,
-    /// Which of the lane's statuses.
+    /// An index into the lane's statuses.
     pub status: usize,
 }
 
-/// The parts of a lane between two places.
+/// Splits the range `from..to` of a lane by status.
 pub(crate) fn spans(
     line: &Lane,
     event_layout: &EventLayout,
@@ -92,7 +91,7 @@ pub(crate) fn spans(
     (from, to): (f64, f64),
 ) -> Vec<Span> {
     let x_of = |place: usize| match line.statuses.get(place)?.0 {
-        // A sketch's nodes are there before their first event.
+        // A sketch's nodes exist before their first event.
         0 => Some(LEAD),
         index => event_layout.event(lane, index),
     };
@@ -100,7 +99,7 @@ pub(crate) fn spans(
         index == 0 || event_layout.event(lane, index).is_some_and(|x| x < from)
     });
     let mut spans = Vec::new();
-    // Before it starts for the first time a node is not down: it is not there.
+    // Draw nothing before the first boot, rather than showing the node as down.
     let start = line.statuses.iter().position(|(_, status)| status.is_some()).unwrap_or(usize::MAX);
     for status in first.saturating_sub(1).max(start)..line.statuses.len() {
         let (Some(begin), end) = (x_of(status), x_of(status + 1).unwrap_or(event_layout.end)) else {
@@ -117,7 +116,7 @@ pub(crate) fn spans(
     spans
 }
 
-/// How a lane looks in one of its statuses.
+/// The CSS classes and hue for the lane's status at index `status`.
 pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
     match line.statuses[status].1 {
         None => ("lane down", None),
@@ -132,7 +131,7 @@ pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
     }
 }
 
-/// Marks a part of a lane on which its node stands still, waits for its disk or is byzantine.
+/// Marks a part of a lane in which the node is paused, writing to disk, or Byzantine.
 pub(crate) fn mark(
     pen: &mut Pen,
     (node, lane_span): (NodeId, &LaneSpan),
@@ -181,7 +180,7 @@ fn rails<'pen>(
     pen.path(key, "still", way)
 }
 
-/// Draws the ticks of every node's own clock in a chunk, up to a place along the axis.
+/// Draws the ticks of every node's own clock in a chunk, up to the position `until`.
 pub(crate) fn ticks(
     pen: &mut Pen,
     moment: &Moment<'_>,
@@ -205,7 +204,7 @@ pub(crate) fn ticks(
     }
 }
 
-/// A span in seconds, as people say it.
+/// Formats a duration, given in seconds, with a suitable unit.
 pub(crate) fn seconds(span: f64) -> String {
     Ns((span * 1e9).round() as u64).to_string()
 }

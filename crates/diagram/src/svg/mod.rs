@@ -1,4 +1,4 @@
-//! Stage 4, SVG: writes a scene as a file that stands alone, with real text, no scripts, and nothing fetched.
+//! Stage 4, SVG: writes a scene as a standalone file, with real text and no scripts or external resources.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -11,55 +11,52 @@ use crate::base::text::wrap;
 use crate::base::view::Flow;
 use crate::shapes::lit;
 
-/// A complete SVG document.
+/// Renders a whole scene as an SVG document.
 pub fn svg(scene: &Scene, theme: Theme) -> String {
     let whole = if heads_are_beside(scene) { scene.width } else { scene.height };
     svg_between(scene, theme, (0.0, whole))
 }
 
-/// The same with only so much of the body: from one place along the time axis to another, in px of the body.
+/// Like `svg`, but crops the body to the range `part`, in px along the time axis.
 pub fn svg_between(scene: &Scene, theme: Theme, part: (f64, f64)) -> String {
     svg_on(scene, theme, part, None)
 }
 
-/// The same on a sheet of this width and height, in px: as large as it fits there, in the middle.
+/// Like `svg_between`, but scaled and centred on a page of the given (width, height) in px, if any.
 pub fn svg_on(scene: &Scene, theme: Theme, part: (f64, f64), sheet: Option<(f64, f64)>) -> String {
     written(scene, &plain_css(theme, more_css(scene)), part, sheet, None)
 }
 
-/// The rules that a scene needs beyond those of every diagram.
 fn more_css(scene: &Scene) -> &'static str {
     if scene.layers.iter().any(|layer| layer.name == lit::LAYER) { lit::CSS } else { "" }
 }
 
-/// As [`svg_between`], light or dark as the reader's browser is, and with no more styles than it uses: a small file, for pages.
+/// Like `svg_between`, but follows the browser's light or dark mode and includes only the CSS rules in use. Makes a
+/// small file for web pages.
 pub fn svg_of_either(scene: &Scene, part: (f64, f64)) -> String {
     written(scene, &used_css(scene), part, None, None)
 }
 
-/// What stands below a picture.
 #[derive(Clone, Copy, Debug)]
 pub struct Caption<'a> {
-    /// A few words, or none.
+    /// A short bold line above the text. May be empty.
     pub heading: &'a str,
-    /// A sentence or two.
     pub text: &'a str,
 }
 
-/// How a picture looks to those who ask for its caption: the page's ground shows through it, so what is to come is made faint
-/// by a mask.
+/// The CSS for the `#caption` view. Its background is transparent, so a mask rather than the veil fades the future.
 const WITH_CAPTION: &str = "#caption:target ~ .ground { fill: none; }
 #caption:target ~ svg .veil { display: none; }
 #caption:target ~ svg > g:has(~ .layer-veil) { mask: url(#faint); }
 ";
 
-/// As [`svg_of_either`], with a caption for those who ask for it: the file's address with `#caption` shows it below the picture,
-/// and leaves the ground to the page.
+/// Like `svg_of_either`, with an optional caption. Opening the file with the fragment `#caption` shows the caption
+/// below the picture, on a transparent background.
 pub fn svg_with_caption(scene: &Scene, part: (f64, f64), caption: Caption<'_>) -> String {
     written(scene, &(used_css(scene) + WITH_CAPTION), part, None, Some(caption))
 }
 
-/// The styles of a scene that it uses, for light and dark.
+/// The CSS rules that a scene uses, for both themes.
 fn used_css(scene: &Scene) -> String {
     let classes: BTreeSet<String> = shapes(scene)
         .flat_map(|shape| shape.classes().split_whitespace().map(str::to_owned).collect::<Vec<_>>())
@@ -67,21 +64,22 @@ fn used_css(scene: &Scene) -> String {
     css_of_either(more_css(scene), |class| class.starts_with("layer-") || classes.contains(class))
 }
 
-/// Where a scene stands in a picture: beside or below its heads, and on a sheet as large as it fits there, in the middle.
+/// The geometry of an exported picture: the heads and the cropped body, scaled and centred on a page.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sheet {
     /// The width and height of the picture, in px.
     pub size: (f64, f64),
-    /// What the picture shows, in px of the scene with its heads: left, top, width and height.
+    /// The picture's viewBox (left, top, width, height), in px of the scene including its heads.
     pub ground: [f64; 4],
-    /// What is seen of the body, in px of the body.
+    /// The visible rectangle of the body (left, top, width, height), in px of the body.
     pub part: [f64; 4],
-    /// Where that begins beside the heads.
+    /// The offset of the body, which makes room for the heads.
     pub at: (f64, f64),
 }
 
 impl Sheet {
-    /// What is seen of a scene from one place along time to another; `None`: the picture is as large as that.
+    /// The geometry for the range `from..to` of a scene on a page of size `sheet`. With `None`, the page fits the
+    /// content.
     pub fn of(scene: &Scene, (from, to): (f64, f64), sheet: Option<(f64, f64)>) -> Sheet {
         let length = (to - from).max(1.0);
         let (part, (dx, dy)) = if heads_are_beside(scene) {
@@ -91,7 +89,7 @@ impl Sheet {
         };
         let size = extent(scene, part);
         let (width, height) = sheet.unwrap_or(size);
-        // How much of the scene a px of the sheet shows.
+        // Scene px per page px.
         let scale = sheet.map_or(1.0, |_| (size.0 / width).max(size.1 / height));
         let (wide, high) = (width * scale, height * scale);
         let ground = [(size.0 - wide) / 2.0, (size.1 - high) / 2.0, wide, high];
@@ -177,7 +175,7 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
     }
 }
 
-/// Writes the mask that makes faint what the veil covers.
+/// Writes a mask that fades the area under the veil.
 fn write_mask(out: &mut String, scene: &Scene, [x, y, width, height]: [f64; 4]) {
     let veil = scene.layers.iter().find(|layer| layer.name == "veil").and_then(|layer| layer.shapes.first());
     let Some(Geometry::Path(way)) = veil.map(|veil| &veil.geometry) else { return };
@@ -251,7 +249,6 @@ fn write_shape(out: &mut String, shape: &Shape) {
     }
 }
 
-/// Whether the heads stand to the left of the body.
 pub(crate) fn heads_are_beside(scene: &Scene) -> bool {
     scene.flow == Flow::LeftToRight
 }

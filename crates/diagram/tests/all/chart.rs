@@ -1,4 +1,4 @@
-//! Charts: axes fit the data, labels keep apart, and names stay text.
+//! Tests charts: axes fit the data, labels do not overlap, and names are escaped.
 
 use lightcone_diagram::Theme;
 use lightcone_diagram::chart::{Axis, Chart, Mark, Series, Span};
@@ -13,7 +13,7 @@ fn chart(y: Axis, series: &[(&str, &[(f64, f64)])]) -> Chart {
     Chart { title: "Test".into(), x: Axis::linear("time", "s"), y, series: series.collect(), spans: vec![] }
 }
 
-/// Each text with its height, and whether it ends at its place, as the numbers of the vertical axis do.
+/// Each text as (content, y, whether right-aligned). The vertical axis's labels are the right-aligned ones.
 fn texts(chart: &Chart) -> Vec<(String, f64, bool)> {
     let svg = chart.svg((800.0, 360.0), Theme::Auto);
     assert!(!svg.contains("NaN") && !svg.contains("inf") && !svg.contains("var("), "{svg}");

@@ -23,7 +23,7 @@ fn a_clock_that_was_corrected_is_told_as_it_is_then() {
     let session = as_it_opens("cristian");
     let said = |name, at| clock_words(session.trace(), node(name), Key::end_of(at));
     assert_eq!(said("B", Ns::ms(10)), "clock +150 ms");
-    // A round trip of 40 ms, as fast there as back, tells all but the bound on drift.
+    // A symmetric 40 ms round trip corrects the offset, except for the drift bound.
     assert!(said("B", Ns::ms(100)).ends_with("µs, set"), "{}", said("B", Ns::ms(100)));
     assert!(!said("B", Ns::ms(100)).contains("150"), "{}", said("B", Ns::ms(100)));
     assert_eq!(said("C", Ns::ms(10)), "clock +100 ppm, −100 ms");
@@ -56,7 +56,7 @@ fn a_drifting_clock_that_is_set_to_true_time_is_not_called_wrong() {
     assert_eq!(clock_words(run(scenario).trace(), b, Key::end_of(at)), "clock +10 %");
 }
 
-/// From where to where a node's interval reaches, and whether it is drawn as a lie.
+/// A node's uncertainty interval as (start px, end px, whether it has the class `lie`).
 fn interval(layout: &Layout, session: &dyn Session, frame: &Frame, node: &str) -> (f64, f64, bool) {
     let scene = layout.scene(session, frame);
     let found = layer(&scene, "intervals").find(|shape| shape.key == node).expect("an interval");

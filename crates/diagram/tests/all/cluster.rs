@@ -1,4 +1,4 @@
-//! The cluster at a moment: messages move with the playhead, and what is wrong is drawn as well as what is right.
+//! Tests the cluster view: messages move with the playhead, and faults are drawn.
 
 use crate::common::{is, raft, run, troubled};
 use lightcone_diagram::{Cluster, Frame, Geometry, Selected, Shape, Target, View, cluster};
@@ -24,7 +24,7 @@ fn count(cluster: &Cluster, classes: &str) -> usize {
     shapes(cluster, classes).count()
 }
 
-/// How far a message's line has come.
+/// The drawn length of a message's line.
 fn length(cluster: &Cluster, id: MsgId) -> Option<f64> {
     let line = shapes(cluster, "arrow").find(|shape| shape.target == Some(Target::Message(id)))?;
     match line.geometry {

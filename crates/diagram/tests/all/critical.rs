@@ -11,7 +11,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// A trace on one host: each span's name, its parent, and from when to when it went, in µs.
+/// Builds a trace on one host from spans given as (name, parent, start µs, end µs).
 fn trace(spans: &[(&str, Option<u32>, u64, u64)]) -> Box<dyn Session> {
     let told: Vec<LoggedEvent<'_>> = spans
         .iter()
@@ -35,7 +35,7 @@ fn first() -> EventId {
     EventId { node: NodeId::server(0), index: 1 }
 }
 
-/// The sections in µs: `A 0-10`. Of two spans that begin at once the second begins 1 ns later.
+/// Formats the sections as `A 0-10`. Rounds to µs, since simultaneous spans start 1 ns apart.
 fn sections(path: &CriticalPath) -> Vec<String> {
     let us = |time: Ns| (time.0 + 500) / 1_000;
     path.sections.iter().map(|part| format!("{} {}-{}", part.what, us(part.from), us(part.to))).collect()
@@ -111,7 +111,7 @@ fn a_call_consists_of_messages_and_waits_from_the_call_to_the_answer() {
         assert_eq!((path.request, path.lasted()), (call, lasted));
         assert_eq!((path.sections[0].from, path.sections[path.sections.len() - 1].to), (path.from, path.to));
         assert!(path.sections.windows(2).all(|pair| pair[0].to == pair[1].from), "{:?}", path.sections);
-        // To a leader, from there to a majority and back, and the answer.
+        // The path includes at least the request and the reply.
         assert!(
             path.sections.iter().filter(|part| part.message.is_some()).count() >= 2,
             "{:?}",

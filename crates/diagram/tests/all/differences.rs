@@ -28,7 +28,7 @@ fn sentences(runs: &[Box<dyn Session>; 2], found: &Differences) -> Vec<String> {
 #[test]
 fn one_event_more_does_not_make_all_later_ones_differ() {
     let good = log(&["web: starts", "db: ready", "web: asks", "db: answers", "web: done"]);
-    // The hosts are mentioned in another order.
+    // The hosts first appear in a different order.
     let bad = log(&[
         "db: ready",
         "web: starts",

@@ -1,4 +1,4 @@
-//! Every message's fate, and every fault, is drawn in its own way.
+//! Tests that each message fate and each fault has its own look.
 
 use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
 use lightcone_diagram::{Flow, Frame, Layout, Selected, Target, TimeScale, View};
@@ -9,7 +9,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// The first message that is delivered after some time and is no routine.
+/// The first delivered, non-routine message sent at or after `at`.
 fn message_after(session: &dyn Session, at: Ns) -> MsgId {
     let found = session.trace().messages().filter(|(id, message)| {
         message.fate.kind == FateKind::Delivered

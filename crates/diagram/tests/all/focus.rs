@@ -1,4 +1,4 @@
-//! Tests scenes: what a focus names, that it fills the room, and that it alone is strong and labelled.
+//! Tests the focus: subject matching, filling the viewport, and that only marks in focus are emphasized and labelled.
 
 use crate::common::{count, is, raft, run, troubled};
 use lightcone_diagram::focus::{MOST_GROUPS, Marks, find};

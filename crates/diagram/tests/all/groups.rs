@@ -1,4 +1,4 @@
-//! Lanes of runs with many nodes: groups that share one, and hidden nodes through which others talk.
+//! Tests shared lanes, and communication through hidden nodes.
 
 use crate::common::{SPACE, layer, log, run};
 use lightcone_diagram::groups::groups;

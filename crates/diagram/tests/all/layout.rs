@@ -1,4 +1,4 @@
-//! Layout invariants: nothing overlaps that must be read, time goes one way, and a step moves no mark.
+//! Tests layout invariants: labels do not overlap, positions increase with time, and stepping moves no mark.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -32,7 +32,7 @@ fn corners(shape: &Shape) -> Option<[(f64, f64); 4]> {
     Some([(left, top), (left + wide, top), (left + wide, bottom), (left, bottom)].map(turn))
 }
 
-/// Whether two convex shapes share ground: no line parallel to a side parts them.
+/// Whether two convex quadrilaterals overlap, by the separating axis test.
 fn overlap(one: &[(f64, f64); 4], other: &[(f64, f64); 4]) -> bool {
     let parted = |a: &[(f64, f64); 4], b: &[(f64, f64); 4]| {
         (0..4).any(|side| {
@@ -176,7 +176,7 @@ fn warped_time_keeps_neighbours_apart_and_breaks_idle_spans() {
     }
 }
 
-/// Every mark's key with its geometry, but for what follows the playhead.
+/// The geometry of every shape by (layer, key), except for layers that follow the playhead.
 fn marks(scene: &Scene) -> BTreeMap<(String, String), Geometry> {
     let moving =
         ["now", "said", "veil", "under-way", "timers", "current", "selection", "glow", "ops", "op-words"];

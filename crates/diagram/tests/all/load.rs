@@ -1,4 +1,4 @@
-//! Requests under load: a call's own messages, its waiting and working, overlapping calls, queues and changes of the load.
+//! Tests requests under load: a call's messages, queueing and service time, overlapping calls, queues and load changes.
 
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Focus, Frame, Geometry, Layout, Scene, Space, View, cluster, flaws, shapes};

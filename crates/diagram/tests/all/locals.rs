@@ -1,4 +1,4 @@
-//! Events of a log between two messages: one mark with their count, until it is opened.
+//! Tests folding a log's local events into one mark, and expanding it.
 
 use crate::common::{SPACE, layer, log, raft, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Target, View};
@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 
 const A: NodeId = NodeId::server(0);
 
-/// The events that are marked, and the counts that stand there.
+/// The ids of the events that have a mark, and the counts shown on folded marks.
 fn marks(session: &dyn Session, view: &View) -> (Vec<String>, Vec<String>) {
     let layout = Layout::new(session, view, SPACE);
     let scene = layout.scene(session, &Frame::at(Key::end_of(Ns::s(10))));

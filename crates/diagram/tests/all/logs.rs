@@ -1,4 +1,4 @@
-//! The logs side by side: what conflicts with the leader's is marked, and nothing else.
+//! Tests the side-by-side logs: exactly the entries that conflict with the leader's are marked.
 
 use crate::common::{raft, run};
 use lightcone_diagram::{entered, has_logs, logs, longest_log};

@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 
 const SCALES: [TimeScale; 3] = [TimeScale::True, TimeScale::Warped, TimeScale::Logical];
 
-/// The first run with its leader crashed at a time.
+/// Two Raft runs: one without faults, and one whose leader crashes at `at`.
 fn crashed(at: Ns) -> [Box<dyn Session>; 2] {
     let calm = run(raft(7));
     let status =
@@ -57,7 +57,7 @@ fn a_run_over_itself_is_that_run_once_in_every_scale() {
             (layer.name.starts_with("own-") || layer.name.starts_with("other-")) && !layer.shapes.is_empty()
         });
         assert_eq!(own.map(|layer| layer.name).collect::<Vec<_>>(), [""; 0], "{scale:?}");
-        // Every mark stands where it would alone.
+        // Every mark has the same position as without the overlay.
         let alone = Layout::new(&*runs[0], &view, SPACE);
         assert!(marked(&scene).len() > 30);
         for (_, id) in marked(&scene) {
@@ -127,7 +127,7 @@ fn both_stand_on_one_axis_and_what_they_have_in_common_in_one_place() {
                     assert!((x - plan.x_of(at)).abs() < 1e-6);
                 }
             }
-            // No effect stands before its cause.
+            // No message is received before it is sent.
             for (id, record) in run.trace().messages().filter(|(_, record)| record.fate.event > 0) {
                 let sent = EventId { node: id.node, index: record.event };
                 let landed = EventId { node: record.to, index: record.fate.event };
@@ -237,11 +237,11 @@ fn what_is_pointed_at_is_found_in_its_own_run() {
                 (side, Target::Event(id)) => overlay.event_at(side, id).expect("a place"),
                 other => panic!("{other:?}"),
             };
-            // Two may stand in one place; else it is this one.
+            // Another event at the same position is also acceptable.
             assert!(found == (side, Target::Event(id)) || (found_x, found_y) == (x, y), "{id}: {found:?}");
         }
     }
-    // What is selected of the second is drawn from the second.
+    // A selection in the second run is drawn in that run's layer and style.
     let (_, own) = *marked(&scene).iter().find(|(name, _)| *name == "other-marks").expect("one of its own");
     let frame = Frame { selected: Some(Selected::Event(own)), ..Frame::at(Key::end_of(Ns::ms(1_500))) };
     let scene = overlay.scene(two(&runs), &frame, Side::Second);

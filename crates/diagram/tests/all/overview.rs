@@ -10,9 +10,9 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// So much room across that a bar tells exactly how many it counts.
+/// Tall enough that a bar's height gives its exact count.
 const ROOMY: Space = Space { across_px: 6_000.0, along_px: 1_100.0, px_per_s: 200.0 };
-/// How high a full bar is, of the distance between two lanes: of events, and of lost messages.
+/// The height of a full bar of events and of lost messages, in lane gaps.
 const HIGH: (f64, f64) = (0.46, 0.3);
 
 fn far() -> View {
@@ -29,7 +29,7 @@ fn shapes<'a>(layers: &'a [Layer], name: &'a str) -> impl Iterator<Item = &'a Sh
     layers.iter().filter(move |layer| layer.name == name).flat_map(|layer| layer.shapes.iter())
 }
 
-/// Left edge and height of a lane's bars: of its events, or of what it sent in vain.
+/// The rectangles of a lane's event bars, or of its lost-message bars if `lost`.
 fn bars(seen: &Overview, node: NodeId, lost: bool) -> Vec<[f64; 4]> {
     let own = |shape: &&Shape| {
         shape.key.split('-').next() == Some(&node.to_string()) && shape.class.contains("lost") == lost
@@ -41,7 +41,7 @@ fn bars(seen: &Overview, node: NodeId, lost: bool) -> Vec<[f64; 4]> {
     rects.flatten().collect()
 }
 
-/// How many all bars of a lane count.
+/// The total count of a lane's bars, recovered from their heights.
 fn counted(layout: &Layout, seen: &Overview, node: NodeId, lost: bool) -> f64 {
     let across = |node: u16| layout.lane_y(NodeId::server(node)).expect("a lane");
     let gap = across(1) - across(0);
@@ -87,7 +87,7 @@ fn the_sums_below_the_axis_are_those_of_the_run() {
     for (x, said) in texts {
         let from = ticks.iter().copied().filter(|tick| *tick < x).fold(0.0, f64::max);
         let to = ticks.iter().copied().filter(|tick| *tick > x).fold(f64::INFINITY, f64::min);
-        // A tenth of a px is less than the step of the axis's numbers.
+        // Positions are rounded to 0.1 px, so round to 5 ms to recover the tick's exact time.
         let time = |x: f64| Ns((layout.time_at(x).0 + 2_500_000) / 5_000_000 * 5_000_000);
         let count = session
             .trace()
@@ -110,7 +110,7 @@ fn scrolling_changes_no_bar() {
     let high = |seen: &Overview, node: NodeId| {
         let full = f64::from(seen.scale.full[usize::from(node.is_client())]);
         let bars = bars(seen, node, false).into_iter();
-        // Each part of the scene has its own scale; what a bar counts is the same.
+        // Each window has its own scale, so normalize the heights before comparing.
         bars.map(|[x, _, _, high]| ((x * 10.0).round() as i64, (high * full).round() as i64))
             .collect::<BTreeMap<_, _>>()
     };
@@ -175,7 +175,7 @@ fn coming_near_again_shows_the_same_as_never_having_been_away() {
     let now = Ns::ms(1_200);
     let back = layout.scene(&*session, &Frame::at(Key::end_of(now)));
     assert_eq!(back, scene(&*session, &near, now));
-    // And from there to afar and back, where more is known already.
+    // Zoom out and in once more, this time with cached folds.
     let again = layout.again(&*session, &far(), ROOMY).again(&*session, &near, SPACE);
     assert_eq!(again.scene(&*session, &Frame::at(Key::end_of(now))), back);
 }

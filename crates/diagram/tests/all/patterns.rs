@@ -6,14 +6,14 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// How many matches there are, and how many events they have.
+/// The number of matches, and the number of events in them.
 fn counts(session: &dyn Session, text: &str) -> (usize, usize) {
     let query = Query::read(text, session).unwrap_or_else(|bad| panic!("{text}: {bad:?}"));
     let found = Index::new(session, Key::end_of(Ns::NEVER)).matches(session, &query);
     (found.starts.len(), found.events.len())
 }
 
-/// A log in which a client asks a server so often.
+/// A log with `count` request-reply exchanges.
 fn requests(count: u32) -> Box<dyn Session> {
     let one = ["web: asks", "db: hears", "db: works", "db: answers", "web: done"];
     let messages: Vec<_> = (0..count).flat_map(|n| [(5 * n, 5 * n + 1), (5 * n + 3, 5 * n + 4)]).collect();

@@ -1,4 +1,4 @@
-//! Tests lanes that run down, as on a phone: their heads stay whole and apart.
+//! Tests vertical lanes, as on a phone: the heads are not cut off and do not overlap.
 
 use crate::common::{SPACE, is, layer, raft, run};
 use crate::readers::level;

@@ -1,4 +1,4 @@
-//! Tests legibility from the back row at every moment: words and numbers are readable, and a hidden future stays hidden.
+//! Tests legibility at every moment: labels and numbers are readable, and a hidden future stays hidden.
 
 use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
 use lightcone_diagram::text::width;
@@ -11,14 +11,13 @@ use lightcone_sim::scenario::{Action, How, Latency, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// An example of a protocol, by its title.
 fn example(protocol: &str, title: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol of this name");
     let found = (entry.examples)().into_iter().find(|(name, _)| name.contains(title));
     run(found.expect("an example of this title").1)
 }
 
-/// A text's ends along its own line, if it lies level.
+/// A text's (left, right, baseline, content). `None` for rotated text and other shapes.
 pub fn level(shape: &Shape) -> Option<(f64, f64, f64, &str)> {
     let Geometry::Text { x, y, anchor, rotate, size, content } = &shape.geometry else { return None };
     let wide = width(content, *size);
@@ -51,7 +50,7 @@ fn what_is_broken_is_said_at_full_strength_in_the_moment_it_breaks() {
 
 #[test]
 fn what_is_broken_is_said_close_to_where_it_broke_so_that_no_edge_of_the_window_cuts_it() {
-    // To either side: a narrow column of the usual size, and a little air.
+    // The allowed distance to either side: a narrow text column at 12 px, plus a margin.
     const REACH: f64 = 18.0 * 12.0;
     for title in ["Figure 8", "A vote not persisted"] {
         let session = example("raft", title);
@@ -279,7 +278,7 @@ fn two_messages_of_one_step_that_arrive_together_are_two_lines() {
     }
 }
 
-/// The farthest place along that a shape takes; a path's is not told.
+/// The right end of a line or rectangle, or a circle's centre. Other shapes are ignored.
 fn reach(shape: &Shape) -> f64 {
     match &shape.geometry {
         Geometry::Line { x1, x2, .. } => x1.max(*x2),
@@ -302,7 +301,7 @@ fn nothing_of_a_hidden_future_can_be_measured() {
         }
         for part in scene.layers.iter().filter(|part| !["now", "said", "labels"].contains(&part.name)) {
             for shape in part.shapes.iter() {
-                // A bar that has just begun is as long as its corners are round.
+                // Allow for the minimum length of a bar that has just begun.
                 assert!(reach(shape) <= now + 13.0, "{} at {ms} ms: {shape:?}", part.name);
             }
         }
@@ -408,7 +407,7 @@ fn an_edit_moves_nothing_of_what_was_before_it() {
         };
         let ((layout, scene), (new, changed)) = (drawn(&*before), drawn(&*after));
         assert_eq!(layout.gutter(), new.gutter());
-        // What is under way then may lose its way.
+        // Stop short of the edit, which may affect messages already in flight.
         let known = layout.x_of((Ns::ms(950), 0));
         for &id in before.trace().order() {
             if before.trace().event(id).is_some_and(|event| event.key.at < Ns::ms(950)) {

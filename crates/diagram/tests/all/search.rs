@@ -15,7 +15,7 @@ fn found(session: &dyn Session, text: &str) -> Vec<EventId> {
     Index::new(session, END).find(session, &query)
 }
 
-/// What is wrong, and with which part of it.
+/// The offending part of a bad query, and the error message.
 fn wrong(session: &dyn Session, text: &str) -> (String, String) {
     let bad = Query::read(text, session).expect_err(text);
     (text[bad.at].to_owned(), bad.text)
@@ -77,7 +77,7 @@ fn an_arrow_finds_events_that_a_message_joins_and_a_double_one_what_can_have_cau
         let cause = trace.cause(id).expect("a message came");
         assert!(id.node.to_string() == "B" && timeouts.contains(&cause), "{id}");
     }
-    // What no call can have caused is left out, and nothing else.
+    // `=>` finds exactly the message events that some call happened before.
     let calls = found(&*run, "kind:call");
     let caused = |id: EventId| calls.iter().any(|&call| trace.happens_before(call, id));
     let after = found(&*run, "kind:call => kind:message");
@@ -101,7 +101,7 @@ fn a_wrong_question_is_told_with_its_place_and_what_would_be_right() {
     assert_eq!(wrong(&*run, "longer:soon").0, "soon");
     assert_eq!(wrong(&*run, "vote \"lost lea").0, "\"lost lea");
     assert_eq!(wrong(&*run, "-is:").0, "is:");
-    // These are text, though there is a colon in them.
+    // These parse as plain text, despite their special characters.
     for text in ["http://a/b", "12:30", "\"befor:\"", "-", "é"] {
         assert!(Query::read(text, &*run).is_ok(), "{text}");
     }

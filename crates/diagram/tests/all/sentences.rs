@@ -27,7 +27,7 @@ fn the_line_of_the_present_takes_away_a_sentence_whole_or_not_at_all() {
     let session = stream();
     assert!(!session.trace().violations().is_empty(), "something is broken");
     let layout = Layout::new(&*session, &View::default(), SPACE);
-    // How many lines each sentence has at most, and how many at each moment.
+    // The number of lines drawn for each sentence, at each step.
     let mut seen: Vec<BTreeMap<String, usize>> = Vec::new();
     for step in 0..200 {
         let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(step * 5))));

@@ -11,13 +11,13 @@ use lightcone_sim::time::Ns;
 
 use crate::common::{SPACE, run};
 
-/// A protocol as it opens.
+/// Runs a protocol's default scenario for 1.5 s.
 fn opened(name: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(name).expect("registered");
     run(lightcone_sim::scenario::Scenario { until: Ns::ms(1_500), ..(entry.scenario)(None) })
 }
 
-/// Words at events, by event, as they stand in the picture.
+/// The drawn timestamps, as (event id, text).
 fn stamped(session: &dyn Session, view: &View) -> Vec<(String, String)> {
     let layout = Layout::new(session, view, SPACE);
     let scene = layout.scene(session, &Frame::at(Key::end_of(session.scenario().until)));
@@ -44,7 +44,7 @@ fn every_event_of_a_lane_finds_room_for_its_lamport_clock() {
         let view = View { stamps: Stamps::Lamport, ..View::default() };
         let words = stamped(&*session, &view);
         let all = activations(&*session);
-        // Crowded ones give way to what is more important.
+        // A few timestamps may lose their space to more important labels.
         assert!(words.len() * 10 >= all.len() * 9, "{protocol}: {} of {}", words.len(), all.len());
         for (event, shown) in words {
             let event: EventId = event.parse().unwrap();

@@ -1,4 +1,4 @@
-//! State as pictures at the lanes' ends, and partitions as islands.
+//! Tests the state pictures at the lanes' ends, and the drawing of partitions.
 
 use lightcone_diagram::{
     Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Theme, View, cluster, lane_order, shapes,
@@ -51,7 +51,7 @@ fn tail(scene: &Scene) -> &[Shape] {
     &scene.tail().unwrap().0.shapes
 }
 
-/// What the pictures say to a screen reader.
+/// The screen reader text of each state picture.
 fn titles<'a>(shapes: impl IntoIterator<Item = &'a Shape>) -> Vec<&'a str> {
     shapes
         .into_iter()
@@ -109,7 +109,7 @@ fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let sooner = framed(&*session, &about(&["from C to B"], 1_240, 1_265), SPACE, 1_265);
     assert_eq!(titles(layer(&sooner, "reasons")), ["B, copies: 2 of 5, needs 3, too few"]);
 
-    // Before the writes, nothing tells of them.
+    // Before the writes, no picture reveals them.
     let before = framed(&*session, &View { hide_future: true, ..view }, SPACE, 1_210);
     assert_eq!(titles(layer(&before, "reasons")), [""; 0]);
     assert!(titles(tail(&before)).iter().all(|title| !title.contains('x')));
@@ -235,7 +235,7 @@ fn the_cluster_has_the_same_pictures() {
     assert_eq!(beside, at_ends);
 }
 
-/// From where to where across the band of each partition runs.
+/// The (near, far) edges of each partition's band across the lanes.
 fn walls(scene: &Scene) -> Vec<(f64, f64)> {
     let across = |shape: &Shape| match shape.geometry {
         Geometry::Line { y1, y2, .. } if shape.key.ends_with("begin") => Some((y1, y2)),
@@ -283,7 +283,7 @@ fn where_no_order_serves_tints_tell_the_sides_and_no_wall_parts_them() {
     let all = walls(&scene(&*session, &View::default(), Ns::ZERO));
     assert_eq!((all.len(), all.iter().filter(|wall| wall.1 < first).count()), (3, 1), "{all:?}");
 
-    // The reader's order stays.
+    // An explicit lane order is kept.
     let session = minority();
     let view = View { order: vec![NodeId::server(0)], ..View::default() };
     assert_eq!(order(&*session, &view), "A B C D E c1 c2");

@@ -1,4 +1,4 @@
-//! The file that is written: well-formed, self-contained, with nothing of a stranger's text taken for markup.
+//! Tests the SVG output: well-formed, self-contained, and with untrusted text escaped.
 
 use crate::common::{raft, run, scene, troubled};
 use lightcone_diagram::{Flow, Theme, View, svg};

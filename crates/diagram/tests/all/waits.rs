@@ -9,7 +9,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// Two generals; B stands still when the first messenger comes.
+/// Two generals, with B paused when the first message arrives.
 fn generals(resumed: Option<Ns>) -> (Box<dyn Session>, MsgId) {
     let entry = lightcone_protocols::find("generals").expect("generals");
     let mut scenario: Scenario = (entry.scenario)(None);
@@ -30,7 +30,7 @@ fn scene(session: &dyn Session, view: &View, now: Ns) -> (Layout, Scene) {
     (layout, scene)
 }
 
-/// Where the message's wait ends, if it is drawn.
+/// The x at which the message's wait ends, if it is drawn.
 fn wait_of(scene: &Scene, id: MsgId) -> Option<f64> {
     let waits = layer(scene, "arrows").filter(|shape| is(shape, "wait"));
     let own = waits.filter(|shape| shape.target == Some(Target::Message(id)));
@@ -51,7 +51,7 @@ fn an_arrow_ends_where_its_message_arrives_and_a_wait_goes_on_to_where_it_is_han
     assert!(message.fate.kind == FateKind::Delivered && message.fate.at.0 > Ns::ms(300), "{message:?}");
     for scale in [TimeScale::Warped, TimeScale::True] {
         let view = View { scale, ..View::default() };
-        // It has arrived, and is not handled.
+        // At 200 ms the message has arrived but has not been handled.
         let (layout, scene) = scene(&*session, &view, Ns::ms(200));
         assert!(layer(&scene, "under-way").next().is_none(), "nothing is under way in {scale:?}");
         let (_, landing) = layout.message_at(&*session, id).expect("it is drawn");

@@ -4,7 +4,7 @@ use lightcone_diagram::calls::{Call, Calls, Fate, Part};
 use lightcone_diagram::witness::{Effect, Extent, Precedence, Ring, Surface, Witness, witness};
 use lightcone_diagram::{Flow, Geometry, Shape};
 
-/// So many clients that take turns, each operation begun before the one before it ends.
+/// A history of `count` operations in which the clients take turns. Each operation overlaps the previous one.
 fn turns(clients: u32, count: u32) -> Calls {
     let call = |place: u32| Call {
         client: place % clients,
@@ -52,7 +52,7 @@ fn of_a_hundred_thousand_operations_only_those_in_sight_are_drawn() {
     let part = Part { along: (1_000_000.0, 1_001_000.0), ..ALL };
     let seen = calls.shapes(&part).len();
     assert!((10..200).contains(&seen), "{seen} shapes");
-    // From afar all are seen, drawn together.
+    // Zoomed out, all operations are merged into a few shapes.
     let whole = Part { zoom: calls.fitting(1_000.0), along: (0.0, 1_000.0), ..ALL };
     let shapes = calls.shapes(&whole);
     assert!(shapes.len() < 20, "{} shapes", shapes.len());
@@ -73,7 +73,7 @@ fn what_was_never_answered_reaches_to_what_its_client_did_next() {
     assert_eq!(bar(2).to, calls.length(1.0));
 }
 
-/// Two operations of two clients at one time, each of which must come before the other.
+/// Two concurrent operations of different clients, each of which must precede the other.
 fn contradiction(flow: Flow) -> (Vec<Shape>, Extent, Extent) {
     let (one, other) = (
         Extent { from: 200.0, to: 320.0, near: 100.0, far: 120.0 },

@@ -7,11 +7,11 @@ use lightcone_sim::trace::{Cause, OpRecord};
 
 use crate::content::focus::search::Search;
 
-/// A call's messages are followed for so many hops: what a node goes on to do is no longer the call's.
+/// The maximum number of hops over which messages are attributed to a call.
 const HOPS: usize = 8;
 
 impl Search<'_> {
-    /// The messages that led to an event one after the other, the last first, back to a time.
+    /// The causal chain of messages that led to `event`, latest first, back to `since`.
     pub fn chain(&self, mut event: EventId, since: Ns) -> Vec<MsgId> {
         let mut chain = Vec::new();
         while let (Some(record), Some(cause)) = (self.trace.event(event), self.trace.cause(event)) {
@@ -25,14 +25,14 @@ impl Search<'_> {
         chain
     }
 
-    /// Adds the calls of a client, those that begin with some words, or the one with this id.
+    /// Adds the calls whose text starts with `words` or whose id is `words`, optionally only those of `client`.
     pub fn add_calls(&mut self, client: Option<NodeId>, words: &str) -> Result<(), String> {
         let split = |text: &str| -> Vec<String> {
             let words = text.split(|letter: char| !letter.is_alphanumeric());
             words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
         };
         let (mut found, mut others) = (Vec::new(), Vec::new());
-        // Servers may work on a call long after its client has given up, so one that is named need not be open.
+        // A call named by id need not be open: servers may work on it long after its client has given up.
         let began = |op: &&OpRecord| words.contains('/') && self.time(ends(op).0) <= self.to;
         let named = self.trace.ops().filter(began).find(|op| op.id.to_string() == words);
         for op in named.map_or_else(|| self.ops(), |&op| vec![op]) {
@@ -64,7 +64,8 @@ impl Search<'_> {
         self.trace.ops().filter(is_open).copied().collect()
     }
 
-    /// Adds a call and its messages within the span: those that name it, or else those that causes lead to.
+    /// Adds a call and its messages within the span. `named` lists the messages tagged with the call's id. Without it,
+    /// they are inferred from causality.
     fn add_call(&mut self, op: &OpRecord, named: Option<Vec<MsgId>>) {
         let (called, returned) = ends(op);
         let returned = returned.filter(|&id| self.time(id) <= self.to);
@@ -81,7 +82,8 @@ impl Search<'_> {
         }
     }
 
-    /// What a client sends during a call, what follows from that, and what led to its answer.
+    /// The messages of a call: those that the client sends, those that follow from them, and those that led to the
+    /// reply.
     fn caused(&self, called: EventId, returned: Option<EventId>, until: Ns) -> Vec<MsgId> {
         let mut path = Vec::new();
         let own = (called.index..returned.map_or(u32::MAX, |id| id.index.max(called.index + 1)))
@@ -105,7 +107,8 @@ impl Search<'_> {
         path
     }
 
-    /// Adds the violations of an invariant, or of all, with their evidence and the messages that those events handled.
+    /// Adds the violations of the invariant `name` (all if empty), their evidence, and the messages that those events
+    /// handled.
     pub fn add_violations(&mut self, name: &str) -> Result<(), String> {
         let (mut is_found, mut others) = (false, Vec::new());
         for (place, violation) in self.trace.violations().iter().enumerate() {

@@ -1,4 +1,5 @@
-//! The focus of a span that names no subjects: all that matters in it, or its highlight with what caused that.
+//! Chooses a focus when no subjects are given: all non-routine activity in the time span, or if that is too much, the
+//! last notable events and their causes.
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
@@ -12,13 +13,12 @@ use crate::content::focus::causes::ends;
 use crate::content::focus::phases::{Phase, phases};
 use crate::content::focus::search::Search;
 
-/// Earlier highlights are added until so many groups of messages are in focus.
+/// Earlier notable events are added until this many message groups are in focus.
 const ENOUGH: usize = 6;
 
-/// The groups of messages in a span, and which of them are in focus.
 struct Choice {
     phases: Vec<Phase>,
-    /// The group of each message.
+    /// Each message's index into `phases`.
     place: Map<MsgId, usize>,
     chosen: Set<usize>,
 }
@@ -29,7 +29,7 @@ impl Search<'_> {
         self.messages().map(|(id, _)| id).filter(|&id| !self.is_routine(id)).collect()
     }
 
-    /// The events of the span that tell its story: faults, changes of role, calls and their returns, violations.
+    /// The notable events of the span, such as faults, role changes, calls, returns and violations.
     fn turns(&self) -> Vec<EventId> {
         let mut told: Set<EventId> =
             self.trace.violations().iter().map(|violation| violation.event).collect();
@@ -47,7 +47,7 @@ impl Search<'_> {
         self.news().into_iter().for_each(|id| self.add_message(id));
         for id in self.turns() {
             self.add_event(id);
-            // A heartbeat that changes a role is news.
+            // Include even a heartbeat if it caused a notable event, such as a role change.
             if self.time(id) > self.from {
                 self.trace.received_at(id).for_each(|id| self.add_message(id));
             }
@@ -58,7 +58,7 @@ impl Search<'_> {
         }
     }
 
-    /// Adds what a span is about if nobody says.
+    /// Adds the default focus of the span.
     pub fn add_highlight(&mut self) {
         let mut news = phases(self.session, self.news().into_iter());
         if news.len() <= MOST_GROUPS {
@@ -93,7 +93,8 @@ impl Search<'_> {
         self.add_surroundings();
     }
 
-    /// What happened last, the latest first: the turns among the last groups of messages, and then the ends of those.
+    /// Candidates for the focus: the notable events during the last message groups, then the events that sent those
+    /// groups. Both lists are latest first.
     fn highlights(&self, choice: &Choice) -> Vec<EventId> {
         let recent = &choice.phases[choice.phases.len().saturating_sub(MOST_GROUPS)..];
         let sender = |phase: &Phase| self.trace.sender(*phase.messages.first()?);
@@ -107,7 +108,8 @@ impl Search<'_> {
         highlights
     }
 
-    /// Adds an event, what it sends, and so many of the messages that led to it; each message with its group.
+    /// Adds an event, the messages that it sends, and up to `most` messages that led to it. Each message brings its
+    /// whole group.
     fn add_causes(&mut self, choice: &mut Choice, event: EventId, most: usize) {
         self.add_event(event);
         let chain = self.chain(event, self.from + Ns(1));
@@ -119,7 +121,7 @@ impl Search<'_> {
             }
             let place = match choice.place.get(&id) {
                 Some(&place) => place,
-                // Of routine, only what the event itself handled.
+                // Include a routine message only if the event itself handled it.
                 None if hop == 0 => {
                     choice.phases.extend(phases(self.session, [id].into_iter()));
                     choice.phases.len().saturating_sub(1)
@@ -132,7 +134,7 @@ impl Search<'_> {
         }
     }
 
-    /// Adds the calls that begin or end in focus, and the last faults of the script: they are why it happened.
+    /// Adds context: the calls that begin or end in focus, and the script's last two faults in the span.
     fn add_surroundings(&mut self) {
         for op in self.ops() {
             let (called, returned) = ends(&op);

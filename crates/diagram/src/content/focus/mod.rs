@@ -1,4 +1,4 @@
-//! What a picture is about: the [`Marks`] of a run that a [`Focus`] names.
+//! Resolves a `Focus` to the events, messages, calls and script entries that it names.
 
 mod causes;
 mod highlight;
@@ -20,29 +20,26 @@ pub(crate) use crate::content::focus::phases::Phase;
 use crate::content::focus::search::Search;
 pub(crate) use crate::content::focus::stays::Stay;
 
-/// A reader takes in at most so many labelled groups of messages at once.
+/// The maximum number of labelled message groups that a reader can take in at once.
 pub const MOST_GROUPS: usize = 12;
 
 /// The parts of a run that are in focus.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Marks {
-    /// The events, among them those that send and handle the messages.
+    /// Includes the events that send and handle `messages`.
     pub events: Set<EventId>,
-    /// The messages.
     pub messages: Set<MsgId>,
-    /// The calls of clients.
     pub ops: Set<OpId>,
-    /// The script's entries.
     pub entries: Set<EntryId>,
-    /// The times of the first and of the last of them.
+    /// The times of the first and the last mark in focus.
     pub span: (Ns, Ns),
-    /// The messages that share a label.
+    /// The messages, in groups that share a label.
     pub(crate) phases: Vec<Phase>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
-    /// The violations that a subject names, by their places among all.
+    /// The violations that a subject names, as indices into the trace's violations.
     pub(crate) violations: Set<usize>,
-    /// Where the calls waited and were worked on.
+    /// The time that the calls spent at each server.
     pub(crate) stays: Vec<Stay>,
 }
 
@@ -58,7 +55,7 @@ impl Marks {
         }
     }
 
-    /// How many labelled groups of messages are in focus. A broadcast or a phase counts once.
+    /// The number of labelled message groups in focus. A broadcast or a phase counts once.
     pub fn groups(&self) -> usize {
         self.phases.len()
     }
@@ -67,9 +64,8 @@ impl Marks {
 /// A subject that names nothing in the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotFound {
-    /// The subject as it was written.
     pub subject: String,
-    /// What is wrong with it, and what would be right.
+    /// The error message, which may suggest alternatives.
     pub reason: String,
 }
 
@@ -81,16 +77,17 @@ impl fmt::Display for NotFound {
 
 impl std::error::Error for NotFound {}
 
-/// The marks that a focus names. Without subjects, they are the highlight of its span and the messages that caused it.
+/// Resolves a focus. Without subjects, picks the notable events of its time span and the messages that caused them.
 ///
 /// # Errors
-/// If a subject cannot be read, or names nothing within the span.
+/// If a subject cannot be parsed, or matches nothing within the span.
 pub fn find(session: &dyn Session, focus: &Focus) -> Result<Marks, NotFound> {
     let (marks, missing) = gather(session, focus);
     missing.map_or(Ok(marks), Err)
 }
 
-/// The marks as they are drawn, and the first subject that names nothing. An edit may have removed that, so it is skipped.
+/// Like `find`, but skips subjects that match nothing, since an edit may have removed their target. Also returns the
+/// first such error.
 pub(crate) fn gather(session: &dyn Session, focus: &Focus) -> (Marks, Option<NotFound>) {
     let mut search = Search::new(session, focus);
     let mut missing = Vec::new();

@@ -1,28 +1,28 @@
-//! Gathers messages that one label stands for: a broadcast, its answers, or a phase in which all tell all.
+//! Groups messages that can share a label: a broadcast, its replies, or an all-to-all phase.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
-/// Messages that say the same at about the same time, each on a link of its own.
+/// Messages with the same kind and label, sent at about the same time on different links.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Phase {
     pub kind: &'static str,
     pub label: String,
-    /// In the order of their sending.
+    /// Sorted by send time.
     pub messages: Vec<MsgId>,
 }
 
 impl Phase {
-    /// Whether several nodes broadcast in it.
+    /// Whether several nodes broadcast in this phase.
     pub fn is_mesh(&self) -> bool {
         let senders: Set<NodeId> = self.messages.iter().map(|id| id.node).collect();
         senders.len() > 1 && self.messages.len() >= 3 * senders.len()
     }
 }
 
-/// The last phase with some label, while messages may still join it.
+/// The latest phase with a given label, which further messages may join.
 #[derive(Default)]
 struct OpenPhase {
     place: usize,
@@ -30,7 +30,7 @@ struct OpenPhase {
     until: Ns,
 }
 
-/// The phases of some messages, by when they begin.
+/// Groups messages into phases, sorted by start time.
 pub(super) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId>) -> Vec<Phase> {
     let mut records: Vec<_> = messages.filter_map(|id| Some((id, session.trace().message(id)?))).collect();
     records.sort_by_key(|(id, record)| (record.sent, *id));
@@ -45,7 +45,7 @@ pub(super) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId
             *last = OpenPhase { place: phases.len(), ..OpenPhase::default() };
             phases.push(Phase { kind: content.kind, label: content.label, messages: Vec::new() });
         }
-        // The answers to one broadcast set out up to a few flights apart.
+        // Replies to one broadcast can be sent up to a few message delays apart.
         let flight = if record.natural.0 == Ns::NEVER { 0 } else { record.natural.0.since(record.sent.0).0 };
         last.until = last.until.max(record.sent.0 + Ns(flight.saturating_mul(4)));
         last.links.insert(link);

@@ -13,7 +13,6 @@ use crate::content::focus::Marks;
 use crate::content::focus::phases::phases;
 use crate::content::focus::subject::{FORMS, Filter, Subject};
 
-/// A search, with what it has found.
 pub(super) struct Search<'a> {
     pub session: &'a dyn Session,
     pub trace: &'a Trace,
@@ -38,7 +37,7 @@ impl<'a> Search<'a> {
         Marks { span: self.span.unwrap_or((self.to, self.to)), phases, stays: self.stays(), ..self.marks }
     }
 
-    /// Adds what a subject names, or says why it names nothing.
+    /// Adds the marks that match a subject, or returns an error message if none do.
     pub fn add(&mut self, subject: &Subject<'_>) -> Result<(), String> {
         let of = |node: Option<NodeId>, id: EventId| node.is_none_or(|node| node == id.node);
         match *subject {
@@ -85,7 +84,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The span, in words.
+    /// Formats the time span for error messages.
     pub fn when(&self) -> String {
         format!("from {} to {}", self.from, self.to)
     }
@@ -94,12 +93,12 @@ impl<'a> Search<'a> {
         (self.from..=self.to).contains(&at)
     }
 
-    /// Whether a message is under way at some time of the span.
+    /// Whether a message is in flight at any time within the span.
     pub fn meets(&self, record: &MessageRecord) -> bool {
         self.holds(record.sent.0) || record.sent.0 < self.from && ending(record).0.0 > self.from
     }
 
-    /// The events of the span of which something holds, in order.
+    /// The events of the span that satisfy `holds`, in order.
     pub fn events(&self, holds: impl Fn(EventId, &EventRecord) -> bool) -> Vec<EventId> {
         let order = self.trace.order();
         let first = order.partition_point(|&id| self.time(id) < self.from);
@@ -107,7 +106,7 @@ impl<'a> Search<'a> {
         within.filter(|&id| self.trace.event(id).is_some_and(|event| holds(id, event))).collect()
     }
 
-    /// The messages of the span.
+    /// The messages in flight during the span.
     pub fn messages(&self) -> impl Iterator<Item = (MsgId, &'a MessageRecord)> {
         self.trace.messages().filter(|(_, record)| self.meets(record))
     }
@@ -116,7 +115,6 @@ impl<'a> Search<'a> {
         self.trace.event(id).map_or(Ns::NEVER, EventRecord::at)
     }
 
-    /// The event that handles a message.
     pub fn handler(&self, id: MsgId) -> Option<EventId> {
         let record = self.trace.message(id).filter(|record| record.fate.event > 0)?;
         Some(EventId { node: record.to, index: record.fate.event })
@@ -126,7 +124,7 @@ impl<'a> Search<'a> {
         self.session.message(id).is_none_or(|content| content.routine)
     }
 
-    /// Whether a node takes another role or epoch at an event. To start is no change.
+    /// Whether the node's role or epoch changes at this event. The initial status does not count.
     pub fn changes_role(&self, id: EventId) -> bool {
         let statuses = self.trace.lane(id.node).map_or(&[][..], |lane| &lane.statuses);
         let place = statuses.binary_search_by_key(&id.index, |&(from, _)| from);
@@ -146,7 +144,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Adds a message with both its ends, unless it is sent after the span.
+    /// Adds a message and its send and receive events, unless it is sent after the span.
     pub fn add_message(&mut self, id: MsgId) {
         let Some(record) = self.trace.message(id).filter(|record| record.sent.0 <= self.to) else { return };
         self.marks.messages.insert(id);
@@ -170,7 +168,8 @@ impl<'a> Search<'a> {
         if events.is_empty() { Err(format!("{missing} {}", self.when())) } else { Ok(()) }
     }
 
-    /// Adds the messages that a filter lets through, or the script's entries if it is the name of their kind.
+    /// Adds the messages that match `filter`. If the filter is just the name of a kind of script entry, tries those
+    /// entries first.
     fn add_kind(&mut self, filter: Filter<'_>) -> Result<(), String> {
         let Filter { kind, label, from, to } = filter;
         let is_entry = KINDS.contains(&kind) && label.is_empty() && from.or(to).is_none();
@@ -196,7 +195,7 @@ impl<'a> Search<'a> {
             return entries
                 .unwrap_or(Err(format!("no such message is under way {}{hint}. {FORMS}", self.when())));
         }
-        // Heartbeats are meant where a label names them, or nothing else fits.
+        // Include routine messages only if the filter has a label, or nothing else matches.
         let with_routine = !label.is_empty() || found.iter().all(|&(_, routine)| routine);
         for (id, _) in found.into_iter().filter(|&(_, routine)| with_routine || !routine) {
             self.add_message(id);
@@ -204,7 +203,7 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Adds the script's entries of a kind, and the faults of that kind that chance made.
+    /// Adds the script entries and random faults of a kind.
     fn add_entries(&mut self, kind: &str, node: Option<NodeId>) -> Result<(), String> {
         let is_kind = |name: &str| {
             name == kind
@@ -225,7 +224,8 @@ impl<'a> Search<'a> {
         if is_found { Ok(()) } else { added }
     }
 
-    /// Adds an entry with what it acts on, if it acts within the span.
+    /// Adds a script entry and the events and messages that it affects. Returns false if it has no effect within the
+    /// span.
     pub fn add_entry(&mut self, entry: &Entry) -> bool {
         let mut events = self.events(|_, event| event.cause == Cause::Entry(entry.id));
         let mut acts = false;
@@ -248,7 +248,7 @@ impl<'a> Search<'a> {
                     self.reach(until.min(self.to));
                 }
             }
-            // A cut that began before the span is seen wherever the picture is.
+            // A cut or load that began earlier counts if it is still active, but does not widen the focus.
             _ => {
                 let cuts = self.trace.cuts().iter().filter(|cut| cut.entry == entry.id);
                 acts = cuts.into_iter().any(|cut| cut.from.0 <= self.to && cut.to.0 >= self.from);

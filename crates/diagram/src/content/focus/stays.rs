@@ -1,4 +1,4 @@
-//! The path of a call whose messages name it, and how long it waited and was worked on at each server.
+//! Traces a call through the messages tagged with its id, and finds its queueing and service time at each server.
 
 use std::collections::BTreeMap;
 
@@ -9,24 +9,24 @@ use lightcone_sim::time::Ns;
 
 use crate::content::focus::search::Search;
 
-/// With more calls in focus, none shows its stays: they would not fit, and each is a replay.
+/// With more calls in focus, per-server times are omitted: they would not fit, and each costs a replay.
 const MOST_CALLS: usize = 24;
 
 /// A request at one server, from its arrival until the server has finished it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Stay {
     pub call: OpId,
-    /// The event at which it arrived.
+    /// The event at which the request arrived.
     pub begin: EventId,
-    /// The event at which it was finished.
+    /// The event at which the server finished the request.
     pub end: EventId,
-    /// In true time: its arrival, the end of its waiting, the end of the work on it, and its end.
+    /// In true time: arrival, end of queueing, end of service, and completion.
     pub times: [Ns; 4],
     pub served: Served,
 }
 
 impl Search<'_> {
-    /// The messages that name one of these calls, whenever they are sent.
+    /// The messages tagged with each of `calls`, over the whole run.
     pub fn paths(&self, calls: &Set<OpId>) -> BTreeMap<OpId, Vec<MsgId>> {
         let mut paths: BTreeMap<OpId, Vec<MsgId>> = BTreeMap::new();
         for (id, _) in self.trace.messages() {
@@ -37,7 +37,7 @@ impl Search<'_> {
         paths
     }
 
-    /// The stays of the calls in focus that touch the span, by when they begin.
+    /// The server visits of the calls in focus that overlap the span, sorted by arrival.
     pub fn stays(&self) -> Vec<Stay> {
         if !(1..=MOST_CALLS).contains(&self.marks.ops.len()) {
             return Vec::new();
@@ -57,7 +57,8 @@ impl Search<'_> {
         stays
     }
 
-    /// A server tells times by its own clock. So the stay begins at the nearest arrival, and its parts are scaled to that.
+    /// Converts a server's report to true time. The server measures with its own clock, so pick the arrival that best
+    /// fits the reported duration, and scale the parts to match.
     fn stay(&self, call: OpId, arrivals: &[EventId], end: EventId, served: Served) -> Option<Stay> {
         let ended = self.time(end);
         let here = arrivals.iter().filter(|id| id.node == end.node && id.index < end.index);

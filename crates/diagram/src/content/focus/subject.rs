@@ -1,19 +1,18 @@
-//! Reads the subjects of a focus.
+//! Parses the subjects of a focus.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-/// What a subject names.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Subject<'a> {
     Event(EventId),
     Message(MsgId),
     /// The event that sent a message.
     Sent(MsgId),
-    /// The event that handled it.
+    /// The event that handled a message.
     Got(MsgId),
-    /// Messages, or script entries of the kind that the word names.
+    /// Messages, or script entries if the filter's `kind` is a kind of entry.
     Messages(Filter<'a>),
     /// Calls, by client and by their first words; or one call, by its id.
     Calls(Option<NodeId>, &'a str),
@@ -23,26 +22,25 @@ pub(super) enum Subject<'a> {
     Entries(&'a str, NodeId),
     Timers(Option<NodeId>),
     Roles(Option<NodeId>),
-    /// A time that the frame holds.
+    /// A time that the picture must include.
     Moment(Ns),
     All,
 }
 
-/// Which messages are meant. An empty text holds for all.
+/// A message filter. An empty string matches everything.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Filter<'a> {
     pub kind: &'a str,
-    /// A part of the label.
+    /// A substring of the label.
     pub label: &'a str,
     pub from: Option<NodeId>,
     pub to: Option<NodeId>,
 }
 
-/// The forms of a subject, for who wrote none of them.
+/// The syntax hint for error messages.
 pub(super) const FORMS: &str = "Write B:12, B#7, sent B#7, got B#7, KIND from B to C, \"part of a label\", call c1, \
     violation, crash C, timer B, role B or all";
 
-/// Reads a subject, or says what is wrong with it.
 pub(super) fn read<'a>(text: &'a str, scenario: &Scenario) -> Result<Subject<'a>, String> {
     let text = text.trim();
     let (first, rest) = first_word(text);
@@ -76,7 +74,7 @@ fn first_word(text: &str) -> (&str, &str) {
     text.split_once(' ').map_or((text, ""), |(first, rest)| (first, rest.trim_start()))
 }
 
-/// `KIND "label" from B to C`, of which each part may be missing.
+/// Parses `KIND "label" from B to C`. Every part is optional.
 fn filter<'a>(text: &'a str, scenario: &Scenario) -> Result<Filter<'a>, String> {
     let mut filter = Filter::default();
     let mut rest = text;
@@ -99,7 +97,7 @@ fn filter<'a>(text: &'a str, scenario: &Scenario) -> Result<Filter<'a>, String> 
     Ok(filter)
 }
 
-/// A node of the run, by its letter or its name.
+/// Looks up a node by its id or name.
 fn node(word: &str, scenario: &Scenario) -> Result<NodeId, String> {
     let nodes = scenario.node_set();
     let is_called = |node: &NodeId| scenario.names.get(node).is_some_and(|name| name == word);

@@ -13,7 +13,7 @@ use crate::content::search::pattern;
 use crate::content::search::query::{Criterion, Query, Term, Trait};
 use crate::content::table::{SORTS, is_error, sentence};
 
-/// What a query finds, in the order of the run.
+/// The results of a query, in run order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Matches {
     /// All events of all matches.
@@ -22,28 +22,28 @@ pub struct Matches {
     pub starts: Vec<EventId>,
 }
 
-/// The text of all events of a run, in lower case, and what else a query may ask of them.
+/// The lower-cased text of all events of a run, and other data that queries need.
 #[derive(Debug)]
 pub struct Index {
     events: Vec<EventId>,
     text: String,
-    /// Where the text of each event ends.
+    /// The end offset of each event in `text`.
     ends: Vec<usize>,
-    /// Up to when fates are known.
+    /// Message fates after this key are treated as unknown.
     known: Key,
-    /// Requests with what they took, in order.
+    /// Requests with their durations, in run order.
     requests: Vec<(EventId, Ns)>,
 }
 
 impl Index {
-    /// Of the events up to a moment. What became of messages later is not known.
+    /// Indexes the events up to `until`. Later message fates are treated as unknown.
     pub fn new(session: &dyn Session, until: Key) -> Index {
         let trace = session.trace();
         let events = trace.order()[..trace.count_until(until)].to_vec();
         let (mut text, mut ends) = (String::new(), Vec::with_capacity(events.len()));
         for &event in &events {
             push_lower(&mut text, &sentence(session, event, until));
-            // Every span has a random id, in which a search for `db` or `500` would find many by chance.
+            // Skip the random span ids, which would match searches such as `db` or `500` by chance.
             let attributes = session.span(event).map(|span| span.attributes).unwrap_or_default().lines();
             for line in attributes
                 .filter(|line| !line.starts_with("span_id=") && !line.starts_with("parent_span_id="))
@@ -51,7 +51,7 @@ impl Index {
                 text.push('\n');
                 push_lower(&mut text, line);
             }
-            // No text that is asked for has this in it, so none is found across two events.
+            // Queries contain no NUL, so a match cannot span two events.
             text.push('\0');
             ends.push(text.len());
         }
@@ -62,12 +62,12 @@ impl Index {
         Index { events, text, ends, known: until, requests }
     }
 
-    /// The events that a query asks for, in order.
+    /// The events that match a query, in run order.
     pub fn find(&self, session: &dyn Session, query: &Query) -> Vec<EventId> {
         self.matches(session, query).events
     }
 
-    /// The same, and where each match begins.
+    /// Like `find`, but also returns the first event of each match.
     pub fn matches(&self, session: &dyn Session, query: &Query) -> Matches {
         if query.is_empty() {
             return Matches { events: self.events.clone(), starts: self.events.clone() };
@@ -85,8 +85,8 @@ impl Index {
         Matches { events: among(&found), starts: among(&found[..1]) }
     }
 
-    /// Of each event, whether an occurrence of a pattern begins there, and whether one has it. An occurrence needs one event
-    /// that is `wanted`.
+    /// Returns two masks over the events: those that start an occurrence of `motif`, and those that are part of one. An
+    /// occurrence must contain a `wanted` event.
     fn occurring(&self, trace: &Trace, motif: &Motif, wanted: &[bool]) -> Vec<Vec<bool>> {
         let place = |&id: &EventId| Some(trace.count_until(trace.event(id)?.key) - 1);
         let is_wanted = |events: &[EventId]| events.iter().filter_map(place).any(|place| wanted[place]);
@@ -100,7 +100,7 @@ impl Index {
         vec![starts, all]
     }
 
-    /// Of each event, whether it is all of this.
+    /// For each event, whether it matches all `terms`.
     fn matching(&self, session: &dyn Session, terms: &[Term]) -> Vec<bool> {
         let mut found = vec![true; self.events.len()];
         // Check cheap terms first; each text term takes one pass over the whole index.
@@ -122,7 +122,7 @@ impl Index {
         found
     }
 
-    /// Of each event, whether a text is in its own.
+    /// For each event, whether its text contains `text`.
     fn with_text(&self, text: &str) -> Vec<bool> {
         let mut has = vec![false; self.ends.len()];
         let (mut from, mut event) = (0, 0);
@@ -136,7 +136,6 @@ impl Index {
         has
     }
 
-    /// The request that took longest.
     fn slowest(&self) -> Option<EventId> {
         let longest = self.requests.iter().map(|&(_, lasted)| lasted).max()?;
         self.requests.iter().find(|&&(_, lasted)| lasted == longest).map(|&(event, _)| event)
@@ -162,7 +161,7 @@ impl Index {
         }
     }
 
-    /// How long a span or a client's call took.
+    /// The duration of a span or a client's call.
     fn lasted(&self, session: &dyn Session, id: EventId) -> Option<Ns> {
         session.lasted(id).or_else(|| self.request(session.trace(), id))
     }
@@ -174,7 +173,7 @@ impl Index {
     }
 }
 
-/// Whether a message that an event sent did not arrive.
+/// Whether any message that the event sent was lost by the time `known`.
 fn has_lost(trace: &Trace, id: EventId, known: Instant) -> bool {
     let messages = trace.sends(id).filter_map(|seq| trace.message(MsgId::new(id.node, seq)));
     let mut fates = messages.map(|message| message.fate_at(known));

@@ -1,20 +1,20 @@
 //! Search in the events of a run or of a log.
 //!
-//! A [`Query`] is read from what a person writes, and says at once what is wrong with it and where. An [`Index`] holds the text of
-//! all events, so that the next letter costs one look through it.
+//! A [`Query`] is parsed from user input, and a parse error gives its position. An [`Index`] holds the text of
+//! all events, so a keystroke only needs to scan that text.
 //!
 //! | | finds events |
 //! |---|---|
-//! | `lease lost` | with both words in what happened, in a message that was sent, or in an attribute |
+//! | `lease lost` | with both words in their description, in a sent message, or in an attribute |
 //! | `"lost lease"` | with this text |
 //! | `host:a2`, `host:a2,a3` | of these hosts |
-//! | `kind:message` | of a kind, as the table of events has it |
+//! | `kind:message` | of a kind, as named in the event table |
 //! | `after:12s`, `before:15s` | from a time on, or before it |
 //! | `longer:200ms`, `shorter:1ms` | that took longer or less: spans, and clients' calls |
 //! | `is:error`, `is:lost`, `is:request`, `is:slowest` | that failed, lost a message, or begin a request |
-//! | `-word`, `-host:a2` | without that |
-//! | `vote? -> host:b granted` | that a message joins: the first sent it, and the second heard it |
-//! | `crash => is:lost` | of which the first happened before the second: it can have caused it |
+//! | `-word`, `-host:a2` | that do not match the term |
+//! | `vote? -> host:b granted` | that a message joins: the first sent it, and the second received it |
+//! | `crash => is:lost` | where the first causally precedes the second |
 //! | `pattern:a>b,b,b>a` | in a [`Motif`]: a host sends to another, which has a local event and answers |
 
 mod index;

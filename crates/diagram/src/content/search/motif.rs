@@ -12,14 +12,12 @@ pub const MAX_ITEMS: usize = 12;
 /// A message from one lane to another, or a local event if both are the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// The sender: a place in [`LANES`].
+    /// The sender, as an index into `LANES`.
     pub from: usize,
-    /// The receiver.
     pub to: usize,
 }
 
 impl Item {
-    /// Whether it is an event without a message.
     pub fn is_local(self) -> bool {
         self.from == self.to
     }
@@ -29,7 +27,7 @@ impl Item {
     }
 }
 
-/// Events and messages in the order in which each lane has them. Lanes stand for any distinct hosts.
+/// A pattern of events and messages, in their order on each lane. The lanes match any distinct hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Motif(pub Vec<Item>);
 
@@ -39,13 +37,14 @@ impl Motif {
         self.plan().len() == self.0.len()
     }
 
-    /// The items next to one on a lane: before it and after it.
+    /// The indices of the items just before and after `item` on `lane`.
     pub(super) fn neighbours(&self, item: usize, lane: usize) -> impl Iterator<Item = usize> {
         let is_on = |other: &usize| self.0[*other].touches(lane);
         (0..item).rfind(is_on).into_iter().chain((item + 1..self.0.len()).find(is_on))
     }
 
-    /// The order in which to match items: the first message, then always one next to an item before it.
+    /// The order in which to match items: breadth-first from the first message, so that each later item neighbours a
+    /// matched one.
     pub(super) fn plan(&self) -> Vec<usize> {
         let first = self.0.iter().position(|item| !item.is_local()).unwrap_or(0);
         let mut plan: Vec<usize> = self.0.get(first).map(|_| first).into_iter().collect();

@@ -1,7 +1,7 @@
-//! Finds where a [`Motif`] occurs.
+//! Finds the occurrences of a `Motif`.
 //!
-//! Each message of the run is tried as the pattern's first. Every other item lies next to one that is already placed, so it has
-//! only a few candidates, and the time grows with the number of messages.
+//! Each message of the run is tried as the pattern's first message. Every other item neighbours a matched one and so
+//! has few candidates. The running time grows with the number of messages.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Trace;
@@ -11,10 +11,9 @@ use crate::content::search::motif::Motif;
 /// The most candidates that are tried from one start. Only events with dozens of messages need more.
 const MAX_TRIES: u32 = 2_000;
 
-/// The sending and the receiving event of a message; twice the same for a local event.
+/// The send and receive events of a message. For a local event, both are that event.
 type Ends = (EventId, EventId);
 
-/// The messages of a run.
 struct Graph {
     by_sender: Vec<Ends>,
     by_receiver: Vec<Ends>,
@@ -47,7 +46,7 @@ impl Graph {
         &all[all.partition_point(|ends| own(ends) < event)..all.partition_point(|ends| own(ends) <= event)]
     }
 
-    /// The host's next event with a message, or its previous one.
+    /// The host's next (if `forward`) or previous event that sends or receives a message.
     fn next_with_message(&self, event: EventId, forward: bool) -> Option<EventId> {
         let place = match forward {
             true => self.talkers.partition_point(|&other| other <= event),
@@ -65,20 +64,22 @@ struct Matcher<'a> {
     graph: &'a Graph,
     motif: &'a Motif,
     plan: Vec<usize>,
-    /// What each item stands for so far.
+    /// The events matched to each item of the motif so far.
     placed: Vec<Option<Ends>>,
-    /// By an event's place in `graph.events`: the messages that it sent, or itself, as far as occurrences have them.
+    /// The messages and local events used by earlier occurrences. Indexed by the send event's position in
+    /// `graph.events`, and lists the receive events.
     taken: Vec<Vec<EventId>>,
     tries: u32,
 }
 
 impl Matcher<'_> {
-    /// The event that an item has on a lane, if it is placed.
+    /// The event matched to `item` on `lane`, if any.
     fn event(&self, item: usize, lane: usize) -> Option<EventId> {
         self.placed[item].map(|(from, to)| if self.motif.0[item].from == lane { from } else { to })
     }
 
-    /// Tries an item of the plan at some events, and all later items after it.
+    /// Tries to match step `step` of the plan to `ends`, and the later steps recursively. Backtracks and returns false
+    /// on failure.
     fn place(&mut self, step: usize, ends: Ends) -> bool {
         let item = self.plan[step];
         self.tries += 1;
@@ -101,7 +102,7 @@ impl Matcher<'_> {
         self.graph.events.binary_search(&from).is_ok_and(|place| self.taken[place].contains(&to))
     }
 
-    /// Where an item may lie, given a neighbour that is placed.
+    /// The possible matches for `item`, given an already matched neighbour.
     fn candidates(&self, item: usize) -> Vec<Ends> {
         let own = self.motif.0[item];
         let neighbour = [own.from, own.to].into_iter().find_map(|lane| {
@@ -117,7 +118,8 @@ impl Matcher<'_> {
         events.flat_map(|event| self.graph.messages(event, own.from == lane)).copied().collect()
     }
 
-    /// Whether a placed item agrees with the others: lanes and hosts correspond one to one, and neighbours are in order.
+    /// Whether a matched item is consistent with the others: lanes and hosts correspond one to one, and neighbours are
+    /// in order.
     fn fits(&self, item: usize) -> bool {
         let own = self.motif.0[item];
         [own.from, own.to].into_iter().all(|lane| {
@@ -143,7 +145,7 @@ impl Matcher<'_> {
             return true;
         };
         if one == other {
-            // One event receives before it sends.
+            // Within one event, receives come before sends.
             return self.motif.0[first].to == lane || self.motif.0[second].from == lane;
         }
         one < other && self.graph.next_with_message(one, true).is_none_or(|next| next >= other)

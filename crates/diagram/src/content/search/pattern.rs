@@ -1,19 +1,20 @@
-//! Chains of events: each is joined to the one before it by a message, or happened after it.
+//! Matches chains of events linked by messages (`->`) or by happened-before (`=>`).
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Trace;
 
 use crate::content::search::query::Link;
 
-/// For each place of a chain, the events that stand there in some chain. `steps` tells which events can stand at each place of a chain, and `links` what joins those. Events
-/// stand in the order of the trace.
+/// Narrows the candidates of each step to the events that are part of a complete chain. `steps` holds one mask over
+/// `events` per step, and `links` the relations between consecutive steps. `events` must be in trace order.
 pub(super) fn joined(
     trace: &Trace,
     events: &[EventId],
     mut steps: Vec<Vec<bool>>,
     links: &[Link],
 ) -> Vec<Vec<bool>> {
-    // There: only what follows from the step before. And back: only what leads to the step after.
+    // The forward pass keeps events reachable from the previous step. The backward pass keeps those that reach the next
+    // step.
     for (place, link) in links.iter().enumerate() {
         let after = match link {
             Link::Message => joined_by_message(trace, events, &steps[place], &steps[place + 1]).1,
@@ -51,10 +52,10 @@ fn joined_by_message(
     (senders, receivers)
 }
 
-/// Those of `to` that happened after one of `from`.
+/// The events in the mask `to` that happened after some event in `from`.
 fn after(trace: &Trace, events: &[EventId], from: &[bool], to: &[bool]) -> Vec<bool> {
     let nodes = trace.nodes();
-    // The first on a lane is in the past of whatever has one of that lane in its past.
+    // Only each lane's first candidate matters, since it precedes the lane's other candidates.
     let mut first = vec![u32::MAX; nodes.len()];
     for (id, _) in events.iter().zip(from).filter(|&(_, &is)| is) {
         let lane = nodes.index(id.node).unwrap_or(0);
@@ -64,7 +65,7 @@ fn after(trace: &Trace, events: &[EventId], from: &[bool], to: &[bool]) -> Vec<b
     events.iter().zip(to).map(|(&id, &is)| is && is_after(id)).collect()
 }
 
-/// Those of `from` that happened before one of `to`.
+/// The events in the mask `from` that happened before some event in `to`.
 fn before(trace: &Trace, events: &[EventId], from: &[bool], to: &[bool]) -> Vec<bool> {
     let nodes = trace.nodes();
     let mut last = vec![0; nodes.len()];
@@ -75,7 +76,7 @@ fn before(trace: &Trace, events: &[EventId], from: &[bool], to: &[bool]) -> Vec<
     events.iter().zip(from).map(|(&id, &is)| is && is_before(id)).collect()
 }
 
-/// By lane the last event that happened before this one, by index; 0: none.
+/// By lane, the index of the last event that happened before `id`, or 0 if there is none.
 fn past(trace: &Trace, id: EventId) -> Vec<u32> {
     let mut past = trace.past(id);
     if let Some(own) = trace.nodes().index(id.node).and_then(|lane| past.get_mut(lane)) {

@@ -1,4 +1,4 @@
-//! Search queries.
+//! Parses search queries.
 
 use std::fmt::Write;
 use std::ops::Range;
@@ -11,74 +11,66 @@ use crate::content::names::name_of;
 use crate::content::search::motif::Motif;
 use crate::content::table::SORTS;
 
-/// What events are to be: one, or several in a chain.
+/// A parsed search query: conditions on one event, or on a chain of events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     pub(super) steps: Vec<Step>,
-    /// A drawn pattern. With one there is a single step, which some event of each occurrence must match.
+    /// A drawn pattern. If set, the query has a single step, which some event of each occurrence must match.
     pub(super) motif: Option<Motif>,
 }
 
-/// What stands before a drawn pattern in a query.
+/// The prefix of a drawn pattern in a query.
 pub const PATTERN_KEY: &str = "pattern:";
 
-/// One event of a chain: it is all of this at once.
+/// The conditions on one event of a chain. All terms must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Step {
     pub terms: Vec<Term>,
-    /// What joins it to the step before.
+    /// The relation to the previous step.
     pub link: Link,
 }
 
-/// What joins two events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Link {
-    /// The first happened before the second.
+    /// `=>`: the first event happened before the second.
     #[default]
     Before,
-    /// The second heard a message of the first.
+    /// `->`: the second event received a message from the first.
     Message,
 }
 
-/// A part of a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Term {
-    /// Whether events must not be like this.
+    /// Whether the term is negated.
     pub not: bool,
     pub what: Criterion,
 }
 
-/// A condition on an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Criterion {
-    /// This is in its text; in lower case.
+    /// A lower-case substring of the event's text.
     Text(String),
-    /// It belongs to one of these.
     Host(Vec<NodeId>),
-    /// It is of one of these sorts: places in [`SORTS`].
+    /// Any of these categories, as indices into `SORTS`.
     Kind(Vec<usize>),
-    /// It happened then or later.
+    /// At or after this time.
     After(Ns),
-    /// It happened earlier.
     Before(Ns),
-    /// It took longer.
     Longer(Ns),
-    /// It took less.
     Shorter(Ns),
-    /// It has this trait.
     Is(Trait),
 }
 
 /// The event properties allowed after `is:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trait {
-    /// It failed, or something that must always hold is violated there.
+    /// The event failed or violates an invariant.
     Error,
-    /// A message that it sent did not arrive.
+    /// The event sent a message that was lost.
     Lost,
-    /// A request begins: a span that no other called, or a client's call.
+    /// The event starts a request: a root span or a client's call.
     Request,
-    /// The request that took longest begins.
+    /// The event starts the slowest request.
     Slowest,
 }
 
@@ -89,7 +81,7 @@ const TRAITS: [(&str, Trait); 4] = [
     ("slowest", Trait::Slowest),
 ];
 
-/// What can stand before a colon, and other names for it.
+/// The keys of `key:value` terms, with their aliases.
 const KEYS: [(&str, &[&str]); 7] = [
     ("host", &["node", "service"]),
     ("kind", &[]),
@@ -100,23 +92,20 @@ const KEYS: [(&str, &[&str]); 7] = [
     ("is", &[]),
 ];
 
-/// What is wrong with a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadQuery {
-    /// Where, in bytes of the text.
+    /// The byte range of the error in the query.
     pub at: Range<usize>,
-    /// What is wrong, and what would be right.
     pub text: String,
 }
 
-/// So many names are offered where one is unknown.
+/// The maximum number of suggestions for an unknown name.
 const OFFERED: usize = 8;
 
 impl Query {
-    /// Reads a query about a run.
     pub fn read(text: &str, session: &dyn Session) -> Result<Query, BadQuery> {
         let mut steps = vec![Step::default()];
-        // The arrow before which something is still to come.
+        // The byte range of the last arrow, for error messages.
         let mut arrow = 0..0;
         let mut at = 0;
         let mut motif = None;
@@ -158,7 +147,6 @@ impl Query {
         Ok(Query { steps, motif })
     }
 
-    /// Whether nothing is asked for.
     pub fn is_empty(&self) -> bool {
         self.motif.is_none() && self.steps.iter().all(|step| step.terms.is_empty())
     }
@@ -173,7 +161,7 @@ fn read_motif(text: &str, is_second: bool) -> Result<Motif, String> {
     }
 }
 
-/// Where a term ends: at a space outside of quotes.
+/// The end offset of the term that starts at `from`: the next whitespace outside quotes.
 fn end_of(text: &str, from: usize) -> Result<usize, BadQuery> {
     let mut quote = None;
     for (place, c) in text[from..].char_indices().map(|(place, c)| (from + place, c)) {
@@ -215,7 +203,7 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
     Ok(Term { not, what })
 }
 
-/// Which half of `key:value` is wrong, and why.
+/// An error in the key or the value of a `key:value` term.
 enum BadTerm {
     Key(String),
     Value(String),
@@ -256,7 +244,7 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
     })
 }
 
-/// What each name of a list stands for.
+/// Resolves each name of a comma-separated list with `read`.
 fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) -> Result<Vec<T>, BadTerm> {
     let mut all = Vec::new();
     for name in list.to_lowercase().split(',') {
@@ -265,7 +253,7 @@ fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) ->
     Ok(all)
 }
 
-/// Hosts of this name, or else all with it in their names.
+/// Resolves a list of host names. Falls back to substring matches for a name without an exact match.
 fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
     let names: Vec<(NodeId, String)> =
         session.trace().nodes().iter().map(|node| (node, name_of(session.scenario(), node))).collect();
@@ -285,7 +273,7 @@ fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
     })
 }
 
-/// Nothing is called so, but something else is.
+/// The error for an unknown name, which lists valid ones.
 fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> BadTerm {
     let more = names.len().saturating_sub(OFFERED);
     let mut text = match given {
@@ -295,20 +283,19 @@ fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a
     text.push_str(" there are ");
     text.push_str(&names.take(OFFERED).collect::<Vec<_>>().join(", "));
     if more > 0 {
-        // Memory takes all that is written to it.
         let _ = write!(text, " and {more} more");
     }
     BadTerm::Value(text)
 }
 
-/// A time of the run, or the number of an event where only their order is known.
+/// Parses a time, or an event number if the log has no timestamps.
 fn time(value: &str, session: &dyn Session) -> Result<Ns, String> {
     if !session.trace().is_timed() {
         let number: Option<u64> = value.parse().ok();
         let at = number.and_then(|number| number.checked_mul(lightcone_sim::recorded::STEP.0));
         return at.map(Ns).ok_or_else(|| "this log has no times: give the number of an event".to_owned());
     }
-    // A bare number would be nanoseconds, which nobody means.
+    // Require a unit: a bare number would parse as nanoseconds.
     let time = value.parse().ok().filter(|_| value.ends_with('s'));
     time.ok_or_else(|| "this needs a time of the run: 12s, 1.5s or 300ms".to_owned())
 }

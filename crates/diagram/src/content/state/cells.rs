@@ -1,4 +1,4 @@
-//! Turns a picture into a row of a few kinds of signs, and says it in words.
+//! Converts a state picture into drawable pieces and a text description.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -12,48 +12,45 @@ use crate::base::text::brief;
 use crate::content::names::name_of;
 use crate::content::state::after;
 
-/// A count of more than this is said in words alone.
+/// Counts above this are shown as text instead of dots.
 const DOTS: u32 = 9;
 
-/// One node's picture.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Cell {
     pub pieces: Vec<Piece>,
     pub order: Order,
-    /// All of it in words.
+    /// A text description of the whole picture.
     pub title: String,
 }
 
-/// How the pieces of a cell stand.
+/// The arrangement of a cell's pieces.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Order {
     /// One after another, in lines.
     Flow,
-    /// The first ones are a figure. The others only repeat it in words, and are left out where room is short.
+    /// The first n pieces are a figure. The rest repeat it as text, and are dropped when space is short.
     Figure(usize),
-    /// By index: the index of each piece, and how many entries stand before the first.
+    /// Aligned by log index. Holds each piece's index, and the number of entries before the first piece.
     Log(Vec<u64>, u64),
-    /// Row by row, below these names.
+    /// In row-major order, under these column names.
     Table(&'static [&'static str]),
 }
 
-/// A part of a picture.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Piece {
     pub sign: Sign,
     pub hue: Option<u8>,
-    /// Whether it was otherwise before.
+    /// Whether the piece differs from the previous state.
     pub changed: bool,
 }
 
-/// What a piece looks like.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Sign {
     /// A value in a box, and its version beside it.
     Chip(Item),
     /// Text, and its class.
     Text(String, &'static str),
-    /// What share of a countdown is left.
+    /// The remaining fraction of a countdown.
     Ring(f64),
     /// A clock's reading, in seconds.
     Face(f64),
@@ -61,19 +58,19 @@ pub(crate) enum Sign {
     Dots { have: u32, need: u32, of: u32 },
 }
 
-/// The classes of text: what a picture says, what is said about it, and a client's call.
+/// CSS classes for a picture's content (`SAID`), annotations (`ASIDE`) and a client's call (`CALL`).
 pub(crate) const SAID: &str = "state-text";
 pub(crate) const ASIDE: &str = "state-aside";
 pub(crate) const CALL: &str = "state-call";
 
 impl Piece {
-    /// Text about a picture, such as a count of what is left out.
+    /// An annotation, such as a count of omitted items.
     pub fn aside(text: impl Into<String>) -> Piece {
         Piece { sign: Sign::Text(text.into(), ASIDE), hue: None, changed: false }
     }
 }
 
-/// A node's picture at a moment. What differs from the picture `before` is marked.
+/// Converts a node's picture into a cell, and marks the pieces that differ from `before`.
 pub(crate) fn cell(
     session: &dyn Session,
     (node, now): (NodeId, Key),
@@ -109,7 +106,7 @@ pub(crate) fn cell(
         Form::Table { columns, rows } => {
             let old = if let Some(Form::Table { rows, .. }) = before { &rows[..] } else { &[] };
             let cells = rows.iter().flat_map(|row| {
-                // A row is known by its first cell.
+                // Match the old row by equality, or else by its first cell.
                 let old =
                     old.iter().find(|old| *old == row).or(old.iter().find(|old| old.first() == row.first()));
                 (0..columns.len()).map(move |place| (row.get(place), old.and_then(|old| old.get(place))))
@@ -155,7 +152,7 @@ pub(crate) fn count(have: u32, need: u32, of: u32) -> Vec<Sign> {
     vec![figure, Sign::Text(verdict.to_owned(), SAID)]
 }
 
-/// The pictures that move with the node's own clock.
+/// Renders a clock or countdown from the node's own clock. Empty for other forms.
 fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<Sign> {
     let trace = session.trace();
     let Some(reading) = trace.lane(node).map(|lane| lane.clock.read(now.at, now.rank)) else {
@@ -182,7 +179,7 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
     vec![Sign::Ring((left.0 as f64 / whole.0.max(1) as f64).min(1.0)), Sign::Text(words, ASIDE)]
 }
 
-/// How a client's last call stands after so many of its events.
+/// The status of a client's latest call after `count` of its events.
 pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Cell> {
     let trace = session.trace();
     let ops = &trace.lane(node)?.ops;

@@ -1,4 +1,4 @@
-//! The counts that explain the events of a focus: votes against the quorum, at the event that counts them.
+//! Selects the quorum counts, such as votes received, to show beside the events in focus.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -11,19 +11,20 @@ use lightcone_sim::trace::EventKind;
 use crate::content::focus::Marks;
 use crate::content::state::after;
 
-/// A focus with more events has no counts: each event is a replay.
+/// A focus with more events shows no counts, since each event costs a replay.
 const EVENTS: usize = 400;
 
-/// More counts than this hide the arrows.
+/// More counts than this would hide the arrows.
 const MOST: usize = 9;
 
-/// Each count that reaches its quorum at an event in focus, then the last state of each that is still below it at `end`.
+/// The counts that reach their quorum at an event in focus, followed by the latest value of each count that is still
+/// short at `end`.
 pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(EventId, Picture)> {
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
     for &event in focus.events.iter().filter(|_| focus.events.len() <= EVENTS) {
         let [before, own] = [event.index - 1, event.index]
             .map(|count| session.pictures(event.node, after(session.trace(), event.node, count)));
-        // A count that is gone did not stay below its quorum: the node has moved on.
+        // Forget counts that the node has stopped showing.
         open.retain(|(at, count)| at.node != event.node || own.iter().any(|own| own.name == count.name));
         let is_elected = |count: &Picture| {
             let [before, own] = [event.index - 1, event.index].map(|count| leads(session, event.node, count));
@@ -32,7 +33,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
                 && session.trace().event(event).is_some_and(|event| event.kind == EventKind::Message)
                 && matches!(count.form, Form::Count { have, need, .. } if have + 1 == need)
         };
-        // A leader no longer keeps the votes that have elected it: this message brought the one that was missing.
+        // A new leader discards its vote count, so reconstruct it: this message brought the last vote needed.
         for count in
             before.iter().filter(|count| own.iter().all(|own| own.name != count.name) && is_elected(count))
         {
@@ -62,7 +63,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
     reached.into_iter().chain(open).take(MOST).collect()
 }
 
-/// Whether a node leads after so many of its events.
+/// Whether a node is a leader after `count` of its events.
 fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
     let trace = session.trace();
     trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)

@@ -1,4 +1,4 @@
-//! The nodes' state as pictures: which ones a run offers, and what a node holds after an event.
+//! State pictures: lists those that a run offers, and reads them for a node after an event.
 
 pub(crate) mod cells;
 pub(crate) mod decisions;
@@ -16,41 +16,41 @@ use lightcone_sim::trace::Trace;
 
 use crate::content::state::survey::{THOROUGH, samples};
 
-/// The picture that a protocol with a log has without describing it.
+/// The name of the picture that every protocol with a log gets automatically.
 pub(crate) const LOG: &str = "log";
 
-/// How many pictures a view with a focus has if it names none.
+/// The default number of pictures in a view with a focus.
 pub(crate) const USUAL: usize = 2;
 
-/// How many of a log's last entries are read. No picture has room for more.
+/// The number of entries read from the end of a log. No picture has room for more.
 const LOG_END: u64 = 12;
 
-/// How many of a node's last timers are searched for a countdown's.
+/// The number of a node's latest timers to search for the one that a countdown refers to.
 const TIMERS: u32 = 512;
 
 /// The names that [`View::state`](crate::View::state) can list for a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StateNames {
-    /// The protocol's pictures, the most telling first.
+    /// The protocol's pictures, most important first.
     pub pictures: Vec<&'static str>,
     /// The other fields of the nodes' views. They are drawn as values.
     pub fields: Vec<&'static str>,
 }
 
 impl StateNames {
-    /// The pictures of a view that has a focus and names none, if all of them find room.
+    /// The default pictures of a view with a focus, space permitting.
     pub fn usual(&self) -> impl Iterator<Item = &'static str> + '_ {
         self.pictures.iter().copied().take(USUAL)
     }
 
-    /// All names: the pictures, then the fields.
     pub fn all(&self) -> impl Iterator<Item = &'static str> + '_ {
         self.pictures.iter().chain(&self.fields).copied()
     }
 }
 
-/// The pictures of state that a run offers. A short run is read after every event, a long one at some thousand of them.
+/// Lists the state pictures that a run offers. Reads a short run after every event, and samples a few thousand events
+/// of a long one.
 pub fn state_names(session: &dyn Session) -> StateNames {
     let samples = samples(session.trace(), (Ns::ZERO, Ns::NEVER), THOROUGH);
     let mut names = [Ranking::default(), Ranking::default()];
@@ -63,8 +63,8 @@ pub fn state_names(session: &dyn Session) -> StateNames {
     StateNames { pictures, fields }
 }
 
-/// Orders the names of many nodes' pictures. A picture is absent while it means nothing, so its last place in any list counts.
-/// Of two in one place, the one that more nodes have comes first.
+/// Merges the nodes' picture lists into one order. A picture ranks by its highest index in any list, since pictures
+/// before it may be temporarily absent. Ties go to the picture that more nodes have.
 #[derive(Default)]
 pub(crate) struct Ranking(Vec<Rank>);
 
@@ -76,7 +76,7 @@ struct Rank {
 }
 
 impl Ranking {
-    /// Adds a node's pictures. Servers come first, and so do their pictures.
+    /// Adds a node's pictures. Servers must be added before clients.
     pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
         let is_clients = node.is_client();
         for (place, &Picture { name, .. }) in pictures.iter().enumerate() {
@@ -91,23 +91,23 @@ impl Ranking {
         }
     }
 
-    /// The names, the most telling first.
+    /// The names, most important first.
     pub fn names(mut self) -> Vec<&'static str> {
         self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len())));
         self.0.into_iter().map(|rank| rank.name).collect()
     }
 }
 
-/// The moment at which a node has had so many events.
+/// The key just after the node's first `count` events.
 pub(crate) fn after(trace: &Trace, node: NodeId, count: u32) -> Key {
     trace.event(EventId { node, index: count }).map_or(Key::START, |event| event.key)
 }
 
-/// The protocol's pictures of a node after so many of its events. A countdown to a timer has that timer's deadline.
+/// The protocol's pictures of a node after `count` of its events. Resolves timer countdowns to their deadlines.
 pub(crate) fn described(session: &dyn Session, node: NodeId, count: u32, with_log: bool) -> Vec<Picture> {
     let now = after(session.trace(), node, count);
     let mut pictures = session.pictures(node, now);
-    // That a client holds nothing says less than its call.
+    // Drop a client's empty sets, since its call is more informative.
     pictures.retain(|picture| {
         !node.is_client() || !matches!(&picture.form, Form::Set(items) if items.is_empty())
     });
@@ -129,14 +129,14 @@ pub(crate) fn described(session: &dyn Session, node: NodeId, count: u32, with_lo
     pictures
 }
 
-/// The fields of a node's view after so many of its events, as values.
+/// The fields of a node's view after `count` of its events, as value pictures.
 pub(crate) fn fields(session: &dyn Session, node: NodeId, count: u32) -> Vec<Picture> {
     let view = session.node(node, after(session.trace(), node, count)).and_then(|node| node.view);
     let fields = view.into_iter().flat_map(|view| view.fields);
     fields.map(|field| Picture::value(field.name, Item::new(field.value))).collect()
 }
 
-/// A node's pictures of these names, or its first ones, after so many of its events.
+/// A node's pictures after `count` of its events: those in `names`, or the first `USUAL` if that is `None`.
 pub(crate) fn chosen(
     session: &dyn Session,
     (node, count): (NodeId, u32),
@@ -150,7 +150,8 @@ pub(crate) fn chosen(
     names.iter().filter_map(|name| all.iter().find(|picture| picture.name == name).cloned()).collect()
 }
 
-/// When the timer with this description is due on its node's own clock, if it is set after an event.
+/// The deadline, on the node's own clock, of the timer with this description. `None` if no such timer is pending after
+/// `event`.
 fn deadline_of(session: &dyn Session, event: EventId, timer: &str) -> Option<Deadline> {
     let (trace, node) = (session.trace(), event.node);
     let wanted = session.scenario().named(timer.to_owned());

@@ -1,4 +1,4 @@
-//! Reads a run at some of its events, to learn which pictures a view has and how large they get.
+//! Samples a run to learn which state pictures a view has and how large they get.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Form, Picture};
@@ -10,43 +10,42 @@ use lightcone_sim::trace::Trace;
 use crate::content::state::cells::{Cell, call, cell};
 use crate::content::state::{LOG, Ranking, USUAL, after, described, fields};
 
-/// How many states are read for a layout. Each is a replay from a checkpoint.
+/// The number of states sampled for a layout. Each costs a replay from a checkpoint.
 const QUICK: usize = 240;
 
-/// How many are read to find a picture that nodes have only for a moment.
+/// The number of states sampled to find a short-lived picture.
 pub(crate) const THOROUGH: usize = 3_000;
 
-/// How many servers are read, and how many clients.
+/// The maximum number of servers to sample, and likewise of clients.
 const NODES: usize = 12;
 
-/// The pictures of a view.
 #[derive(Debug, Default)]
 pub(crate) struct Survey {
-    /// Those that stand at the lanes' ends, in order.
+    /// The pictures shown at the lanes' ends, in order.
     pub subjects: Vec<Subject>,
-    /// Those that lie on the lanes.
+    /// The names of the pictures drawn as spans on the lanes.
     pub spans: Vec<&'static str>,
-    /// The nodes that were read and had none of the subjects.
+    /// The sampled nodes that had none of the `subjects`.
     pub blank: Set<NodeId>,
-    /// How the clients' calls stood.
+    /// Samples of the clients' call status.
     pub calls: Vec<(NodeId, Cell)>,
-    /// Whether each server's log is its own, so that an index means nothing to another.
+    /// Whether each server has a private log, so that indices are not comparable between servers.
     pub own_logs: bool,
 }
 
-/// The pictures of one name.
+/// The samples of one named picture.
 #[derive(Debug)]
 pub(crate) struct Subject {
     pub name: &'static str,
-    /// Whether it is a field of the nodes' views.
+    /// Whether the name refers to a field of the node view rather than a picture.
     pub is_field: bool,
-    /// How it looked within the span.
+    /// The samples inside the time span.
     pub within: Vec<Cell>,
-    /// How it looked at other times.
+    /// The samples outside the time span.
     pub beyond: Vec<Cell>,
 }
 
-/// About so many states to read: a node, how many events it has had, and whether that is within the span.
+/// Picks about `budget` states to read, as (node, event count, whether inside the time span).
 pub(crate) fn samples(trace: &Trace, (from, to): (Ns, Ns), budget: usize) -> Vec<(NodeId, u32, bool)> {
     let some = |clients: bool| trace.lanes().filter(move |(node, _)| node.is_client() == clients).take(NODES);
     let each = (budget / (some(false).count() + some(true).count()).max(1)) as u64;
@@ -67,7 +66,7 @@ pub(crate) fn samples(trace: &Trace, (from, to): (Ns, Ns), budget: usize) -> Vec
 }
 
 impl Survey {
-    /// Finds the pictures of these names, or the usual ones. A name that the run does not offer is left out.
+    /// Samples the named pictures, or the default ones. Unknown names are ignored.
     pub fn new(session: &dyn Session, names: Option<&[String]>, span: (Ns, Ns)) -> Survey {
         let quick = Survey::of(session, names, span, QUICK);
         let found = quick.subjects.len() + quick.spans.len();
@@ -127,7 +126,7 @@ impl Survey {
         survey
     }
 
-    /// A node's picture of each subject, after so many of its events.
+    /// A node's picture for each subject, after `count` of its events.
     pub fn read(&self, session: &dyn Session, node: NodeId, count: u32) -> Vec<Option<Picture>> {
         let mut all =
             described(session, node, count, self.subjects.iter().any(|subject| subject.name == LOG));

@@ -15,10 +15,10 @@ use crate::layout::labels::{Area, Caption, CaptionTarget, Line};
 use crate::layout::proposals::{at_arrow, by, on_arrow};
 use crate::layout::shaft::Shaft;
 
-/// How hard a label looks for room.
+/// The strictness of a label's placement.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effort {
-    /// It repeats another: only well apart from that.
+    /// A repeated label: only well away from the same text.
     Again,
     /// Only where no other arrow is near.
     Clear,
@@ -27,7 +27,7 @@ enum Effort {
 }
 
 impl Writer<'_> {
-    /// What messages say. Gives the number of groups in focus for which there was no room.
+    /// Labels the messages. Returns the number of groups in focus whose label did not fit.
     pub fn arrows(&mut self) -> usize {
         let layout = self.layout;
         if layout.view.labels == Labels::None {
@@ -56,7 +56,8 @@ impl Writer<'_> {
         0
     }
 
-    /// Gives each group in focus a label, and then those of its other senders one that have room for it.
+    /// Labels each group in focus once, then repeats the label for its other senders where it fits. Returns the number
+    /// of unlabelled groups.
     fn phases(&mut self, phases: &[Phase], own: &[u32]) -> usize {
         let (layout, text) = (self.layout, self.text);
         let arrow = |place: u32| &layout.event_layout.arrows[place as usize];
@@ -68,7 +69,7 @@ impl Writer<'_> {
             let label = if layout.view.labels == Labels::Kinds { phase.kind } else { &phase.label };
             groups.extend((!places.is_empty()).then_some((label, phase, places, None)));
         }
-        // A group with few arrows has few places to choose from.
+        // Place small groups first, since they have the fewest candidate positions.
         groups.sort_by_key(|(_, _, places, _)| places.len());
         for effort in [Effort::Clear, Effort::Anywhere] {
             for (label, _, places, said) in groups.iter_mut().filter(|group| group.3.is_none()) {
@@ -91,7 +92,7 @@ impl Writer<'_> {
         groups.iter().filter(|group| group.3.is_none()).count()
     }
 
-    /// The arrows whose words stand in the span, in order of time: what comes later takes no room from what was before.
+    /// The arrows to label in this span, sorted by send time so that earlier messages get space first.
     fn own_arrows(&self) -> Vec<u32> {
         let event_layout = &self.layout.event_layout;
         let mut places = Vec::new();
@@ -111,21 +112,21 @@ impl Writer<'_> {
         places
     }
 
-    /// How much of its way an arrow is drawn: in a frame whose future is hidden or cut off, up to there.
+    /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
     pub fn seen_part(&self, arrow: &Arrow) -> f64 {
         let end = self.horizon.min(self.layout.event_layout.window.map_or(f64::INFINITY, |window| window.1));
         let seen = ((end - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
         if arrow.held { 0.3 } else { arrow.part.min(seen) }
     }
 
-    /// Whether the same words stand right beside these.
+    /// Whether a caption with the same text is nearby.
     fn stutters(&self, words: &PlacedText, apart: f64) -> bool {
         let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
         let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);
         same.any(|caption| Area::of(&caption.words).overlaps(&area))
     }
 
-    /// Places for a label at an arrow, the best first, and the arrow's own line.
+    /// The candidate positions for an arrow's label, best first, and the arrow's line.
     fn proposals(
         &self,
         arrow: &Arrow,
@@ -140,7 +141,7 @@ impl Writer<'_> {
         };
         if effort == Effort::Anywhere {
             proposals.extend(on_arrow(from, to, words));
-            // A stub has no side to stand at.
+            // A very short arrow has no room alongside, so also try around its tip.
             let end = self.flow().place(to.0, to.1);
             let is_stub = (to.0 - from.0).hypot(to.1 - from.1) < self.text * 4.0;
             let [near, far] = by(self.flow(), end.along, end.across, words);
@@ -149,7 +150,7 @@ impl Writer<'_> {
         Some((proposals, Line { from, to }))
     }
 
-    /// Labels the one of some arrows at which the label is clearest.
+    /// Puts the label on the arrow among `places` where it is least obstructed. Returns that arrow's index.
     fn label(&mut self, places: &[u32], label: &str, effort: Effort) -> Option<u32> {
         let layout = self.layout;
         let in_focus = layout.folds.focus.is_some();

@@ -15,15 +15,14 @@ use crate::layout::event_layout::events_between;
 use crate::layout::labels::{Caption, CaptionTarget};
 use crate::layout::proposals::by;
 
-/// A word by an event.
 struct EventCaption {
     lane: usize,
     id: EventId,
-    /// What matters most has the least.
+    /// Lower ranks are placed first.
     rank: u8,
-    /// The first of these that finds room.
+    /// Alternative texts, in order of preference.
     contents: Vec<String>,
-    /// Up to where along its lane it holds.
+    /// The position along the lane up to which the label applies.
     until: f64,
     from: Instant,
     hue: Option<u8>,
@@ -31,7 +30,7 @@ struct EventCaption {
 }
 
 impl Writer<'_> {
-    /// New roles and epochs, crashes and recoveries, and writes to slow disks, in words.
+    /// Labels role and epoch changes, crashes, recoveries and writes to slow disks.
     pub fn events(&mut self) {
         let trace = self.session.trace();
         let mut words = Vec::new();
@@ -90,7 +89,7 @@ impl Writer<'_> {
         }
     }
 
-    /// What a lane becomes, in a few words or in less. A number alone would not say what it counts.
+    /// The label for a change of role or epoch, with shorter fallbacks.
     fn role(
         &self,
         (lane, id): (usize, EventId),
@@ -104,7 +103,7 @@ impl Writer<'_> {
         let epoch = &whole[after.role.len()..];
         let short = abbreviation(after.role);
         let is_same = line.statuses[place - 1].1.is_some_and(|before| before.role == after.role);
-        // Beside a focus, to follow another epoch is told only if a subject asks for it.
+        // With a focus, label a follower's epoch change only if a subject names it.
         let follows = is_same && after.weight == Weight::Thin && event.kind != EventKind::Timer;
         if follows && self.layout.folds.focus.as_ref().is_some_and(|focus| !focus.roles.contains(&id)) {
             return None;
@@ -113,7 +112,7 @@ impl Writer<'_> {
         if !is_same {
             contents.push(after.role.to_owned());
         }
-        // Beside a focus there is no abbreviation: the lane's head says it in full.
+        // With a focus, do not abbreviate: the lane's head shows the full role.
         let is_short = self.layout.folds.focus.is_none();
         contents.extend(is_short.then(|| [&short, epoch].concat()));
         if !is_same {
@@ -125,7 +124,7 @@ impl Writer<'_> {
             line.events.get(index as usize - 1).is_some_and(|next| self.is_known(next.key.instant()))
         };
         let next = line.statuses.get(place + 1).filter(|&&(index, _)| is_known(index));
-        // Two words at one mark would not tell which came last.
+        // If two changes share a position, label only the later one.
         let mark = |index| self.layout.event_layout.event(lane, index);
         if next.is_some_and(|&(index, _)| mark(index) == mark(id.index)) {
             return None;
@@ -149,7 +148,8 @@ impl Writer<'_> {
         let flow = self.flow();
         let count = word.contents.len();
         for step in 0..count * 2 {
-            // Rather farther away than cut short, but rather cut short than turned.
+            // Left to right, prefer a farther position to a shorter text. Top to bottom, prefer a shorter text to a
+            // rotated one.
             let (content, place) = match flow {
                 Flow::LeftToRight => (step / 2, step % 2),
                 Flow::TopToBottom => (step % count, step / count),

@@ -1,7 +1,7 @@
 //! Collects a chunk's captions and places them.
 //!
-//! A chunk's captions depend on the run and the view alone, never on the playhead: a step moves no word. No caption
-//! reaches beyond its chunk, so chunks need not know of each other.
+//! Captions depend only on the run and the view, so stepping never moves them. Outside a focus window, a caption stays
+//! within its chunk, so chunks are laid out independently.
 
 mod arrows;
 mod changes;
@@ -23,17 +23,16 @@ use crate::layout::measures::CHUNK;
 use crate::layout::{Layout, late};
 
 impl Layout {
-    /// The end of a focus whose future is hidden. Nothing after it shapes the words.
+    /// The end of the focus, if the future is hidden. Later events must not influence the captions.
     pub(crate) fn hidden_after(&self) -> Option<Ns> {
         self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
     }
 
-    /// How far along that is; without it, infinitely far.
+    /// The position of `hidden_after` along the axis, or infinity.
     pub(crate) fn horizon(&self) -> f64 {
         self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
     }
 
-    /// A chunk's captions, placed when first asked for.
     pub(crate) fn captions(&self, session: &dyn Session, chunk: usize) -> Rc<Vec<Caption>> {
         let known = self.cache.borrow().captions.get(&(chunk as u32)).cloned();
         known.unwrap_or_else(|| {
@@ -44,7 +43,8 @@ impl Layout {
     }
 }
 
-/// The captions of a chunk. Those within the frame of a focus are placed together, and belong to the chunk in which they end.
+/// Places a chunk's captions. Captions inside the focus window are placed together, and each belongs to the chunk in
+/// which it ends.
 fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> Vec<Caption> {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
     let Some(window) = layout.window().filter(|window| window.0 < to && window.1 > from) else {
@@ -67,7 +67,7 @@ fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> Vec<Caption
         .collect()
 }
 
-/// Finds room for all that is to be said in a part of the axis, the most important first.
+/// Places all captions for a range of the axis, most important first.
 fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Caption> {
     let begin = || {
         let mut writer = Writer::between(layout, session, span);
@@ -92,7 +92,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     }
     about_events(&mut writer);
     if writer.arrows() > 0 {
-        // The labels of the focus come first where there is no room for both.
+        // Some message labels of the focus did not fit, so start over and place them first.
         writer = begin();
         writer.arrows();
         about_events(&mut writer);
@@ -102,7 +102,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     writer.captions
 }
 
-/// Finds room in one picture for what two runs have to say. Of the second only what the first does not say.
+/// Places the captions of two overlaid runs. The second run skips the events for which `has_caption` is true.
 pub(crate) fn captions_of_two(
     first: (&Layout, &dyn Session),
     second: (&Layout, &dyn Session),
@@ -113,7 +113,7 @@ pub(crate) fn captions_of_two(
     two[1].has_caption = Some(has_caption);
     let is_dense =
         [first.0, second.0].map(|layout| layout.event_layout.chunks.get(chunk).is_some_and(Chunk::is_dense));
-    // Both write on one ground, each thing of the first before the same of the second.
+    // The writers share one map of occupied space and take turns, the first run going first.
     let mut turn = |writes: &dyn Fn(&mut Writer<'_>, bool)| {
         for (place, dense) in is_dense.into_iter().enumerate() {
             writes(&mut two[place], dense);

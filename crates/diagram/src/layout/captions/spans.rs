@@ -1,4 +1,4 @@
-//! Labels for spans: the names of partitions and cuts, and how much is folded.
+//! Labels for partitions, cuts and dense chunks.
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::trace::Instant;
@@ -24,12 +24,12 @@ impl Writer<'_> {
             }
             let class = if band.is_partition { "band-name" } else { "cut-name" };
             let groups = band.name.split_once(' ').map_or(band.name.as_str(), |(_, groups)| groups);
-            // A long one is named so often that one sees it wherever one looks.
+            // Repeat the name along a long band, so that one is always visible.
             let pieces = if layout.window().is_some() { 1.0 } else { ((to - from) / AGAIN).round().max(1.0) };
             let long = (to - from) / pieces;
             for piece in 0..pieces as usize {
                 let from = from + piece as f64 * long;
-                // In a scene, the islands at a wall show the groups.
+                // With a focus, the tints on either side of a wall already show the groups.
                 let is_wall =
                     layout.window().is_some() && strip.lanes.0 != strip.lanes.1 && !groups.contains('→');
                 for name in if is_wall { ["partition", "cut"] } else { [band.name.as_str(), groups] } {
@@ -38,7 +38,7 @@ impl Writer<'_> {
                         let across = (strip.near, strip.far);
                         let mut proposals = in_strip(self.flow(), (from, from + long), across, &words);
                         if piece > 0 || near.0.max(far.0) < self.span.0 {
-                            // It was named before: not again right behind that.
+                            // This is a repeat, so start in the middle, away from the previous label.
                             let middle = proposals.len() / 2;
                             proposals.rotate_left(middle);
                         }
@@ -69,7 +69,7 @@ impl Writer<'_> {
         });
     }
 
-    /// How much is drawn together where there is no room for each.
+    /// Labels a dense chunk with its message count.
     pub fn density_caption(&mut self) {
         let drawn = self.layout.event_layout.chunks[self.chunk].drawn;
         let content = format!("{} messages here; zoom in to see each", grouped(drawn));

@@ -17,20 +17,20 @@ use crate::layout::measures::CHUNK;
 use crate::layout::proposals::by;
 
 impl Writer<'_> {
-    /// What a logical clock shows at each event that has room for it.
+    /// Labels each event with its logical timestamp, where it fits.
     pub(crate) fn stamps(&mut self) {
         let (layout, session, stamps) = (self.layout, self.session, self.layout.view.stamps);
         if stamps == Stamps::None {
             return;
         }
-        // No caption is looked up while others are written.
+        // Holding this borrow is safe: `at_events` does not use the cache.
         let mut cache = layout.cache.borrow_mut();
         self.at_events("stamp", &mut |event, _| {
             stamp(session, &mut cache.ghosts, event, stamps).into_iter().collect()
         });
     }
 
-    /// What a log says of its events: as much as there is room for up to the one after the next, or to the next.
+    /// Labels events with their log text, truncated at the event after next or, failing that, at the next event.
     pub(crate) fn log_words(&mut self) {
         let (layout, session, text) = (self.layout, self.session, self.text);
         if !is_recorded(session.scenario()) || layout.view.labels == Labels::None {
@@ -62,7 +62,7 @@ impl Writer<'_> {
             && self.session.caption(event).is_some()
     }
 
-    /// Writes beside each event the first of its words that finds room.
+    /// Labels each event with the first text from `words` that fits.
     fn at_events(
         &mut self,
         class: &'static str,
@@ -76,7 +76,7 @@ impl Writer<'_> {
                 let Some((_, x)) = self.event_here(event) else { continue };
                 let placed = words(event, (lane, x)).into_iter().find_map(|content| {
                     let words = PlacedText::unplaced(content, self.text, false);
-                    // Farther away it would be read as another event's.
+                    // Keep a timestamp close, or it would seem to belong to another event.
                     let (own, _) = self.flow().xy(at(x, across));
                     let is_near = |words: &PlacedText| !is_close || (words.x - own).abs() < words.size;
                     let proposals = by(self.flow(), x, across, &words).into_iter().flatten().filter(is_near);
@@ -102,7 +102,8 @@ impl Writer<'_> {
     }
 }
 
-/// Places for a clock below its event, or for a name above it. Side by side, a name would be read with its neighbour's clock.
+/// Candidate positions for a timestamp below its event, or for a name above it. Side by side, a name could be mistaken
+/// for that of the neighbouring timestamp.
 fn above_or_below((x, y): (f64, f64), words: &PlacedText, is_clock: bool) -> Vec<PlacedText> {
     let places: &[_] = match is_clock {
         true => &[(0.0, 1.5, Anchor::Middle), (0.0, 2.75, Anchor::Middle)],

@@ -1,4 +1,4 @@
-//! Finds room for the pictures of state that stand among the arrows: spans on lanes, and counts at the events in focus.
+//! Places the state pictures inside the diagram's body: spans on lanes, and quorum counts at events in focus.
 
 use lightcone_sim::order::Key;
 
@@ -11,7 +11,7 @@ use crate::layout::labels::Area;
 use crate::layout::tail::Reason;
 use crate::layout::tail::cells::{BOX, flow, length};
 
-/// Where a count may stand, best first: to which side of its event, and how far below it, in heights of the text.
+/// Candidate positions for a count, best first, as (side of the event, downward offset in em).
 const AROUND: [(f64, f64); 10] = [
     (1.0, 1.5),
     (1.0, -1.5),
@@ -26,7 +26,7 @@ const AROUND: [(f64, f64); 10] = [
 ];
 
 impl Writer<'_> {
-    /// Keeps words off the spans.
+    /// Reserves the area of the spans, so that labels avoid them.
     pub fn take_spans(&mut self) {
         let until = self.layout.hidden_after().map(Key::end_of);
         for span in self.layout.spans(self.session, self.span, until) {
@@ -42,7 +42,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Places each count with its words, or where room is short without them.
+    /// Places each quorum count, dropping its text if space is short.
     pub fn reasons(&mut self) {
         let (layout, text) = (self.layout, self.text);
         for (event, picture) in layout.tail.decisions.iter() {
@@ -68,7 +68,7 @@ impl Writer<'_> {
             };
             let [whole, short, figure] = [&named.pieces[..], &plain.pieces, &plain.pieces[..1]].map(length);
             let tries = [(whole, 0), (short, 0), (figure, 0), (figure, 1), (figure, CROSSINGS)];
-            // Lanes that run down leave no room between them.
+            // Vertical lanes are too close together, so allow the count to cover them.
             let crossings = |area: &Area| match self.flow() {
                 Flow::LeftToRight => self.occupancy.crossings(area),
                 Flow::TopToBottom => self.occupancy.crossings_over_lanes(area),

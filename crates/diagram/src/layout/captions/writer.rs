@@ -25,8 +25,8 @@ use crate::layout::shaft::Shaft;
 use crate::layout::ticks::ticks_of;
 use crate::layout::{Layout, bars};
 
-/// A word that matters may be crossed by so many arrows before it hides; what is said of an arrow, by none: it would
-/// seem to be said of another.
+/// The maximum number of arrows that may cross a caption. Message labels do not get this allowance, since they would
+/// seem to belong to the crossing arrow.
 pub(crate) const CROSSINGS: usize = 3;
 
 pub(crate) struct Writer<'a> {
@@ -34,19 +34,18 @@ pub(crate) struct Writer<'a> {
     pub session: &'a dyn Session,
     /// The chunk in which the span begins.
     pub chunk: usize,
-    /// Where words may stand along the axis: a chunk, or the frame of a focus.
+    /// The range of the axis to place captions in: a chunk, or the focus window.
     pub span: (f64, f64),
-    /// See [`Layout::horizon`].
+    /// The position at which a hidden future begins, or infinity.
     pub horizon: f64,
     pub text: f64,
     pub occupancy: Occupancy,
     pub captions: Vec<Caption>,
-    /// Events of which nothing is said: another run says it.
+    /// Returns true for events to skip because the other run of an overlay labels them.
     pub has_caption: Option<&'a dyn Fn(EventId) -> bool>,
 }
 
 impl<'a> Writer<'a> {
-    /// A writer for a chunk.
     pub fn new(layout: &'a Layout, session: &'a dyn Session, chunk: usize) -> Writer<'a> {
         Writer::between(layout, session, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
     }
@@ -72,7 +71,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Whether something may shape the words: not what is beyond the horizon.
+    /// False if `at` lies in the hidden future, which must not influence the captions.
     pub fn is_known(&self, at: Instant) -> bool {
         self.layout.hidden_after().is_none_or(|end| at.0 <= end)
     }
@@ -81,7 +80,6 @@ impl<'a> Writer<'a> {
         self.layout.view.flow
     }
 
-    /// An upright area about a place.
     fn area(&self, along: f64, across: f64, half_along: f64, half_across: f64) -> Area {
         let (x, y) = self.flow().xy(at(along, across));
         let (dx, dy) = self.flow().xy(at(half_along, half_across));
@@ -135,7 +133,7 @@ impl<'a> Writer<'a> {
             let (long, high) = ((other.along - one.along) / 2.0, (other.across - one.across) / 2.0);
             self.occupancy.take(self.area(one.along + long, one.across + high, long, high));
         }
-        // In a frame the words matter more than the zigzag of a break, and lie over it.
+        // In a focus window, captions may cover the zigzag of an axis break.
         let breaks = if layout.window().is_some() { &[][..] } else { &layout.event_layout.axis.breaks };
         for gap in breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon)) {
             let middle = (gap.from + gap.to) / 2.0;
@@ -153,7 +151,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The marks of folded routine that have words: none beside a focus.
+    /// The marks of folded routine messages to label. Empty if there is a focus.
     fn own_pulses(&self) -> &'a [Pulse] {
         if self.layout.folds.focus.is_some() { &[] } else { pulses_in(&self.layout.pulses, self.chunk) }
     }
@@ -170,14 +168,14 @@ impl<'a> Writer<'a> {
         }
         self.occupancy.cross(Line { from: self.flow().xy(shaft.from), to: self.flow().xy(end) });
         if arrow.held {
-            // Its way from there on is drawn too.
+            // The rest of a held message's path is drawn too.
             self.occupancy.cross(Line { from: self.flow().xy(end), to: self.flow().xy(shaft.to) });
         }
         let tip = if part < 1.0 { end } else { shaft.after(1.0 - 8.0 * unit / shaft.length().max(16.0)) };
         self.occupancy.take_softly(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit), OVER_MARK);
     }
 
-    /// The farthest place of the bow in which a message goes to its own sender.
+    /// The apex of the arc, for a message that a node sends to itself.
     pub fn bow(&self, arrow: &Arrow, shaft: Shaft) -> Option<Place> {
         let across = shaft.from.across - self.layout.lanes.gap * 0.25;
         (arrow.from == arrow.to).then(|| at((arrow.x0 + arrow.x1) / 2.0, across))
@@ -187,7 +185,7 @@ impl<'a> Writer<'a> {
         self.captions.push(caption);
     }
 
-    /// What went wrong, in its one sentence, where it happened.
+    /// Places each violation's text beside its event.
     pub fn violations(&mut self) {
         let trace = self.session.trace();
         let mut violations: Vec<_> = trace.violations().iter().enumerate().collect();
@@ -201,7 +199,7 @@ impl<'a> Writer<'a> {
                 let ring = 11.0 * self.text / 12.0;
                 self.occupancy.take(self.area(x, across, ring, ring));
             }
-            // What breaks several invariants, or one of them again, is told once. The ring's tooltip has the rest.
+            // Show at most one text per event and per invariant. The ring's tooltip has the rest.
             if told.iter().any(|told| told.event == violation.event || told.monitor == violation.monitor) {
                 continue;
             }
@@ -212,7 +210,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Remarks that people pinned to events.
+    /// Places the user's notes beside their events.
     pub fn notes(&mut self) {
         for entry in &self.session.scenario().script {
             let Action::Note { event, text } = &entry.action else { continue };
@@ -224,7 +222,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The lane and the place of an event, if words about it belong into the span.
+    /// An event's lane index and position along the axis, if this writer should label it.
     pub fn event_here(&self, event: EventId) -> Option<(usize, f64)> {
         if self.has_caption.is_some_and(|has_caption| has_caption(event)) {
             return None;
@@ -239,7 +237,7 @@ impl<'a> Writer<'a> {
         (x >= self.span.0 && x < self.span.1).then_some((lane, x))
     }
 
-    /// A sentence in a few lines by an event; shorter if there is no room for all of it.
+    /// Places wrapped text beside an event, truncated if it does not fit.
     fn block(
         &mut self,
         key: &str,
@@ -251,7 +249,7 @@ impl<'a> Writer<'a> {
     ) {
         let Some(across) = self.layout.lanes.across_at(lane) else { return };
         let words = PlacedText::unplaced(text, self.text, class == "violation-text");
-        // Rather far away than across an arrow, and rather that than cut short.
+        // Prefer moving the text to covering an arrow, and covering an arrow to truncating the text.
         let attempts = blocks(self.flow(), x, across, &words);
         let event_at = self.flow().xy(at(x, across));
         let is_near = |block: &&Vec<PlacedText>| {
@@ -285,7 +283,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// How often a folded stretch beats.
+    /// Labels each fold of routine messages with its number of rounds.
     pub fn pulses(&mut self) {
         let layout = self.layout;
         for pulse in self.own_pulses() {
@@ -308,7 +306,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// What clocks show that do not run true, at some of their ticks.
+    /// Labels some ticks of inaccurate clocks with their local time.
     pub fn clocks(&mut self) {
         let layout = self.layout;
         if !tells_clocks(self.session.trace(), &layout.view) {

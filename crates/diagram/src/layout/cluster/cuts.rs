@@ -10,7 +10,6 @@ use crate::base::place::{Place, at};
 use crate::content::names::name_of_cut;
 use crate::layout::cluster::places::Places;
 
-/// A script entry that cuts links at this moment.
 #[derive(Clone, Debug)]
 pub(crate) struct Cut {
     pub entry: EntryId,
@@ -19,16 +18,14 @@ pub(crate) struct Cut {
     pub form: Form,
 }
 
-/// How a cut is drawn.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Form {
-    /// Lines from edge to edge, by way of the middle; those of a partition whose sides stand together.
+    /// Curves between the contiguous sides of a partition, each as start, control point and end.
     Sides(Vec<[Place; 3]>),
-    /// Each link that is cut, from whom to whom.
+    /// The cut links, as (sender, receiver).
     Links(Vec<(NodeId, NodeId)>),
 }
 
-/// What is cut at a moment.
 pub(crate) fn cuts(session: &dyn Session, places: &Places, now: Key) -> Vec<Cut> {
     let (scenario, now) = (session.scenario(), now.instant());
     let mut links: Map<EntryId, Vec<(NodeId, NodeId)>> = Map::new();
@@ -47,8 +44,8 @@ pub(crate) fn cuts(session: &dyn Session, places: &Places, now: Key) -> Vec<Cut>
     links.iter().filter_map(cut).collect()
 }
 
-/// The lines between the sides of a partition, if each side's servers stand together on the ring and all links between
-/// sides are still cut.
+/// The curves between the sides of a partition. `None` unless each side is contiguous on the ring and the links between
+/// neighbours on different sides are still cut.
 fn sides(groups: &[Vec<NodeId>], links: &[(NodeId, NodeId)], places: &Places) -> Option<Vec<[Place; 3]>> {
     let servers = &places.nodes[..places.servers];
     let side =
@@ -73,13 +70,13 @@ fn sides(groups: &[Vec<NodeId>], links: &[(NodeId, NodeId)], places: &Places) ->
     })
 }
 
-/// After which part of a straight way it meets one of these cuts; half-way, where only the link itself is cut.
+/// The fraction of the segment `from`–`to` at which it first crosses a partition line, or 0.5 if it crosses none.
 pub(crate) fn meets(cuts: &[Cut], from: Place, to: Place) -> f64 {
     let parts = pieces(cuts).filter_map(|[one, other]| crossing((from, to), (one, other)));
     parts.min_by(f64::total_cmp).unwrap_or(0.5)
 }
 
-/// The lines between sides in straight pieces.
+/// Approximates the partition curves with straight segments.
 pub(crate) fn pieces(cuts: &[Cut]) -> impl Iterator<Item = [Place; 2]> + '_ {
     let lines = cuts.iter().filter_map(|cut| match &cut.form {
         Form::Sides(lines) => Some(lines),
@@ -88,17 +85,17 @@ pub(crate) fn pieces(cuts: &[Cut]) -> impl Iterator<Item = [Place; 2]> + '_ {
     lines.flatten().flat_map(|line| (0..PIECES).map(move |piece| [on(line, piece), on(line, piece + 1)]))
 }
 
-/// Into so many straight pieces a line is taken apart.
+/// The number of straight segments per curve.
 const PIECES: u8 = 12;
 
-/// A place on a curve.
+/// The point at `piece / PIECES` on a quadratic Bézier curve.
 fn on([from, by, to]: &[Place; 3], piece: u8) -> Place {
     let t = f64::from(piece) / f64::from(PIECES);
     let mix = |a: f64, b: f64, c: f64| (1.0 - t) * (1.0 - t) * a + 2.0 * t * (1.0 - t) * b + t * t * c;
     at(mix(from.along, by.along, to.along), mix(from.across, by.across, to.across))
 }
 
-/// The part of the first line at which it meets the second, if they meet.
+/// The fraction of the first segment at which it intersects the second, if it does.
 fn crossing((a, b): (Place, Place), (c, d): (Place, Place)) -> Option<f64> {
     let (way, other) = ((b.along - a.along, b.across - a.across), (d.along - c.along, d.across - c.across));
     let between = (c.along - a.along, c.across - a.across);

@@ -1,4 +1,4 @@
-//! Where the nodes and cuts of a cluster stand.
+//! Places the nodes and cuts of the cluster view.
 
 pub(crate) mod cuts;
 pub(crate) mod places;

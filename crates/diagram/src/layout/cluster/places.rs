@@ -1,54 +1,51 @@
-//! Where the nodes of a cluster stand: servers in a ring, clients beside it in a wide room, below it in a high one.
+//! Places the nodes of the cluster view: servers in a ring, and clients beside it (landscape) or below it (portrait).
 
 use lightcone_sim::ids::NodeId;
 
 use crate::base::place::{Place, at};
 use crate::layout::labels::turn;
 
-/// The radius of a server, by the size of text, where there is room.
+/// The maximum radius of a server, in em.
 const RADIUS: f64 = 3.5;
 
-/// The least radius, by the size of text: for a name.
+/// The minimum radius that fits a name, in em.
 const LEAST: f64 = 1.2;
 
-/// Where even so small ones would touch, they are dots, of this part of their distance.
+/// The radius of a server drawn as a dot, as a fraction of the distance between neighbours.
 const DOT: f64 = 0.4;
 
-/// Half the width and half the height of a client, by the size of text.
+/// Half the width and half the height of a client, in em.
 const CLIENT: (f64, f64) = (2.4, 1.3);
 
-/// A ring is at most so much wider than high.
+/// The maximum aspect ratio of the ring.
 const WIDER: f64 = 1.9;
 
-/// Neighbours leave at least this part of their distance for messages between them.
+/// The maximum radius as a fraction of the distance between neighbours, which leaves room for messages.
 const BETWEEN: f64 = 0.34;
 
-/// Where everyone stands.
 #[derive(Clone, Debug)]
 pub(crate) struct Places {
     /// Servers in the order of the ring, clients after them.
     pub nodes: Vec<(NodeId, Place)>,
-    /// How many of them are servers.
     pub servers: usize,
     pub centre: Place,
     /// Half the width and half the height of the ring.
     pub reach: (f64, f64),
-    /// Of a server.
+    /// The radius of a server.
     pub radius: f64,
-    /// Whether servers are so many that each is a dot, without words.
+    /// Whether there are so many servers that each is an unlabelled dot.
     pub are_dots: bool,
     /// Half the width and half the height of a client.
     pub client: (f64, f64),
 }
 
 impl Places {
-    /// Places these nodes in a room of this width and height.
     pub fn new(nodes: &[NodeId], (width, height): (f64, f64), text: f64) -> Places {
         let (clients, servers): (Vec<NodeId>, Vec<NodeId>) = nodes.iter().partition(|node| node.is_client());
-        // A line of words stands above everything, and one below.
+        // Reserve a line of text at the top and at the bottom.
         let (top, bottom) = (text * 2.0, text * 2.4);
         let (mut wide, mut high) = (width, (height - top - bottom).max(text * 8.0));
-        // Where there is room, their messages have a way that can be seen.
+        // Use spare width to set the clients apart, so that their messages are visible.
         let apart = text * 1.4 + ((width - high) * 0.2).clamp(0.0, text * 6.0);
         let (across, down) = (text * CLIENT.0 * 2.0 + apart, text * (CLIENT.1 * 2.0 + 1.6));
         let is_column = width > high;
@@ -66,7 +63,7 @@ impl Places {
             are_dots: false,
             client: (text * CLIENT.0, text * CLIENT.1),
         };
-        // The larger the servers, the smaller the ring: halved until neighbours just keep apart.
+        // Binary search for the largest radius that keeps neighbours apart. Larger servers shrink the ring.
         let (mut least, mut most) = (text * LEAST, text * RADIUS);
         for step in 0..10 {
             let radius = if step == 0 { most } else { (least + most) / 2.0 };
@@ -101,7 +98,7 @@ impl Places {
         places
     }
 
-    /// Makes the servers so large, and the ring as large as they leave room for.
+    /// Sets the server radius, and fits the ring into the remaining space.
     fn size(&mut self, radius: f64, (width, height): (f64, f64), text: f64) {
         let down = (height / 2.0 - radius - text * 1.4).max(text);
         let across = (width / 2.0 - radius - text * 1.2).max(text);
@@ -109,18 +106,19 @@ impl Places {
         self.radius = radius;
     }
 
-    /// A place on the ring, after so many of its servers, `out` times as far from its middle.
+    /// The point at the (fractional) server index `place` on the ring, with its distance from the centre scaled by
+    /// `out`.
     pub fn on_ring(&self, place: f64, out: f64) -> Place {
         if self.servers < 2 && place == 0.0 {
             return self.centre;
         }
-        // Two stand side by side; of more, the first stands at the top.
+        // Put two servers side by side. With more, put the first at the top.
         let start = if self.servers == 2 { 0.75 } else { 0.0 };
         let (sin, cos) = around(start + place / self.servers.max(1) as f64);
         at(self.centre.along + self.reach.0 * out * sin, self.centre.across - self.reach.1 * out * cos)
     }
 
-    /// How near two neighbours come.
+    /// The smallest distance between neighbours on the ring.
     fn nearest(&self) -> f64 {
         let pair =
             |place: usize| distance(self.on_ring(place as f64, 1.0), self.on_ring(place as f64 + 1.0, 1.0));
@@ -131,12 +129,11 @@ impl Places {
         }
     }
 
-    /// Where a node stands, if it is shown.
     pub fn of(&self, node: NodeId) -> Option<Place> {
         self.nodes.iter().find(|(other, _)| *other == node).map(|&(_, place)| place)
     }
 
-    /// How far from a node's middle its edge is, on the way to another place.
+    /// The distance from a node's centre to its edge in the direction (dx, dy).
     pub fn edge(&self, node: NodeId, (dx, dy): (f64, f64)) -> f64 {
         if !node.is_client() {
             return self.radius;
@@ -147,12 +144,11 @@ impl Places {
     }
 }
 
-/// How far two places are from one another.
 pub(crate) fn distance(one: Place, other: Place) -> f64 {
     (one.along - other.along).hypot(one.across - other.across)
 }
 
-/// Sine and cosine of a part of a whole turn.
+/// The sine and cosine of an angle given as a fraction of a full turn.
 pub(crate) fn around(part: f64) -> (f64, f64) {
     let quarters = (part - part.floor()) * 4.0;
     let (sin, cos) = turn((quarters - quarters.floor()) * 90.0);
@@ -206,7 +202,7 @@ mod tests {
             assert_eq!(crowd.are_dots, are_dots, "{servers}");
             stands_apart(&crowd, (1050.0, 640.0));
         }
-        // Of a thousand each has two px.
+        // With a thousand servers, each dot is 2 px wide.
         let crowd = places(1_000, 1, (1050.0, 640.0), 12.0);
         assert!(crowd.are_dots && crowd.radius == 1.0);
     }

@@ -11,11 +11,10 @@ use crate::layout::measures::LEAD;
 use crate::layout::scale::{Axis, Gaps, Mark, order, warp};
 use crate::layout::slots::{Owner, Slot, collect_slots};
 
-/// Where the events of two runs stand.
 pub(super) struct Placement {
-    /// The axis; in causal order, where lines have places of their own, for each run its own lines.
+    /// Each run's axis. They differ only on the logical scale, where each lane has its own positions.
     pub axes: [Axis; 2],
-    /// By run, lane and event; what is not drawn: NaN.
+    /// Event positions by run, lane and event. NaN for events without a slot.
     pub events: [Vec<Vec<f64>>; 2],
 }
 
@@ -56,8 +55,8 @@ pub(super) fn common(
     Placement { axes, events }
 }
 
-/// The marks of both in order of time. Each run has lines of its own; on those of the second, what both have follows the
-/// same on the first and takes no column, so that it stands where that does.
+/// Merges the slots of both runs in time order, keeping their lanes separate. A common event takes no column of its own
+/// in the second run, so it lands at the same position as in the first.
 fn interleave(
     traces: [&Trace; 2],
     all: [Vec<Slot>; 2],
@@ -68,7 +67,7 @@ fn interleave(
     for (run, slots) in all.into_iter().enumerate() {
         both.extend(slots.into_iter().map(|slot| (run, slot)));
     }
-    // The first run's before the second's at one instant.
+    // At equal instants, the first run comes first.
     both.sort_by_key(|(run, slot)| (slot.at, *run));
     let mut place_of: [Vec<Vec<usize>>; 2] =
         traces.map(|trace| trace.lanes().map(|(_, lane)| vec![usize::MAX; lane.events.len()]).collect());

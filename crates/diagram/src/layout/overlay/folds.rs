@@ -6,7 +6,7 @@ use lightcone_sim::trace::Trace;
 
 use crate::content::fold::{Folds, stretches};
 
-/// Unfolds of what both runs have what is news in either, and gathers the rest anew.
+/// Unfolds the common messages and events that either run draws, then regroups the folded ones.
 pub(super) fn agree([one, other]: [&Trace; 2], common: &Common, [first, second]: &mut [Folds; 2]) {
     for (node, lane) in one.lanes() {
         let (Some(mine), Some(theirs)) = (one.nodes().index(node), other.nodes().index(node)) else {

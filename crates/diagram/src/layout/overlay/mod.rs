@@ -1,6 +1,6 @@
 //! Lays out two runs on one time axis.
 //!
-//! Each run has a [`Layout`] of its own, but both stand on one axis, and the second keeps only what the first has not.
+//! Each run has its own `Layout` on the shared axis. The second layout omits the marks that both runs have.
 
 mod axis;
 mod folds;
@@ -31,22 +31,21 @@ use crate::layout::pulses::Pulse;
 use crate::layout::walk::Direction;
 use crate::layout::{Layout, lanes_of, sane};
 
-/// Where everything in two runs stands, whatever the moment.
+/// The layout of two overlaid runs. It does not depend on the playhead.
 #[derive(Debug)]
 pub struct Overlay {
     pub(crate) first: Rc<Layout>,
-    /// Without what the first one has.
+    /// Omits the marks that the first run also has.
     pub(crate) second: Rc<Layout>,
     pub(crate) common: Common,
     pub(crate) rails: Rails,
     pub(crate) bars: [Bars; 3],
-    /// How many of the first one's bands both have: they stand first.
+    /// The number of bands common to both runs. They come first in `first.bands`.
     pub(crate) bands: usize,
     pub(crate) drawn: RefCell<LayerCache>,
 }
 
 impl Overlay {
-    /// Gives everything in two runs its place. The zoom is that of the first.
     pub fn new(two: RunPair<'_>, view: &View, space: Space) -> Overlay {
         let traces = [two.first.trace(), two.second.trace()];
         let common = Common::of(two.first, two.second);
@@ -90,28 +89,27 @@ impl Overlay {
         Overlay { first: Rc::new(first), second: Rc::new(second), common, rails, bars, bands, drawn }
     }
 
-    /// The layout that the axis, the lanes and the size are to be read from: the first one's.
+    /// The first run's layout, which defines the axis, the lanes and the size.
     pub fn plan(&self) -> Rc<Layout> {
         self.first.clone()
     }
 
-    /// What the runs have in common.
     pub fn common(&self) -> &Common {
         &self.common
     }
 
-    /// Which run an event belongs to that is looked at in one of them.
+    /// Returns `Side::Both` if the event is common to both runs, and `side` otherwise.
     pub fn side_of(&self, side: Side, event: EventId) -> Side {
         if self.common.has(event) { Side::Both } else { side }
     }
 
-    /// Which run a message belongs to that is looked at in one of them.
+    /// Returns `Side::Both` if the message is common to both runs, and `side` otherwise.
     pub fn side_of_message(&self, two: RunPair<'_>, side: Side, id: MsgId) -> Side {
         let is_common = self.common.has_message(two.first.trace(), two.second.trace(), id);
         if is_common { Side::Both } else { side }
     }
 
-    /// Where an event stands, as (x, y) in the body; `None` if it is hidden.
+    /// An event's (x, y) in the body. `None` if it is hidden.
     pub fn event_at(&self, side: Side, id: EventId) -> Option<(f64, f64)> {
         let layout = self.layout(side);
         let lane = layout.nodes.index(id.node)?;
@@ -120,7 +118,8 @@ impl Overlay {
         Some(layout.view.flow.xy(at(layout.event_layout.event(lane, id.index)?, across)))
     }
 
-    /// What is nearest to a point of the body, at most `within` px away, and in which run: an event first, then a message.
+    /// The nearest event, or else message, at most `within` px from a point of the body, with the run that it belongs
+    /// to.
     pub fn nearest(&self, two: RunPair<'_>, x: f64, y: f64, within: f64) -> Option<(Side, Target)> {
         let events = [Side::First, Side::Second].into_iter().flat_map(|side| {
             let layout = self.layout(side);
@@ -152,8 +151,8 @@ impl Overlay {
         })
     }
 
-    /// The mark that lies this way from another that is looked at in a run, and in which run it is looked at then. Each
-    /// lane has its two sides, where it has: from the one to the other is a way up or down.
+    /// Keyboard navigation: the next mark in direction `way`, with its run. Where a lane has forked, up and down also
+    /// move between its two rails.
     pub fn walk(
         &self,
         two: RunPair<'_>,
@@ -172,7 +171,7 @@ impl Overlay {
         let more = self.second.lanes.shown().iter().filter(|&&node| self.first.lanes.across(node).is_none());
         let tracks: Vec<(NodeId, Side)> =
             all.chain(more).flat_map(|&node| [(node, Side::First), (node, Side::Second)]).collect();
-        // What both have lies between the two sides.
+        // Treat a common mark as being on the first run's rail.
         let is_common = match from {
             Selected::Event(id) => self.common.has(id),
             Selected::Message(id) => self.common.has(EventId { node, index: trace.message(id)?.event }),
@@ -190,7 +189,7 @@ impl Overlay {
                 Selected::Message(_) => true,
             };
             let away = |mark: &&(f64, Selected)| (mark.0 - x).abs();
-            // A side that begins far from here is none of this place.
+            // Do not move to this lane's second rail before the fork.
             let fork = if side == Side::Second { self.rails.fork(lane)?.from } else { f64::NEG_INFINITY };
             let near = marks.iter().filter(own).min_by(|one, other| away(one).total_cmp(&away(other)));
             near.filter(|_| lane != node || x >= fork).map(|mark| (side, mark.1))
@@ -211,7 +210,7 @@ impl Overlay {
         }
     }
 
-    /// Where a mark stands that is looked at in a run, as (x, y) in the body.
+    /// The (x, y) in the body of a mark of the run `side`.
     pub fn mark_at(&self, two: RunPair<'_>, side: Side, mark: Selected) -> Option<(f64, f64)> {
         match mark {
             Selected::Event(id) => self.event_at(side, id),
@@ -223,13 +222,12 @@ impl Overlay {
         if side == Side::Second { &self.second } else { &self.first }
     }
 
-    /// How far beside its lane what belongs to a side stands.
     fn lift(&self, side: Side) -> f64 {
         lift(side, self.first.view.text_px / 12.0)
     }
 }
 
-/// How far beside its lane what belongs to a side stands.
+/// The offset from the lane for the marks of `side`, in px.
 pub(crate) fn lift(side: Side, unit: f64) -> f64 {
     match side {
         Side::Both => 0.0,
@@ -238,17 +236,16 @@ pub(crate) fn lift(side: Side, unit: f64) -> f64 {
     }
 }
 
-/// The event with which a stretch of routine begins.
+/// The first event of a series of folded messages.
 pub(crate) fn first_of(pulse: &Pulse) -> EventId {
     EventId { node: pulse.stretch.node, index: pulse.stretch.events.0 }
 }
 
-/// The nodes of both.
 fn union(one: Nodes, other: Nodes) -> Nodes {
     Nodes { servers: one.servers.max(other.servers), clients: one.clients.max(other.clients) }
 }
 
-/// Lets the ends of each message stand where its events do, and leaves out of the second run what the first has too.
+/// Moves the ends of each arrow onto the rails of its events, and hides the second run's copy of each common message.
 fn part_arrows(two: RunPair<'_>, common: &Common, place: usize, unit: f64, event_layout: &mut EventLayout) {
     let side = [Side::First, Side::Second][place];
     let nodes = two.of(side).trace().nodes();
@@ -267,7 +264,7 @@ fn part_arrows(two: RunPair<'_>, common: &Common, place: usize, unit: f64, event
     }
 }
 
-/// Sorts the bands: of the first run those first that both have, of the second only its own. Says how many both have.
+/// Moves the common bands to the front of the first layout and removes them from the second. Returns their number.
 fn part_bands(first: &mut Layout, second: &mut Layout) -> usize {
     let is_same = |one: &Band, other: &Band| {
         (one.entry, one.from, one.to, &one.name) == (other.entry, other.from, other.to, &other.name)
@@ -283,8 +280,8 @@ fn part_bands(first: &mut Layout, second: &mut Layout) -> usize {
     count
 }
 
-/// Operations: those of both, of the first alone and of the second alone. Where the runs differ, the second one's stand
-/// below the first one's if there is room.
+/// Splits the operation bars into common, first-only and second-only. The second-only bars move down a row if there is
+/// room.
 fn part_bars([one, other]: [&Trace; 2], common: &Common, [first, second]: [&Layout; 2]) -> [Bars; 3] {
     let has = |node: NodeId, index: u32| common.has(EventId { node, index });
     let calls = one.lanes().flat_map(|(node, lane)| lane.ops.iter().map(move |op| (node, op)));
@@ -304,7 +301,7 @@ fn part_bars([one, other]: [&Trace; 2], common: &Common, [first, second]: [&Layo
     ]
 }
 
-/// Room for the heads of both, signs included.
+/// The gutter size that fits the heads of both runs and the symbols that identify the runs.
 pub(super) fn gutter(first: &Layout, second: &Layout) -> f64 {
     let signs = if first.view.flow == Flow::LeftToRight { first.view.text_px * 1.5 } else { 0.0 };
     first.gutter.max(second.gutter) + signs

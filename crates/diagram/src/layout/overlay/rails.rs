@@ -1,4 +1,4 @@
-//! Where the lanes of two runs fork into a rail for each.
+//! Finds where each lane forks into two rails, one per run.
 
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::NodeId;
@@ -7,18 +7,17 @@ use lightcone_sim::trace::Trace;
 use crate::layout::Layout;
 use crate::layout::measures::LEAD;
 
-/// Where each lane forks.
 #[derive(Clone, Debug)]
 pub(crate) struct Rails(Vec<(NodeId, Fork)>);
 
-/// Where a lane forks: from its last place in common to where the first thing differs.
+/// The range along the axis over which a lane forks. It ends at the first differing event.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Fork {
     pub from: f64,
     pub to: f64,
 }
 
-/// How long a fork is at most, by the size of text over 12 px.
+/// The maximum length of a fork, in px at a 12 px font.
 const FORK: f64 = 14.0;
 
 impl Rails {
@@ -41,7 +40,6 @@ impl Rails {
         Rails(all.chain(more).filter_map(fork).collect())
     }
 
-    /// Where a node's lane forks, if it does.
     pub fn fork(&self, node: NodeId) -> Option<Fork> {
         self.0.iter().find(|(other, _)| *other == node).map(|(_, fork)| *fork)
     }

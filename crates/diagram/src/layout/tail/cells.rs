@@ -1,4 +1,4 @@
-//! Places the pieces of pictures in the room of a column. All lengths here are in heights of the text.
+//! Lays out the pieces of state pictures within a column. All lengths are in em.
 
 use lightcone_sim::pictures::Item;
 use lightcone_sim::sorted::Map;
@@ -9,26 +9,24 @@ use crate::content::state::survey::Subject;
 
 /// The height of a box, a ring or a clock.
 pub(crate) const BOX: f64 = 1.5;
-/// Between a box's edge and its text.
 pub(crate) const PAD: f64 = 0.4;
-/// From one dot to the next.
+/// The distance between dot centres.
 pub(crate) const DOT: f64 = 1.0;
-/// Between two pieces.
 pub(crate) const GAP: f64 = 0.45;
-/// Between two columns of a table.
+/// The gap between table columns.
 const APART: f64 = 0.9;
-/// From one line to the next: of boxes, and of text.
+/// The line height for boxes, and for plain text.
 pub(crate) const LINE: (f64, f64) = (1.85, 1.35);
 /// Room for a count such as `+12`.
 const MORE: f64 = 2.6;
-/// A longer row of pieces rather takes several lines.
+/// The preferred maximum width of a row of pieces. Longer rows wrap.
 const LONG: f64 = 15.0;
-/// A longer log rather shows its end.
+/// The preferred maximum width of a log. Longer logs show only their end.
 const LOG: f64 = 19.0;
-/// No cell has room for more pieces.
+/// The maximum number of pieces in a cell.
 const MOST: usize = 48;
 
-/// A piece with its place: from the cell's left edge, and down from its middle.
+/// A piece with its offset from the cell's left edge (`x`) and vertical centre (`y`).
 #[derive(Clone, Debug)]
 pub(crate) struct PlacedPiece {
     pub x: f64,
@@ -36,19 +34,17 @@ pub(crate) struct PlacedPiece {
     pub piece: Piece,
 }
 
-/// The cells of a column, and what stands above them all: indices, or the names of a table's columns.
+/// The cells of a column, with their shared headings: log indices or table column names.
 #[derive(Debug, Default)]
 pub(crate) struct Grid {
     pub cells: Vec<Vec<PlacedPiece>>,
     pub above: Vec<(f64, String)>,
 }
 
-/// The width of a value's box.
 pub(crate) fn box_width(item: &Item) -> f64 {
     (bold_width(&item.text, 1.0) + 2.0 * PAD).max(BOX)
 }
 
-/// The width of a piece.
 pub(crate) fn wide(piece: &Piece) -> f64 {
     match &piece.sign {
         Sign::Chip(item) if item.version.is_empty() => box_width(item),
@@ -60,7 +56,6 @@ pub(crate) fn wide(piece: &Piece) -> f64 {
     }
 }
 
-/// The width of pieces in one line.
 pub(crate) fn length(pieces: &[Piece]) -> f64 {
     (pieces.iter().map(|piece| wide(piece) + GAP).sum::<f64>() - GAP).max(0.0)
 }
@@ -77,7 +72,7 @@ fn lines_in(height: f64, pitch: f64) -> usize {
     ((height / pitch + 0.01) as usize).max(1)
 }
 
-/// The least width in which each of a subject's pictures says something, and the width in which they are whole.
+/// The minimum useful width of a subject's pictures, and the width that shows them in full.
 pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
     let least = |cell: &Cell| match cell.order {
         Order::Figure(figure) => length(&cell.pieces[..figure.min(cell.pieces.len())]).min(LONG),
@@ -91,7 +86,7 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
         Order::Log(_, before) => (entry * cell.pieces.len() as f64 + if before > 0 { MORE } else { 0.0 })
             .min(LOG.max(entry * 2.0 + MORE)),
         Order::Table(_) => 0.0,
-        // The words of a countdown are longest between two events.
+        // Reserve a fixed width, since a countdown's text can be longer between the sampled events.
         Order::Figure(_) if matches!(cell.pieces[0].sign, Sign::Ring(_)) => BOX + GAP + width("88.8 ms", 1.0),
         _ => wanted(&cell.pieces, height),
     };
@@ -101,20 +96,20 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
     (least, widest(subject.within.iter().map(whole)).max(table).max(least))
 }
 
-/// The width in which pieces are whole, in so much height.
+/// The width needed to show all pieces within `height`.
 pub(crate) fn wanted(pieces: &[Piece], height: f64) -> f64 {
     let (all, lines) = (length(pieces), lines_in(height, pitch(pieces)));
     let broken = all / lines as f64 + widest(pieces.iter().map(wide)).min(LONG / 2.0);
     all.min(broken.max(LONG))
 }
 
-/// The height in which a cell is whole, in so much width.
+/// The height needed to show a whole cell within the width `room`.
 pub(crate) fn height_of(cell: &Cell, room: f64) -> f64 {
     let placed = &arrange(&[cell], (room, 99.0), false).cells[0];
     2.0 * widest(placed.iter().map(|placed| placed.y)) + LINE.0
 }
 
-/// Places the cells of one column, each in so much width and height. With `aligned`, an index has one place in all logs.
+/// Lays out the cells of one column, each within (`room`, `height`). With `aligned`, equal log indices line up.
 pub(crate) fn arrange(cells: &[&Cell], (room, height): (f64, f64), aligned: bool) -> Grid {
     let table = table_columns(cells).filter(|(_, edges)| edges[edges.len() - 1] <= room + APART);
     let shared = slots(cells, room);
@@ -139,7 +134,7 @@ pub(crate) fn arrange(cells: &[&Cell], (room, height): (f64, f64), aligned: bool
     Grid { cells: cells.iter().map(place).collect(), above }
 }
 
-/// The last indices of these logs that fit, each with where it begins and its width.
+/// The (x, width) of the last log indices that fit.
 fn slots(cells: &[&Cell], room: f64) -> Map<u64, (f64, f64)> {
     let (mut widths, mut is_cut) = (Map::<u64, f64>::new(), false);
     for cell in cells {
@@ -178,7 +173,7 @@ fn log(cell: &Cell, slots: &Map<u64, (f64, f64)>) -> Vec<PlacedPiece> {
     placed
 }
 
-/// The names of the tables' columns, where each begins, and where the last one ends.
+/// The tables' column names and column boundaries. `None` if no cell is a table.
 fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)> {
     let names = cells
         .iter()
@@ -192,7 +187,7 @@ fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)>
     Some((names, edges))
 }
 
-/// Leaves out all but so many of a list: from its end, and what has changed last.
+/// Shrinks a list to `most` items. Removes from the end, unchanged items first.
 fn keep<T>(all: &mut Vec<T>, most: usize, has_changed: impl Fn(&T) -> bool) {
     while all.len() > most {
         all.remove(all.iter().rposition(|one| !has_changed(one)).unwrap_or(all.len() - 1));
@@ -202,7 +197,7 @@ fn keep<T>(all: &mut Vec<T>, most: usize, has_changed: impl Fn(&T) -> bool) {
 fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPiece> {
     let mut rows: Vec<&[Piece]> = cell.pieces.chunks((edges.len() - 1).max(1)).collect();
     let (all, lines, end) = (rows.len(), lines_in(height, LINE.1), edges[edges.len() - 1]);
-    // The count stands after the last row, or in a line of its own.
+    // The count of omitted rows goes at the end of the last row or, if it does not fit, on its own line.
     let own_line = all > lines && end - GAP + width(&format!("+{all}"), 1.0) > room;
     keep(&mut rows, lines - usize::from(own_line), |row| row.iter().any(|piece| piece.changed));
     let last = (rows.len() + usize::from(own_line)).saturating_sub(1) as f64;
@@ -222,7 +217,7 @@ fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPie
     placed
 }
 
-/// Places pieces one after another, in lines. What does not fit is counted.
+/// Lays out pieces with line wrapping. Pieces that do not fit are replaced by a count such as `+3`.
 pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> {
     let said = cell.pieces.iter().filter(|piece| wide(piece) > 0.0);
     let mut pieces: Vec<Piece> = said.flat_map(|piece| broken(piece, room)).collect();
@@ -240,7 +235,7 @@ pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> 
             placed.push(PlacedPiece { x, y: line as f64 * pitch, piece: piece.clone() });
             x += wide(piece) + GAP;
         }
-        // A figure is read with its words beside it.
+        // Keep a figure and its text on one line.
         let lines = if matches!(cell.order, Order::Figure(figure) if most > figure) {
             1
         } else {
@@ -254,7 +249,7 @@ pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> 
     }
 }
 
-/// A piece, or if it is wider than the room, its words in lines.
+/// Wraps a piece that is wider than `room` into several lines of text.
 fn broken(piece: &Piece, room: f64) -> Vec<Piece> {
     let (text, class) = match &piece.sign {
         _ if wide(piece) <= room + 0.01 => return vec![piece.clone()],

@@ -27,61 +27,61 @@ use crate::layout::tail::cells::{LINE, PlacedPiece, height_of, length, needs, wa
 /// A node's pictures after each of its events.
 type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
 
-/// Before the first column and after the last, in heights of the text.
+/// The margin before the first column and after the last, in em.
 pub(crate) const EDGE: f64 = 0.8;
-/// Between two columns.
+/// The gap between columns, in em.
 const APART: f64 = 1.2;
-/// A picture that wants more width than this is useful with this much.
+/// The width in em that is enough to show a useful part of a wide picture.
 const USEFUL: f64 = 11.0;
-/// The share of the room along time that the usual pictures may take, and that those may take which a view names.
+/// The fraction of the viewport's length available to the default pictures, and to pictures that the view names.
 const SHARE: (f64, f64) = (0.28, 0.42);
-/// So many rows stand below lanes that run down, however little room there is.
+/// The number of rows always allowed below vertical lanes, however small the viewport.
 const ROWS: usize = 5;
-/// At most so many of them stand side by side.
+/// The maximum number of nodes side by side below vertical lanes.
 const ABREAST: usize = 3;
 
-/// Where the pictures of state stand. Lengths are in heights of the text, from the tail's top left corner.
+/// The layout of the state pictures. Lengths are in em, from the tail's top left corner.
 #[derive(Debug, Default)]
 pub(crate) struct Tail {
     pub survey: Rc<Survey>,
-    /// Its length along time, in px.
+    /// The length along the time axis, in px.
     pub size: f64,
-    /// One for each of the survey's first subjects: from a row's left edge, and its width.
+    /// The (offset within a row, width) of each subject that fits.
     pub columns: Vec<(f64, f64)>,
     pub rows: Vec<Row>,
     /// The width and height of a row's pictures.
     pub room: (f64, f64),
-    /// Where rows begin that have headings above them.
+    /// The x of each block of rows that gets column headings.
     pub blocks: Vec<f64>,
-    /// The width of the name before a row; 0: the row stands at its lane's end.
+    /// The width of the node name before each row. 0 if the rows are at their lanes' ends.
     pub name: f64,
-    /// How many servers have no row.
+    /// The number of nodes omitted for lack of room.
     pub more: usize,
-    /// Changes are marked from this time on; `None`: those of each node's last event.
+    /// Changes since this time are highlighted. `None` highlights the changes of each node's last event.
     since: Option<Ns>,
-    /// Each node's pictures, as they were last read: now, and before what counts as a change.
+    /// A cache of each node's pictures: the current ones, and the baseline for highlighting changes.
     read: RefCell<Map<NodeId, [Read; 2]>>,
-    /// The spans that last after an event, by node and index.
+    /// A cache of the state spans active after each event, by (node, event index).
     pub spans: RefCell<PicturesByEvent>,
-    /// The counts that explain events in focus.
+    /// The quorum counts to show at events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
-    /// Those of them that have found room among the captions, by event and name.
+    /// The `decisions` that have been placed, by (event, picture name).
     pub reasons: RefCell<Map<(EventId, &'static str), Reason>>,
 }
 
-/// A count at an event.
+/// A quorum count placed beside an event.
 #[derive(Debug)]
 pub(crate) struct Reason {
-    /// Its left edge and its middle, in px of the body.
+    /// The left edge and vertical centre, in px of the body.
     pub at: (f64, f64),
     pub placed: Vec<PlacedPiece>,
     pub title: String,
 }
 
-/// After how many events a node was read, and its picture of each subject.
+/// An event count, and the node's picture for each subject after that many events.
 type Read = (u32, Rc<Vec<Option<Picture>>>);
 
-/// A node's pictures: their left edge and their middle.
+/// The position of a node's pictures: `x` is the left edge and `y` the vertical centre.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Row {
     pub node: NodeId,
@@ -90,13 +90,13 @@ pub(crate) struct Row {
 }
 
 impl Layout {
-    /// The same with the pictures of state that its view asks for.
+    /// Adds the state pictures that the view asks for.
     pub(crate) fn with_tail(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
         let view = &self.view;
         if view.state.as_ref().map_or(view.focus.is_none(), Vec::is_empty) {
             return self;
         }
-        // The playhead of a scene stands at the end of the focus's search, which may be after its last mark.
+        // The playhead is at `focus.to`, which may be after the last mark in focus.
         let marks = self.folds.focus.as_ref().zip(view.focus.as_ref());
         let span = marks.map(|(marks, focus)| (marks.span.0, focus.to.unwrap_or(marks.span.1)));
         let is_alike = |known: &&Layout| {
@@ -133,7 +133,7 @@ impl Layout {
 }
 
 impl Tail {
-    /// Each row at its lane's end.
+    /// Places each row at the end of its horizontal lane.
     fn beside(&mut self, layout: &Layout) {
         let text = layout.view.text_px;
         let height = (layout.lanes.gap / text - 0.3).min(8.0);
@@ -148,7 +148,7 @@ impl Tail {
         self.rows = layout.single_lanes().filter_map(row).collect();
     }
 
-    /// Lanes that run down are too narrow for pictures. So the rows stand below them, each after its node's name.
+    /// Places the rows below vertical lanes, which are too narrow for pictures. Each row starts with its node's name.
     fn below(&mut self, layout: &Layout, session: &dyn Session) {
         let (text, survey) = (layout.view.text_px, self.survey.clone());
         let (mut nodes, mut callers): (Vec<NodeId>, Vec<NodeId>) =
@@ -169,10 +169,10 @@ impl Tail {
             self.more = nodes.len() - (most - 1);
             nodes.truncate(most - 1);
         }
-        // Logs are compared index by index, so they stand one below the other.
+        // Stack logs in a single column, so that their indices line up.
         let has_logs = cells().any(|(cell, _)| matches!(cell.order, Order::Log(..))) && nodes.len() <= ROWS;
         let lines = if has_logs { nodes.len() } else { (nodes.len() + self.more.min(1)).div_ceil(abreast) };
-        // A client's bar shows its call too, so its row is the first to go.
+        // Drop the clients' rows first, since their bars already show the calls.
         let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
         let blocks = (nodes.len() + callers.len()).div_ceil(with_callers.max(1)).max(1) as f64;
         let fits = |(_, call): &(NodeId, Cell)| {
@@ -198,7 +198,7 @@ impl Tail {
         self.size = ((top + height * lines as f64 + 0.3) * text).ceil();
     }
 
-    /// Divides a row's room among the subjects, and leaves out the last ones if they do not fit. Returns what is used.
+    /// Divides a row's width among the subjects, dropping the last ones if they do not fit. Returns the width used.
     fn divide(&mut self, view: &View, (room, height): (f64, f64)) -> f64 {
         let measure = |subject: &Subject| {
             let ((least, whole), heading) = (needs(subject, height), heading_width(subject.name, view.flow));
@@ -216,7 +216,8 @@ impl Tail {
         while all.len() > 1 && is_too_wide(&all) {
             all.pop();
         }
-        // The most telling picture gets what it wants first, but only after each has what makes it useful.
+        // Hand out spare width in rounds, most important picture first, so that all reach a useful width before any
+        // gets more.
         let mut spare = room - sum(&all, |one| one.0);
         for most in [USEFUL / 2.0, USEFUL, f64::INFINITY] {
             for (has, wants) in &mut all {
@@ -232,14 +233,14 @@ impl Tail {
         x - APART
     }
 
-    /// A node's picture of each subject at a moment, and how its last call stands.
+    /// A node's cell for each subject at `now`, and the status of its latest call.
     pub fn cells(&self, session: &dyn Session, node: NodeId, now: Key) -> (Vec<Option<Cell>>, Option<Cell>) {
         let trace = session.trace();
         let count = trace.node_count_until(node, now);
         let earlier = |since| {
             trace.lane(node).map_or(0, |lane| lane.events.partition_point(|event| event.at() < since))
         };
-        // To start is no change.
+        // The first event (boot) does not count as a change.
         let base =
             self.since.map_or(count.saturating_sub(1), |since| earlier(since) as u32).max(1).min(count);
         let known = self.read.borrow().get(&node).cloned();
@@ -260,7 +261,7 @@ fn share(view: &View) -> f64 {
     if view.state.is_some() { SHARE.1 } else { SHARE.0 }
 }
 
-/// Above lanes that run across, a heading of two words may take two lines.
+/// The width of a column heading. With horizontal lanes, its last word may wrap to a second line.
 fn heading_width(name: &str, flow: Flow) -> f64 {
     match name.rsplit_once(' ').filter(|_| flow == Flow::LeftToRight) {
         Some((first, last)) => width(first, 1.0).max(width(last, 1.0)),

@@ -15,31 +15,29 @@ use crate::layout::Layout;
 /// A window with more events has no spans: each event is a replay, and the bars would be too short to see.
 const EVENTS: usize = 6_000;
 
-/// The beginning of a span is looked for among so many events before a window.
+/// The number of events before the window to search for a span's start.
 const EARLIER: u32 = 200;
 
-/// A span of time beside a lane.
 #[derive(Debug)]
 pub(crate) struct Span {
     pub picture: Picture,
-    /// The event that begins it.
     pub begin: EventId,
-    /// The index of the event that ends it, if that is known.
+    /// The index of the event that ends the span, if known.
     pub end: Option<u32>,
-    /// How many bars lie between it and the lane.
+    /// The row, counted from the lane outwards.
     pub level: usize,
-    /// Where it begins and ends along time, and its middle across.
+    /// `from` and `to` run along the time axis. `middle` is the across coordinate.
     pub from: f64,
     pub to: f64,
     pub middle: f64,
-    /// Its text and where that begins, if it has room.
+    /// The label and its start position, if it fits.
     pub text: Option<(String, f64)>,
-    /// Where bar and text have both ended.
+    /// The end along the axis, including the label.
     pub reach: f64,
 }
 
 impl Layout {
-    /// The spans that touch a window, as far as they are known `until` a moment.
+    /// The state spans that overlap `window`, ignoring events after `until`.
     pub(crate) fn spans(&self, session: &dyn Session, window: (f64, f64), until: Option<Key>) -> Vec<Span> {
         if self.tail.survey.spans.is_empty() {
             return Vec::new();
@@ -76,7 +74,7 @@ impl Layout {
         all
     }
 
-    /// The spans that last after any of these events of a node.
+    /// The spans active after any of these events of a node.
     fn spans_of(&self, session: &dyn Session, node: NodeId, events: RangeInclusive<u32>) -> Vec<Span> {
         let (lane, across) = (self.nodes.index(node).unwrap_or(0), self.lanes.across(node).unwrap_or(0.0));
         let mut spans: Vec<Span> = Vec::new();
@@ -98,7 +96,7 @@ impl Layout {
                     earlier.take_while(|&index| self.lasting(session, node, index).contains(picture)).last();
                 let begin = EventId { node, index: first.unwrap_or(index) };
                 let from = self.event_layout.event(lane, begin.index).unwrap_or(0.0);
-                // Beside the lane, so that its events stay in sight.
+                // Offset the bar so that it does not hide the lane's events.
                 let middle = across - self.view.text_px * (1.05 + 1.5 * level as f64);
                 let picture = picture.clone();
                 spans.push(Span {
@@ -117,7 +115,7 @@ impl Layout {
         spans
     }
 
-    /// The spans that last after an event.
+    /// The spans active after an event, cached.
     fn lasting(&self, session: &dyn Session, node: NodeId, index: u32) -> Rc<Vec<Picture>> {
         let mut known = self.tail.spans.borrow_mut();
         if let Some(pictures) = known.get(&(node, index)) {
@@ -128,7 +126,7 @@ impl Layout {
         known.get_or_insert((node, index), Rc::new(pictures)).clone()
     }
 
-    /// Puts a span's text into its bar, or else behind it, between two places along time.
+    /// Places a span's label inside its bar, or else after it, within the range `first..last`.
     fn label(&self, session: &dyn Session, span: &mut Span, (first, last): (f64, f64)) {
         let Form::Span(words) = &span.picture.form else { return };
         let (words, text) = (session.scenario().named_of_all(words.clone()), self.view.text_px);

@@ -1,4 +1,4 @@
-//! The cluster at a moment: servers in a ring, clients below, messages on their way between them, and network cuts.
+//! The cluster view at one moment: a ring of servers, the clients, messages in flight, and network cuts.
 
 mod nodes;
 mod queues;
@@ -28,24 +28,23 @@ use crate::shapes::arrows::head;
 use crate::shapes::describe;
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
-/// Words grow with a room that is higher than so many lines of them, up to so many times.
+/// The viewport size in em above which text is enlarged, and the maximum enlargement.
 const LARGER: (f64, f64) = (36.0, 1.35);
 
-/// A picture of a cluster at a moment. Its shapes mean what those of a [`Scene`](crate::Scene) mean.
+/// A picture of the cluster at one moment. Its shapes use the same classes and targets as those of a `Scene`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cluster {
-    /// What it shows, in a few words.
     pub title: String,
-    /// What it shows, in a few sentences.
+    /// A description for screen readers.
     pub desc: String,
-    /// All of it, in painter's order.
+    /// In painter's order.
     pub layers: Vec<Layer>,
 }
 
-/// Draws the cluster at a moment, in a room of this width and height.
+/// Draws the cluster at the playhead. `room` is (width, height) in px.
 pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f64)) -> Cluster {
     let shown = lanes::shown(session.trace().nodes(), view);
-    // Where there is room, words are larger than they must be.
+    // Enlarge the text in a large viewport.
     let larger = (room.0.min(room.1) / (view.text_px * LARGER.0)).clamp(1.0, LARGER.1);
     let view = &View { text_px: view.text_px * larger, ..view.clone() };
     let places = Places::new(&shown, (room.0, room.1 - state::margin(view)), view.text_px);
@@ -83,19 +82,18 @@ pub(crate) struct Painter<'a> {
     layers: Vec<Layer>,
 }
 
-/// So far beside the line between two nodes their messages keep, by the size of text over 12 px.
+/// The sideways offset of messages from the line between two nodes, in px at a 12 px font.
 const SIDE: f64 = 6.0;
 
-/// Where messages go.
 struct Routes<'a> {
     places: &'a Places,
-    /// The size of text over 12 px.
+    /// The font size divided by 12 px.
     unit: f64,
 }
 
 impl Routes<'_> {
-    /// A message's way from edge to edge. It keeps to its right, so that what goes to and fro keeps apart; copies keep
-    /// farther to it.
+    /// A message's path between the edges of two nodes. It is offset to the right to separate the two directions, and
+    /// farther for copies.
     fn of(&self, flight: &Flight) -> Option<Shaft> {
         let (from, to) = (self.places.of(flight.id.node)?, self.places.of(flight.to)?);
         let (dx, dy) = (to.along - from.along, to.across - from.across);
@@ -110,10 +108,9 @@ impl Routes<'_> {
     }
 }
 
-/// A message's way on the picture.
 struct Track {
     shaft: Shaft,
-    /// The last place of its way that it has reached.
+    /// The message's current position.
     here: Place,
 }
 
@@ -124,7 +121,7 @@ impl Painter<'_> {
         self.layers.push(Layer { name, chunk: 0, shapes: Rc::new(pen.shapes) });
     }
 
-    /// The size of text over 12 px.
+    /// The font size divided by 12 px.
     fn unit(&self) -> f64 {
         self.view.text_px / 12.0
     }
@@ -152,7 +149,7 @@ impl Painter<'_> {
         }
     }
 
-    /// A bar across a link: on the side on which its messages go, or one bar for both ways.
+    /// Draws a bar across a cut link: on the side of the cut direction, or one centred bar if both directions are cut.
     fn cut_link(
         &mut self,
         pen: &mut Pen,
@@ -212,7 +209,7 @@ impl Painter<'_> {
         if matches!(flight.state, State::UnderWay | State::Held) {
             pen.line(format!("{key}g"), format!("ghost{more}"), here, shaft.to).hue(epoch).target(target);
         }
-        // A finger is no needle.
+        // A larger hit area for touch.
         pen.circle(format!("{key}t"), "reach", here, 13.0 * unit).target(target).title(self.tooltip(flight));
         match flight.state {
             State::Held => {
@@ -244,14 +241,14 @@ impl Painter<'_> {
         }
     }
 
-    /// A tooltip: who says what to whom, and what became of it so far.
+    /// A message's id, label, sender, receiver and current state.
     fn tooltip(&self, flight: &Flight) -> String {
         let name = |node| name_of(self.session.scenario(), node);
         let what = self.session.message(flight.id).map(|content| content.label).unwrap_or_default();
         format!("{}: {what}, {} to {}, {}", flight.id, name(flight.id.node), name(flight.to), flight.words())
     }
 
-    /// Words find room where nothing else is: first what parts the cluster, then what each message says.
+    /// Places the labels in free space: first the cuts, then the last event, then the messages.
     fn words(&mut self, pen: &mut Pen, cuts: &[Cut], flights: &[Flight]) {
         let text = self.view.text_px;
         let tracks: Vec<(&Flight, Track)> =
@@ -266,7 +263,7 @@ impl Painter<'_> {
         }
         self.names_of_cuts(pen, cuts);
         self.last_event_caption(pen);
-        // What is not routine comes first.
+        // Non-routine messages get space first.
         for routine in [false, true] {
             for (flight, track) in &tracks {
                 let Some(content) = self.session.message(flight.id) else { continue };
@@ -290,14 +287,14 @@ impl Painter<'_> {
         }
     }
 
-    /// A line that words had better not stand on.
+    /// Adds a line that labels should avoid.
     fn cross(&mut self, from: Place, to: Place) {
         self.occupancy.cross(Line { from: (from.along, from.across), to: (to.along, to.across) });
     }
 
     fn names_of_cuts(&mut self, pen: &mut Pen, cuts: &[Cut]) {
         let text = self.view.text_px;
-        // Left of the node that stands at the top.
+        // Use the space left of the topmost node.
         let room = (self.places.centre.along - self.places.radius - text * 1.6).max(text * 8.0);
         let lines = cuts
             .iter()
@@ -311,7 +308,7 @@ impl Painter<'_> {
         }
     }
 
-    /// What has happened last, below everything.
+    /// Draws the title of the last event at the bottom.
     fn last_event_caption(&mut self, pen: &mut Pen) {
         let (text, now) = (self.view.text_px, self.frame.now);
         let Some(last) = self.session.trace().last_event(now) else { return };
@@ -335,7 +332,6 @@ impl Painter<'_> {
 }
 
 impl Flight {
-    /// Its class.
     fn name(&self) -> &'static str {
         match self.state {
             State::UnderWay => "in-flight",
@@ -358,7 +354,6 @@ impl Flight {
 }
 
 impl Track {
-    /// The middle of the head that a message moves with.
     fn head(&self, text: f64) -> Place {
         let Shaft { from, to } = self.shaft;
         let (dx, dy) = (to.along - from.along, to.across - from.across);
@@ -367,7 +362,8 @@ impl Track {
     }
 }
 
-/// Places for what a message says: first to the sides of a steep way, above and below a flat one.
+/// Candidate positions for a message's label. Prefers left and right for a steep path, and above and below for a flat
+/// one.
 fn beside(track: &Track, content: String, text: f64) -> Vec<PlacedText> {
     let Place { along: x, across: y } = track.head(text);
     let Shaft { from, to } = track.shaft;

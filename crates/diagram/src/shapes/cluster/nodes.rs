@@ -1,4 +1,4 @@
-//! The nodes of a cluster: name, role and epoch, whether each runs, and who has just done something.
+//! Draws the nodes of the cluster view: name, role, epoch, fault state, and a ring around the node that acted last.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -17,24 +17,23 @@ use crate::layout::labels::Area;
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::{CROSS, PAUSE, Pen};
 
-/// What is known of a node at a moment.
 struct Summary {
     name: String,
     status: Option<Status>,
-    /// Whether it runs, or leads though another has superseded it.
+    /// A state such as `down`, `paused` or `stale`. Empty for a healthy node.
     condition: &'static str,
-    /// What its clock does, if it does not run true.
+    /// The clock's error as text. Empty for an accurate clock.
     clock: String,
 }
 
-/// What there is room for in a server.
+/// The amount of text that fits inside a server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum DetailLevel {
-    /// Its name.
+    /// Only the name.
     Name,
-    /// Its name, and its role and epoch in one line.
+    /// The name, and one line for role and epoch.
     Role,
-    /// Each in a line of its own.
+    /// Name, role and epoch on separate lines.
     All,
 }
 
@@ -59,7 +58,6 @@ impl Painter<'_> {
         }
     }
 
-    /// All nodes. Their ground is taken.
     pub(super) fn nodes(&mut self, pen: &mut Pen) {
         let last = self.session.trace().last_event(self.frame.now);
         for (node, place) in self.places.nodes.clone() {
@@ -108,7 +106,7 @@ impl Painter<'_> {
         }
     }
 
-    /// A node's outline, so many px larger than it is.
+    /// Draws a node's outline, enlarged by `more` px.
     fn outline<'a>(
         &self,
         pen: &'a mut Pen,
@@ -129,13 +127,13 @@ impl Painter<'_> {
         }
     }
 
-    /// Name, role and epoch in a server, as far as there is room; in a client the name alone.
+    /// Draws the text inside a node: a client's name, or a server's name, role and epoch as far as they fit.
     fn inside(&self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, epoch: Option<u8>) {
         let (text, radius) = (self.view.text_px, self.places.radius);
         let mut put = |key: &str, class: &str, contents: &[&str], down: f64, size: f64| {
             let chord = (radius * radius - (down.abs() + size * 0.3).powi(2)).max(0.0).sqrt();
             let room = 2.0 * if node.is_client() { self.places.client.0 } else { chord } - text * 0.3;
-            // A long name is smaller before it is cut off.
+            // Shrink a long name before truncating it.
             let is_long = class == "node-name" && bold_width(contents[0], size) > room;
             let size = if is_long { text } else { size };
             let fits = |content: &&&str| {
@@ -191,7 +189,6 @@ impl Painter<'_> {
         }
     }
 
-    /// How much there is room for in a server.
     fn room(&self) -> DetailLevel {
         match self.places.radius / self.view.text_px {
             size if size >= 2.7 => DetailLevel::All,
@@ -200,7 +197,7 @@ impl Painter<'_> {
         }
     }
 
-    /// What stands below a node: whether it runs, what its clock does, and the role of a server that is small.
+    /// Draws the text below a node: its fault state, its clock error, and its role if that does not fit inside.
     fn below(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary) {
         let text = self.view.text_px;
         let half = if node.is_client() { self.places.client.1 } else { self.places.radius };
@@ -214,7 +211,7 @@ impl Painter<'_> {
         let lines = lines.into_iter().filter(|(_, line)| !line.is_empty());
         for (line, (class, content)) in lines.enumerate() {
             let y = place.across + half + text * (1.2 + 1.15 * line as f64);
-            // Where it is cramped, what a clock does is told without saying that it is a clock.
+            // Drop the word "clock" if space is short.
             let bare = content.trim_start_matches("clock ");
             let content = if bold_width(content, text) > self.places.radius * 3.4 { bare } else { content };
             let content = shorten(content, text, text * 12.0).unwrap_or_default();
@@ -232,7 +229,6 @@ impl Painter<'_> {
         }
     }
 
-    /// Whether an invariant has been violated at a node.
     fn has_violated(&self, node: NodeId) -> bool {
         let trace = self.session.trace();
         let has = |event: EventId| trace.event(event).is_some_and(|event| event.key <= self.frame.now);
@@ -245,13 +241,12 @@ impl Painter<'_> {
         parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
     }
 
-    /// What each node is, in words.
     pub(super) fn roles(&self) -> impl Iterator<Item = String> + '_ {
         self.places.nodes.iter().map(|&(node, _)| self.title(&self.summary(node)))
     }
 }
 
-/// Whether a node leads an epoch though another has come to lead a later one in its time.
+/// Whether a node is still leader although another node has led a later epoch during its leadership.
 fn is_stale(session: &dyn Session, node: NodeId, now: Key) -> bool {
     let trace = session.trace();
     let leads = |status: &Status| status.weight == Weight::Thick && has_ordered_epoch(session, status);
@@ -267,7 +262,7 @@ fn is_stale(session: &dyn Session, node: NodeId, now: Key) -> bool {
         place(node).and_then(|(lane, place)| begins(node, lane.statuses.get(place.checked_sub(1)?)?.0));
     trace.nodes().iter().filter(|&other| other != node).any(|other| {
         let Some((lane, count)) = place(other) else { return false };
-        // Those that ended before this node began to lead have superseded nobody.
+        // Ignore statuses that ended before this node became leader.
         let lasts = |place: &usize| {
             let end = lane.statuses.get(place + 1).and_then(|&(index, _)| begins(other, index));
             end.is_none_or(|end| Some(end) > since)

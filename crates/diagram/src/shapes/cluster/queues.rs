@@ -11,16 +11,16 @@ use crate::layout::labels::Area;
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
 
-/// A queue is drawn with so many places, and at most so many workers. The words have the numbers.
+/// The maximum number of queue slots and of workers drawn. The label has the exact counts.
 const PLACES: usize = 10;
 const WORKERS: usize = 4;
 
-/// The width of a place and of a worker, by the size of text.
+/// The width of a queue slot and of a worker, in em.
 const PLACE: f64 = 0.6;
 const WORKER: f64 = 0.85;
 
 impl Painter<'_> {
-    /// How many requests wait at a node and how many of its workers are busy, if it has a queue.
+    /// A node's (queue depth, busy workers). `None` if it is down or has no queue.
     pub(super) fn queue(&self, node: NodeId) -> Option<(usize, usize)> {
         self.session.trace().status(node, self.frame.now)?;
         let gauges = self.session.gauges(node, self.frame.now);
@@ -31,7 +31,7 @@ impl Painter<'_> {
         Some((level("depth")?, level("busy workers").unwrap_or(0)))
     }
 
-    /// Each queue, with its words where there is room for them. Its size is fixed, so that it stays in place while it fills.
+    /// Draws each queue, with a label if there is room. The size is fixed, so that a queue does not move as it fills.
     pub(super) fn queues(&mut self, pen: &mut Pen) {
         let text = self.view.text_px;
         let wide = PLACES as f64 * PLACE + WORKERS as f64 * WORKER + 0.3;
@@ -78,7 +78,6 @@ impl Painter<'_> {
         format!("{}: {depth} in the queue, {busy} being worked on", name_of(self.session.scenario(), node))
     }
 
-    /// Each queue, in words.
     pub(super) fn queues_in_words(&self) -> impl Iterator<Item = String> + '_ {
         let nodes = self.places.nodes.iter().filter(|_| !self.places.are_dots);
         nodes.filter_map(|&(node, _)| Some(self.queue_words(node, self.queue(node)?)))

@@ -17,12 +17,11 @@ use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
 
-/// The forms that are tried in turn: a picture's width in heights of the text, whether it has its name, and how many
-/// pictures there are at most.
+/// The layouts to try in order, as (picture width in em, whether to show names, maximum number of pictures).
 const FORMS: [(f64, bool, usize); 4] =
     [(13.0, true, usize::MAX), (8.0, true, usize::MAX), (8.0, false, 2), (6.0, false, 1)];
 
-/// A picture in a block: its name, its pieces, their left edge and their middle.
+/// One picture in a node's block. `at` is the left edge and vertical centre of its pieces.
 struct Line<'a> {
     name: &'a str,
     title: &'a str,
@@ -30,13 +29,13 @@ struct Line<'a> {
     at: (f64, f64),
 }
 
-/// The room that a ring leaves below itself for pictures, in px.
+/// The margin below the ring for state pictures, in px.
 pub(super) fn margin(view: &View) -> f64 {
     let count = view.state.as_ref().map_or(usize::from(view.focus.is_some()), Vec::len);
     count.min(2) as f64 * LINE.0 * view.text_px
 }
 
-/// A node's pictures with their names, and how its last call stands.
+/// A node's named pictures, followed by the status of its latest call.
 fn cells(session: &dyn Session, view: &View, node: NodeId, now: Key) -> Vec<(&'static str, Cell)> {
     let count = session.trace().node_count_until(node, now);
     let base = count.saturating_sub(1).max(1).min(count);
@@ -49,7 +48,7 @@ fn cells(session: &dyn Session, view: &View, node: NodeId, now: Key) -> Vec<(&'s
 }
 
 impl Painter<'_> {
-    /// Each node's pictures, in the largest form that finds free ground beside it.
+    /// Draws each node's pictures in the largest layout that fits beside it.
     pub(super) fn state(&mut self, pen: &mut Pen) {
         if margin(self.view) == 0.0 || self.places.are_dots {
             return;
@@ -79,7 +78,7 @@ impl Painter<'_> {
         }
     }
 
-    /// A short line from a node to its pictures, which may stand near another node too.
+    /// Draws a connector from a node to its pictures, since they may be close to another node too.
     pub(super) fn tie(
         &self,
         pen: &mut Pen,
@@ -98,7 +97,7 @@ impl Painter<'_> {
         );
     }
 
-    /// Free ground of this size at a node: outside the ring if it can be.
+    /// Finds a free area of the given size (in em) beside a node, preferably outside the ring.
     pub(super) fn occupancy_for(
         &self,
         (node, place): (NodeId, Place),
@@ -109,7 +108,7 @@ impl Painter<'_> {
         let own = if node.is_client() { self.places.client } else { (radius, radius) };
         let (x, y) = (own.0 + half.0 + text * 0.9, own.1 + half.1 + text * 0.6);
         let out = if place.along < self.places.centre.along - 1.0 { -x } else { x };
-        // Below a node may stand a line or two about it.
+        // Try several distances below the node, to clear any status text there.
         let around = [
             (out, 0.0),
             (out, -y * 0.7),
@@ -128,7 +127,7 @@ impl Painter<'_> {
     }
 }
 
-/// Pictures one below the other, and their width and height.
+/// Stacks pictures vertically. Also returns the total (width, height) in em.
 fn block<'a>(
     cells: &'a [(&'static str, Cell)],
     (room, named, most): (f64, bool, usize),

@@ -1,4 +1,4 @@
-//! From two layouts on one axis and a moment to a scene.
+//! Builds the scene for two overlaid runs.
 
 use std::rc::Rc;
 
@@ -24,11 +24,9 @@ use crate::shapes::overlay::{heads, lanes};
 use crate::shapes::pen::Pen;
 use crate::shapes::{arrows, axis, bands, describe, ops};
 
-/// The sides in the order in which they are drawn, each with the names of its layers.
 const SIDES: [Side; 3] = [Side::Both, Side::First, Side::Second];
 
-/// A layer's name by side. What only the second run has stands in layers of its own, whose names begin with `other-`:
-/// identities there are the second run's.
+/// A layer's name for a side. The prefix `other-` marks the layers whose ids refer to the second run.
 fn name(layer: Part, side: Side) -> &'static str {
     let names = match layer {
         Part::Bands => ["bands", "own-bands", "other-bands"],
@@ -43,7 +41,7 @@ fn name(layer: Part, side: Side) -> &'static str {
     names[side as usize]
 }
 
-/// What is drawn for each side.
+/// The layers that exist once per side.
 #[derive(Clone, Copy)]
 enum Part {
     Bands,
@@ -57,7 +55,7 @@ enum Part {
 }
 
 impl Overlay {
-    /// What is visible of both runs at a moment. `frame.selected` is what is selected in the run of this side.
+    /// Draws both runs at the playhead. `frame.selected` refers to the run `side`.
     pub fn scene(&self, two: RunPair<'_>, frame: &Frame, side: Side) -> Scene {
         let moment = |session| Moment {
             focus: None,
@@ -74,7 +72,7 @@ impl Overlay {
         context.body(&mut stack, side);
         let layers = stack.layers;
         let mut pen = Pen::new(self.first.view.flow);
-        // Heads think in x and y.
+        // Heads are drawn in screen coordinates.
         pen.flow = Flow::LeftToRight;
         heads::draw(&mut pen, two, [&self.first, &self.second], frame.now);
         let heads = vec![Layer { name: "heads", chunk: 0, shapes: Rc::new(pen.shapes) }];
@@ -97,7 +95,7 @@ impl Overlay {
         }
     }
 
-    /// The picture in sentences.
+    /// A description for screen readers.
     fn desc(&self, two: RunPair<'_>, now: Key) -> String {
         let [first, second] = two.names;
         let (one, other) = self.common.only_until(two.first.trace(), two.second.trace(), now);
@@ -118,7 +116,6 @@ impl Overlay {
     }
 }
 
-/// The inputs for drawing one frame.
 struct Context<'a> {
     overlay: &'a Overlay,
     two: RunPair<'a>,
@@ -183,7 +180,7 @@ impl Context<'_> {
         let now = layout.event_layout.axis.x_of(self.frame.now.instant());
         let viewport = ops::Viewport { known, now, text: layout.view.text_px };
         stack.layer("breaks", chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
-        // Open or closed, a bar depends on the playhead.
+        // Always redraw: whether a bar is open depends on the playhead.
         stack.sides(Part::Ops, chunk, true, &|pen, side| {
             let bars = &overlay.bars[side as usize];
             if is_first {
@@ -224,7 +221,7 @@ impl Context<'_> {
         })
     }
 
-    /// The messages of one side that set out in a chunk.
+    /// The chunk, restricted to the messages of one side.
     fn own_arrows(&self, side: Side, chunk: usize) -> Option<Chunk> {
         let layout = self.overlay.layout(side);
         let all = layout.event_layout.chunks.get(chunk)?;
@@ -298,7 +295,7 @@ impl Context<'_> {
         }
     }
 
-    /// Rings, flags and words of one side.
+    /// Draws the violation rings, note flags and captions of one side.
     fn labels(&self, pen: &mut Pen, side: Side, presents: &[PresentLine<'_>; 2], chunk: usize, depth: Depth) {
         self.place_words(chunk);
         let present = &presents[usize::from(side == Side::Second)];
@@ -311,7 +308,7 @@ impl Context<'_> {
         let from = if side == Side::Second { Side::Second } else { Side::First };
         let mut last = Side::Both;
         for shape in all.shapes {
-            // A line that leads to words comes before them, and goes where they go.
+            // A shape without a target, such as a leader line, takes the side of the previous shape.
             let own = match shape.target {
                 Some(target) => self.side_of(from, target),
                 None => last,
@@ -323,7 +320,7 @@ impl Context<'_> {
         }
     }
 
-    /// Which side something belongs to that is said of one run.
+    /// Returns `Side::Both` if the target is common to both runs, and `from` otherwise.
     fn side_of(&self, from: Side, target: Target) -> Side {
         match target {
             Target::Event(id) => self.overlay.side_of(from, id),
@@ -343,7 +340,7 @@ impl Context<'_> {
         }
     }
 
-    /// Finds room for the words of both in a chunk, once.
+    /// Places the captions of both runs in a chunk, unless they are cached.
     fn place_words(&self, chunk: usize) {
         let (first, second) = (&*self.overlay.first, &*self.overlay.second);
         if first.cache.borrow().captions.get(&(chunk as u32)).is_some() {
@@ -356,7 +353,8 @@ impl Context<'_> {
         second.cache.borrow_mut().captions.insert(chunk as u32, Rc::new(theirs));
     }
 
-    /// The line of the present; in causal order the first run's comes before the second's on each lane.
+    /// The playhead's line. On the logical scale it passes through the first run's position on each lane, then the
+    /// second's.
     fn present(&self) -> Vec<Place> {
         let now = self.frame.now;
         let (one, other) =
@@ -375,12 +373,12 @@ impl Context<'_> {
         one.into_iter().zip(other).enumerate().flat_map(pick).collect()
     }
 
-    /// Half of how far the line of the present runs along a lane's two rails.
+    /// Half the length of the playhead's straight segment across a lane.
     fn half(&self) -> f64 {
         self.overlay.first.lanes.gap * 0.22
     }
 
-    /// What is selected, in gold.
+    /// Highlights the selection in gold.
     fn selection(&self, pen: &mut Pen, chosen: Side) {
         let (layout, moment) = (self.overlay.layout(chosen), self.moment(chosen));
         let unit = layout.view.text_px / 12.0;
@@ -420,7 +418,6 @@ impl Context<'_> {
     }
 }
 
-/// Layers, one upon another.
 struct Stack<'a> {
     overlay: &'a Overlay,
     now: Key,
@@ -429,7 +426,6 @@ struct Stack<'a> {
 }
 
 impl Stack<'_> {
-    /// A layer for each side.
     fn sides(&mut self, part: Part, chunk: usize, by_now: bool, draw: &dyn Fn(&mut Pen, Side)) {
         for side in SIDES {
             let names = self.names;
@@ -440,7 +436,7 @@ impl Stack<'_> {
         }
     }
 
-    /// A layer. It stays the same while the playhead moves, unless told that it changes.
+    /// Adds a layer. Redraws it if `by_now` says that it depends on the playhead, and otherwise uses the cache.
     fn layer(&mut self, name: &'static str, chunk: usize, by_now: bool, draw: &dyn Fn(&mut Pen)) {
         let key = (name, chunk as u32);
         let now = by_now.then_some(self.now);
@@ -450,7 +446,7 @@ impl Stack<'_> {
             before => {
                 let mut pen = Pen::new(self.overlay.first.view.flow);
                 draw(&mut pen);
-                // What came out the same is the same.
+                // Keep the old `Rc` if the shapes are unchanged, so that renderers can skip the layer.
                 let shapes = match before {
                     Some((_, shapes)) if *shapes == pen.shapes => shapes,
                     _ => Rc::new(pen.shapes),
@@ -463,7 +459,8 @@ impl Stack<'_> {
     }
 }
 
-/// Gives shapes the look of their side: its class instead of an epoch's hue, its form, and a word in what they say.
+/// Replaces the epoch hue with the side's class. If only one run has the shapes, also names it in tooltips and turns
+/// event dots into triangles.
 fn style_for_side(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
     for shape in shapes {
         shape.epoch = None;
@@ -481,7 +478,7 @@ fn style_for_side(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
         if let Geometry::Circle { cx, cy, r } = shape.geometry
             && is_event
         {
-            // Up for the first, down for the second: the sides on which they stand.
+            // The triangle points up for the first run and down for the second, matching their sides of the lane.
             let (r, up) = (px(r + 1.2), if side == Side::First { -1.0 } else { 1.0 });
             let (tip, foot) = (px(up * r), px(-2.0 * up * r));
             shape.geometry = Geometry::Path(format!("M{cx} {}l{r} {foot}h{}z", px(cy + tip), px(-2.0 * r)));

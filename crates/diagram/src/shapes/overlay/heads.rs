@@ -1,4 +1,4 @@
-//! The lanes' heads over two runs: the name, and below it what the node is now; where the runs differ, in each.
+//! Draws the lanes' heads of an overlay: each node's name and current status, once per run if they differ.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -13,10 +13,10 @@ use crate::content::two::{RunPair, Side};
 use crate::layout::Layout;
 use crate::shapes::pen::Pen;
 
-/// What stands before the words of a run: the signs of the legend.
+/// The legend's symbols for the two runs, which prefix their status text.
 pub(super) const SIGNS: [&str; 2] = ["▲ ", "▽ "];
 
-/// What a node is in a run now.
+/// A node's fault state, or else its role, in one run at `now`.
 fn state(two: RunPair<'_>, side: Side, node: NodeId, now: Key) -> String {
     let session = two.of(side);
     let trace = session.trace();
@@ -29,7 +29,6 @@ fn state(two: RunPair<'_>, side: Side, node: NodeId, now: Key) -> String {
     }
 }
 
-/// Draws all heads.
 pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: Key) {
     let layout = layouts[0];
     let more = layouts[1].lanes.shown().iter().filter(|&&node| layout.lanes.across(node).is_none());
@@ -63,7 +62,7 @@ pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: 
     }
 }
 
-/// A line of a head, if there is room for it.
+/// Places one line of a head. `None` if it does not fit.
 fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &str) -> Option<PlacedText> {
     let text = layout.view.text_px;
     let size = if class.starts_with("head-name") { text * 1.25 } else { text };
@@ -77,7 +76,7 @@ fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &
             (across, y, layout.lanes.gap - text * 0.3, Anchor::Middle)
         }
     };
-    // Rather without air behind the sign than without letters.
+    // Try dropping the space after the symbol before abbreviating.
     let whole = [content.to_owned(), content.replacen(' ', "", 1)];
     let whole = whole.into_iter().take(if class.contains("only") { 2 } else { 1 });
     let content = whole

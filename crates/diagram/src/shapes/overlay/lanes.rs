@@ -1,4 +1,4 @@
-//! The lanes of two runs: one line as far as both are the same, then a rail for each, side by side.
+//! Draws the lanes of an overlay: one line while the runs agree, then two parallel rails.
 
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -12,7 +12,6 @@ use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 use crate::shapes::worldlines::{look, mark, spans};
 
-/// Draws what of one side's lanes lies in a chunk.
 pub(super) fn draw(
     pen: &mut Pen,
     (layout, moment): (&Layout, &Moment<'_>),
@@ -45,7 +44,7 @@ pub(super) fn draw(
         let class_of =
             |class: &str| if node.is_client() { format!("{class} client") } else { class.to_owned() };
         if let Some(fork) = fork.filter(|fork| side != Side::Both && fork.to >= from && fork.to < to) {
-            // It keeps the look of what comes.
+            // Style the fork with the node's status at the fork's start.
             let status = line.statuses.iter().rposition(|&(index, _)| {
                 layout.event_layout.event(lane, index).is_some_and(|x| x <= fork.from)
             });

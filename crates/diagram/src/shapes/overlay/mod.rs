@@ -11,5 +11,5 @@ pub use crate::layout::overlay::Overlay;
 #[doc(hidden)]
 pub use self::RunPair as Two;
 
-/// What an overlay looks like beyond the rules of every diagram: a stylesheet for both themes.
+/// Extra CSS rules for overlays, for both themes.
 pub const CSS: &str = include_str!("overlay.css");

@@ -1,4 +1,4 @@
-//! Counts as bars, and what each of them stands for.
+//! The overview's histogram bars and their legend.
 
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -15,21 +15,20 @@ use crate::layout::bar_scale::Scale;
 use crate::shapes::overview::viewport::{Viewport, span};
 use crate::shapes::pen::Pen;
 
-/// How high a full bar is, in gaps between lanes: of events, and of lost messages.
+/// The height of a full bar of events and of lost messages, in lane gaps.
 const HIGH: (f64, f64) = (0.46, 0.3);
 
-/// A bar that counts anything is at least so high, in px.
+/// The minimum height of a non-empty bar, in px.
 const LEAST: f64 = 1.5;
 
-/// Messages are drawn where there is so much room for each, in px along the axis; else they are only counted.
+/// Messages are drawn only if the window has this many px per message.
 const ROOM: f64 = 1.5;
 
-/// What happened in each bar's span.
 #[derive(Clone, Debug)]
 pub(super) struct Counts {
-    /// By lane in sight, then by bar: events, and messages sent then that got lost.
+    /// The visible lanes, as (node index, across coordinate, bars).
     lanes: Vec<(usize, f64, Vec<Bar>)>,
-    /// What a full bar counts on a server's lane and on a client's: round, and no less than any bar in sight.
+    /// The count of a full bar, for servers and for clients: the largest visible count, rounded up.
     full: [u32; 2],
 }
 
@@ -37,15 +36,14 @@ pub(super) struct Counts {
 struct Bar {
     events: u32,
     lost: u32,
-    /// The hue of the epoch in which the span ended.
+    /// The hue of the node's epoch at the end of the bar.
     hue: Option<u8>,
 }
 
-/// Counts what is in sight.
 pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
     let mut edges: Vec<Instant> =
         (0..=viewport.bars()).map(|bar| viewport.instant(viewport.edge(bar))).collect();
-    // What is not known yet does not count, not even within a bar.
+    // Exclude a hidden future, even within a bar.
     let last = viewport.last();
     edges.iter_mut().for_each(|edge| *edge = (*edge).min((last.0, last.1.saturating_add(1))));
     let lost = viewport.layout.index.as_deref().map_or(&[][..], |index| &index.lost);
@@ -77,18 +75,18 @@ pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
     Counts { lanes, full: most.map(round_up) }
 }
 
-/// How many events of a line come before an instant, of which so many are known to.
+/// The number of a lane's events before `at`. `known` is a lower bound from which to search.
 fn before(line: &Lane, at: Instant, known: usize) -> usize {
     known + line.events[known..].partition_point(|event| event.key.instant() < at)
 }
 
-/// The hue of the epoch that a line is in after so many events.
+/// The hue of a node's epoch after its first `events` events.
 fn hue_at(line: &Lane, events: usize) -> Option<u8> {
     let place = line.statuses.partition_point(|&(from, _)| from as usize <= events);
     line.statuses[..place].last()?.1?.epoch.map(hue)
 }
 
-/// The next count with one figure that is not 0, or 15, 150, …: round enough to be read, and little is wasted.
+/// Rounds up to one significant digit, or to 15, 150, … where that is closer.
 fn round_up(count: u32) -> u32 {
     let mut unit = 1_u32;
     while unit <= count / 10 {
@@ -100,7 +98,6 @@ fn round_up(count: u32) -> u32 {
 }
 
 impl Counts {
-    /// What a full bar stands for.
     pub fn scale(&self, viewport: &Viewport<'_>) -> Scale {
         let span = viewport.bar / viewport.layout.space.px_per_s;
         let span = rounded(Ns((span * 1e9).round() as u64));
@@ -108,13 +105,13 @@ impl Counts {
     }
 }
 
-/// A span in two figures.
+/// Rounds to two significant digits.
 fn rounded(span: Ns) -> Ns {
     let unit = 10_u64.pow(span.0.max(1).ilog10().saturating_sub(1));
     Ns((span.0 + unit / 2) / unit * unit)
 }
 
-/// Draws the bars: above each lane its events, below it what it sent in vain.
+/// Draws the bars: events above each lane, and lost messages below it.
 pub(super) fn draw(pen: &mut Pen, viewport: &Viewport<'_>, counts: &Counts) {
     let gap = viewport.layout.lanes.gap;
     let air = viewport.bar * 0.2;
@@ -188,7 +185,7 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Says how many events lie between two numbers of the axis, in numbers.
+/// Draws the number of events between each pair of adjacent axis labels.
 pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
     let layout = viewport.layout;
     if layout.view.flow == Flow::TopToBottom {
@@ -226,7 +223,7 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Says beside the axis what a full bar stands for.
+/// Draws the legend with the count of a full bar.
 pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
     let text = layout.view.text_px;
     if layout.view.flow == Flow::TopToBottom {

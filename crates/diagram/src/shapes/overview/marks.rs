@@ -16,10 +16,10 @@ use crate::shapes::overview::viewport::{Viewport, span};
 use crate::shapes::pen::{CROSS, Pen};
 use crate::shapes::worldlines;
 
-/// Marks on one lane keep so far apart, in px; what comes closer is not drawn twice.
+/// The minimum distance between marks on a lane, in px. Closer marks are skipped or merged.
 const APART: f64 = 14.0;
 
-/// More changes of a lane than this in sight are looked at once a bar.
+/// With more visible status changes than this, a lane's status is sampled once per bar.
 const CHANGES: usize = 400;
 
 type Lines = Vec<(Place, Place)>;
@@ -46,10 +46,10 @@ pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Which of a lane's statuses holds from where to where, of those in sight.
+/// A lane's visible statuses, as (status index, start px, end px).
 fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
     let x_of = |status: usize| {
-        // A sketch's nodes are there before their first event.
+        // A sketch's nodes exist before their first event.
         if line.statuses.get(status).is_some_and(|&(index, _)| index == 0) {
             return viewport.x(Default::default());
         }
@@ -59,7 +59,7 @@ fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
             .and_then(|&(index, _)| line.events.get((index as usize).checked_sub(1)?));
         event.map_or(viewport.layout.event_layout.end, |event| viewport.x(event.key.instant()))
     };
-    // Before it starts for the first time a node is not there.
+    // A node has no lane before its first boot.
     let Some(start) = line.statuses.iter().position(|(_, status)| status.is_some()) else {
         return Vec::new();
     };
@@ -78,7 +78,7 @@ fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
     (0..viewport.bars()).filter_map(at_bar).filter(|&(status, ..)| status >= start).collect()
 }
 
-/// Rails where a node stands still.
+/// Draws a double line where a node is paused.
 fn paused(pen: &mut Pen, viewport: &Viewport<'_>, lane: usize, across: f64) {
     let mut open: Option<f64> = None;
     let mut spans = Vec::new();
@@ -113,7 +113,7 @@ fn faults_of<'a>(viewport: &'a Viewport<'_>, lane: usize) -> impl Iterator<Item 
     all.into_iter().flatten().take_while(move |fault| fault.at <= last)
 }
 
-/// Says who leads from where on, where there is room for the words.
+/// Labels the start of each leadership, where there is room.
 pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
     let text = viewport.layout.view.text_px;
     for (lane, across) in viewport.lanes() {
@@ -126,7 +126,7 @@ pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
             };
             let content = viewport.moment.session.role_words(status);
             let long = bold_width(&content, text);
-            // What runs down has the next lane beside it.
+            // With vertical lanes, a long label would run into the next lane.
             if viewport.layout.view.flow == Flow::TopToBottom && long > viewport.layout.lanes.gap * 0.6 {
                 continue;
             }
@@ -146,7 +146,7 @@ pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Draws crashes and what came back, where they keep apart.
+/// Draws crashes and recoveries, skipping those too close to the previous mark.
 pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
     let unit = viewport.layout.view.text_px / 12.0;
     for (lane, across) in viewport.lanes() {
@@ -177,7 +177,7 @@ pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Rings where an invariant breaks, with how many where they crowd, and the first one's sentence.
+/// Draws a ring at each violation. Nearby violations share a ring, with a count and the first one's tooltip.
 pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
     let text = viewport.layout.view.text_px;
     let mut rings: Vec<(f64, f64, usize, usize)> = Vec::new();
@@ -219,7 +219,7 @@ pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// What is selected, in gold.
+/// Highlights the selection in gold.
 pub(super) fn selected(pen: &mut Pen, viewport: &Viewport<'_>) {
     let Some(related) = viewport.moment.related else { return };
     let unit = viewport.layout.view.text_px / 12.0;

@@ -1,9 +1,8 @@
-//! The zoomed-out overview of a run: histogram bars, in true time.
+//! The zoomed-out overview of a run: histogram bars in true time.
 //!
-//! Where events are too close for a mark each, a picture of all marks is a smear that says nothing, or something false.
-//! Here every bar is a count: above a lane how many events there were in a span as wide as the bar, below it how many of
-//! the messages that were sent then got lost. All bars of a picture have one scale, which is said in words. What has room
-//! for itself is drawn as elsewhere: leaders, crashes, pauses, partitions, violations; so are messages where there are few.
+//! Individual marks would be unreadable at this zoom, so bars count them. A bar above a lane counts the events in its
+//! time span, and a bar below counts the messages sent then that were lost. A legend gives the scale. Leaders, crashes,
+//! pauses, partitions and violations are still drawn individually, as are messages if there are few.
 
 mod bars;
 mod marks;
@@ -25,23 +24,23 @@ use crate::shapes::overview::viewport::Viewport;
 use crate::shapes::pen::Pen;
 use crate::shapes::{axis, bands, cones, describe, heads};
 
-/// What is seen of a run from afar.
+/// The zoomed-out picture of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Overview {
-    /// The mass of it, which follows from the window and not from the playhead (unless the future is hidden): for a canvas.
+    /// The bulk of the shapes, meant for a canvas. Depends on the window, and on the playhead only if the future is
+    /// hidden.
     pub ground: Vec<Layer>,
-    /// What can be pointed at, and what moves with the playhead.
+    /// The shapes that are interactive or move with the playhead.
     pub marks: Vec<Layer>,
-    /// The lanes' heads.
     pub heads: Vec<Layer>,
-    /// What a bar as high as can be stands for.
+    /// The count that a full-height bar represents.
     pub scale: Scale,
-    /// The picture in a few sentences.
+    /// A description for screen readers.
     pub desc: String,
 }
 
 impl Overview {
-    /// The same as one scene, for a file.
+    /// Combines the layers into one scene, for export.
     pub fn scene(self, layout: &Layout, session: &dyn Session) -> Scene {
         let (width, height) = layout.view.flow.xy(at(layout.event_layout.length, layout.lanes.size));
         Scene {
@@ -57,7 +56,7 @@ impl Overview {
     }
 }
 
-/// The picture of a run from afar at a moment, for a layout whose view is an overview.
+/// Draws the overview at the playhead. The layout's view must have `overview` set.
 pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overview {
     let related = layout.related(session, frame.selected);
     let moment = Moment {
@@ -98,7 +97,7 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
     Overview { ground: counted.ground, marks, heads, scale: counted.scale, desc }
 }
 
-/// The edges of partitions, which can be dragged: the bands themselves are ground.
+/// Draws only the draggable edges of bands. The bands themselves are in `Overview::ground`.
 fn edges(pen: &mut Pen, viewport: &Viewport<'_>) {
     bands_in(pen, viewport);
     pen.shapes.retain(|shape| matches!(shape.target, Some(Target::Begin(_) | Target::End(_))));
@@ -116,7 +115,7 @@ fn layer_of(layout: &Layout, name: &'static str, draw: &dyn Fn(&mut Pen)) -> Lay
     Layer { name, chunk: 0, shapes: Rc::new(pen.shapes) }
 }
 
-/// The ground of a window, counted anew only if it is another one.
+/// The background layers of a window, cached until the window or the start of a hidden future changes.
 fn counted(viewport: &Viewport<'_>) -> CachedWindow {
     let layout = viewport.layout;
     let until = viewport.moment.hides_future.then_some(viewport.moment.now);
@@ -129,7 +128,7 @@ fn counted(viewport: &Viewport<'_>) -> CachedWindow {
     let ground = vec![
         layer("axis", &|pen| {
             for chunk in viewport.chunks() {
-                // Keys are unique within a chunk; on a canvas they mean nothing.
+                // Keys may repeat across chunks, which is harmless on a canvas.
                 axis::numbers(pen, layout, (chunk, viewport.known));
             }
             bars::sums(pen, viewport);

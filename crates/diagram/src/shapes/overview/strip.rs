@@ -1,4 +1,4 @@
-//! The whole run in a strip: how much happens when, who leads, where the network is cut, what breaks.
+//! A minimap of the whole run: event density, leaders' epochs, network cuts and violations.
 
 use std::rc::Rc;
 
@@ -19,19 +19,18 @@ use crate::shapes::pen::Pen;
 /// Width of a bar in px.
 const BAR: f64 = 3.0;
 
-/// What the lower rim, for cuts, takes of the height.
+/// The fraction of the height reserved for cuts, at the bottom.
 const RIM: f64 = 0.14;
 
 /// The whole run in a strip, left to right in true time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strip {
-    /// What to draw.
     pub layers: Vec<Layer>,
-    /// What it shows, in a sentence.
+    /// A one-sentence description for screen readers.
     pub desc: String,
 }
 
-/// Draws the run up to `until` (its end, or what is known of it) in a strip for `whole`, in so much room.
+/// Draws the run up to `until` in a strip whose full width represents the duration `whole`.
 pub fn strip(session: &dyn Session, (until, whole): (Ns, Ns), (width, height): (f64, f64)) -> Strip {
     let trace = session.trace();
     let rate = width / (whole.0 as f64).max(1.0);
@@ -82,7 +81,7 @@ pub fn strip(session: &dyn Session, (until, whole): (Ns, Ns), (width, height): (
     Strip { layers: vec![Layer { name: "strip", chunk: 0, shapes: Rc::new(pen.shapes) }], desc }
 }
 
-/// From when on which epoch is led by somebody, in order.
+/// The start and epoch hue of each leadership, sorted by time.
 fn reigns(session: &dyn Session) -> Vec<(Instant, Option<u8>)> {
     let mut reigns = Vec::new();
     for (_, line) in session.trace().lanes() {

@@ -1,4 +1,4 @@
-//! The part of an overview that is in sight, cut into bars.
+//! The visible part of an overview, divided into bars.
 
 use std::ops::RangeInclusive;
 
@@ -10,18 +10,17 @@ use crate::layout::Layout;
 use crate::layout::measures::{CHUNK, LEAD};
 use crate::shapes::moment::Moment;
 
-/// From one bar to the next, in px of 12 px text.
+/// The distance between bars, in px at a 12 px font.
 const BAR: f64 = 5.0;
 
-/// The part of a run that is in sight.
 pub(crate) struct Viewport<'a> {
     pub layout: &'a Layout,
     pub moment: &'a Moment<'a>,
-    /// In px of the body, on the grid of the bars.
+    /// In px of the body, aligned to bar boundaries.
     pub window: (f64, f64),
     /// Width of a bar, in px.
     pub bar: f64,
-    /// How far along the picture is drawn.
+    /// The position along the axis at which drawing stops.
     pub known: f64,
 }
 
@@ -33,51 +32,47 @@ impl<'a> Viewport<'a> {
             true => layout.event_layout.axis.x_of(moment.now.instant()).min(end),
             false => end,
         };
-        // Bars begin where the axis does, wherever the window is, so that scrolling changes none of them.
+        // Align the bars to the start of the axis, so that scrolling does not change them.
         let grid = |x: f64| LEAD + (x - LEAD) / bar;
         let from = LEAD + ((grid(window.0.max(LEAD)) - LEAD).floor()) * bar;
         let to = LEAD + ((grid(window.1.min(end).max(LEAD)) - LEAD).ceil()) * bar;
         Viewport { layout, moment, window: (from, to.max(from)), bar, known }
     }
 
-    /// The stretches of the axis in sight.
     pub fn chunks(&self) -> RangeInclusive<usize> {
         (self.window.0 / CHUNK) as usize..=(self.window.1 / CHUNK) as usize
     }
 
-    /// How many bars are in sight.
     pub fn bars(&self) -> usize {
         ((self.window.1 - self.window.0) / self.bar).round().max(0.0) as usize
     }
 
-    /// Where a bar begins.
     pub fn edge(&self, bar: usize) -> f64 {
         self.window.0 + bar as f64 * self.bar
     }
 
-    /// The first instant that stands at a place.
+    /// The first instant at position `x`.
     pub fn instant(&self, x: f64) -> Instant {
         (self.layout.event_layout.axis.time_at(x), 0)
     }
 
-    /// Where an instant stands.
+    /// The position of an instant, clamped to the end of the run.
     pub fn x(&self, at: Instant) -> f64 {
         self.layout.event_layout.axis.x_of(at).min(self.layout.event_layout.end)
     }
 
-    /// The last instant that is drawn.
     pub fn last(&self) -> Instant {
         if self.moment.hides_future { self.moment.now.instant() } else { (Ns::NEVER, u32::MAX) }
     }
 
-    /// The lanes that are shown: by place among all nodes, and how far across.
+    /// The visible lanes, as (node index, across coordinate).
     pub fn lanes(&self) -> impl Iterator<Item = (usize, f64)> + '_ {
         let lanes = &self.layout.lanes;
         lanes.shown().iter().filter_map(|&node| Some((self.layout.nodes.index(node)?, lanes.across(node)?)))
     }
 }
 
-/// A rectangle from one place along the axis to another, about a place across.
+/// Two opposite corners of the rectangle with these ranges along and across the axis.
 pub(crate) fn span(from: f64, to: f64, across: (f64, f64)) -> (Place, Place) {
     (at(from, across.0), at(to, across.1))
 }

@@ -14,7 +14,6 @@ use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
 use crate::shapes::state::stays;
 
-/// Draws the spans that touch a window.
 pub(crate) fn spans(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, window: (f64, f64)) {
     stays::bars(pen, layout, moment);
     let (text, scenario) = (layout.view.text_px, moment.session.scenario());
@@ -31,7 +30,7 @@ pub(crate) fn spans(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, window:
             name_of(scenario, node),
             lasts.unwrap_or_default()
         ));
-        // Text under the veil could not be read.
+        // Omit the text of future spans, which would be unreadable under the veil.
         let Some((words, start)) = span.text.filter(|_| moment.has_happened(span.begin)) else { continue };
         let (x, y) = pen.flow.xy(at(start, span.middle));
         let (x, y, rotate) = match pen.flow {
@@ -43,7 +42,7 @@ pub(crate) fn spans(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, window:
     }
 }
 
-/// Draws the counts whose events have happened. They get their places with the captions, so those come first.
+/// Draws the quorum counts of past events. The captions must be placed first, since that step positions the counts.
 pub(crate) fn reasons(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     stays::words(pen, layout, moment);
     let reasons = layout.tail.reasons.borrow();

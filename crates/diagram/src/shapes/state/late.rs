@@ -1,4 +1,4 @@
-//! The layers that only scenes need. See [`LazyFn`].
+//! The lazily linked layers for state pictures. See `Late`.
 
 use lightcone_sim::session::Session;
 
@@ -10,7 +10,6 @@ use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 use crate::shapes::state::lanes::{reasons, spans};
 
-/// What draws them.
 #[derive(Clone, Copy)]
 pub(crate) struct Layers {
     pub spans: fn(&mut Pen, &Layout, &Moment<'_>, (f64, f64)),
@@ -24,13 +23,13 @@ fn linked() -> Layers {
     Layers { spans, reasons, tail: Layout::state_of }
 }
 
-/// Makes a view's focus and pictures of state take effect. Only a program with the feature `split` needs to call it.
+/// Enables a view's focus and state pictures. Needed only with the feature `split`.
 pub fn load_scenes() {
     crate::layout::late::load();
     LAYERS.load(linked());
 }
 
-/// What draws the layers, unless it is still to be loaded.
+/// `None` if the drawing functions have not been loaded yet.
 pub(crate) fn layers() -> Option<Layers> {
     LAYERS.or_linked(linked)
 }

@@ -23,15 +23,15 @@ use crate::layout::tail::cells::{LINE, arrange, flow, height_of};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
 
-/// The scene of a window has the pictures of so many lanes. No screen shows more at once.
+/// The number of lanes that get state pictures in a windowed scene. No screen shows more at once.
 const LANES: f64 = 64.0;
 
-/// A row, its picture of each subject, and its call.
+/// A row, with its cell for each subject and the status of its call.
 type RowCells = (Row, (Vec<Option<Cell>>, Option<Cell>));
 
 impl Layout {
-    /// The pictures of state at a moment, for the lanes between two places across; `None` if the view has none. They stand
-    /// where they do in a scene: see [`Scene::tail`](crate::Scene::tail).
+    /// Draws the state pictures at `now` for the lanes between the across coordinates `near` and `far`. `None` if the
+    /// view has none. See `Scene::tail` for their coordinates.
     pub fn state(&self, session: &dyn Session, now: Key, (near, far): (f64, f64)) -> Option<Layer> {
         let (tail, text) = (&self.tail, self.view.text_px);
         if tail.size == 0.0 {
@@ -62,7 +62,6 @@ impl Layout {
         Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
     }
 
-    /// The tail of a frame's scene.
     pub(crate) fn state_of(&self, session: &dyn Session, frame: &Frame) -> Option<Layer> {
         let far = if frame.window.is_some() { self.lanes.gap * LANES } else { f64::INFINITY };
         self.state(session, frame.now, (0.0, far))

@@ -10,13 +10,13 @@ use crate::layout::cluster::places::around;
 use crate::layout::tail::cells::{BOX, DOT, PlacedPiece, box_width, wide};
 use crate::shapes::pen::Pen;
 
-/// Draws on the screen, in heights of the text from an origin.
+/// Draws in screen orientation, with coordinates in em from `origin`.
 pub(crate) struct Signs {
     pen: Pen,
     /// In px.
     origin: (f64, f64),
     text: f64,
-    /// What the keys of the next shapes begin with, and how many have it.
+    /// The current key prefix, and the number of shapes drawn with it.
     key: (String, usize),
 }
 
@@ -29,7 +29,7 @@ impl Signs {
         self.pen.shapes
     }
 
-    /// Begins a group of shapes whose keys do not depend on other groups.
+    /// Starts a new key prefix, so that this group's keys stay stable when other groups change.
     pub fn begin(&mut self, key: String) {
         self.key = (key, 0);
     }
@@ -43,7 +43,7 @@ impl Signs {
         (self.origin.0 + x * self.text, self.origin.1 + y * self.text)
     }
 
-    /// A rectangle from `x` on, around `y`.
+    /// Draws a rectangle with its left edge at `x`, vertically centred on `y`.
     pub fn rect(
         &mut self,
         class: &str,
@@ -65,7 +65,7 @@ impl Signs {
         self.pen.circle(key, class, at(x, y), px(r * self.text))
     }
 
-    /// A line of text whose middle is at `y`.
+    /// Draws a line of text, vertically centred on `y`.
     pub fn text(&mut self, class: &str, (x, y): (f64, f64), anchor: Anchor, content: &str) -> &mut Shape {
         let (key, (x, y)) = (self.key(), self.xy(x, y + 0.36));
         self.pen.words(
@@ -75,7 +75,7 @@ impl Signs {
         )
     }
 
-    /// Draws a cell whose left edge and middle are here. One shape over all of it has its title.
+    /// Draws a cell with its left edge at `x`, vertically centred on `y`. A rectangle on top carries the tooltip.
     pub fn cell(&mut self, (x, y): (f64, f64), placed: &[PlacedPiece], title: &str) {
         let changed = || placed.iter().filter(|one| one.piece.changed);
         let high =
@@ -91,7 +91,7 @@ impl Signs {
         for one in placed {
             self.piece((x + one.x, y + one.y), &one.piece);
         }
-        // A dot at the corner says so without colour.
+        // Also mark each change with a corner dot, so that it does not rely on colour.
         for one in changed() {
             self.circle(
                 "state-new",
@@ -150,14 +150,14 @@ impl Signs {
         }
     }
 
-    /// What is left runs clockwise from the top.
+    /// Draws a countdown ring. The remaining fraction runs clockwise from the top.
     fn ring(&mut self, centre: (f64, f64), left: f64, hue: Option<u8>) {
         const RADIUS: f64 = BOX / 2.0 - 0.12;
         self.circle("state-track", centre, RADIUS);
         if left <= 0.0 {
             return;
         }
-        // Short lines, since not every export knows arcs.
+        // Approximate the arc with short lines, since not every export supports arcs.
         let steps = (left * 24.0).ceil();
         let corner = |step: u32| {
             let (sin, cos) = around(left * f64::from(step) / steps);

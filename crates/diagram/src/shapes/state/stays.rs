@@ -1,5 +1,5 @@
-//! What a server did with a call in focus: a hollow, dashed bar while it waited, a solid one while the server worked, and a
-//! line while the server waited for others.
+//! Draws a call's time at a server: a hollow, dashed bar while queued, a solid bar during service, and a line while the
+//! server waits for other servers.
 
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
@@ -12,12 +12,11 @@ use crate::layout::stays::PlacedStay;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws the bars.
 pub(crate) fn bars(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let known = if moment.hides_future { layout.x_of(moment.now.instant()) } else { f64::INFINITY };
     for PlacedStay { stay, xs, middle, half, labels, .. } in layout.stays() {
         let text = layout.view.text_px;
-        // Words behind the work stand where the line would begin.
+        // Start the line after any label that follows the solid bar.
         let on_line = labels.iter().find(|label| (xs[2]..xs[3]).contains(&label.start));
         let line = on_line.map_or(xs[2], |label| label.start + bold_width(&label.text, text) + text * 0.3);
         for (part, class) in ["stay-waits", "stay-works", "stay-calls"].into_iter().enumerate() {
@@ -35,7 +34,7 @@ pub(crate) fn bars(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 }
 
-/// Draws their words, over the arrows. Text under the veil could not be read.
+/// Draws the bars' labels above the arrows. Omits labels of the future.
 pub(crate) fn words(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let text = layout.view.text_px;
     for PlacedStay { stay, middle, labels, .. } in layout.stays() {

@@ -8,10 +8,9 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// The room of a usual window.
+/// A typical desktop viewport.
 pub const SPACE: Space = Space { across_px: 640.0, along_px: 1100.0, px_per_s: 2_400.0 };
 
-/// A run of a scenario up to its end.
 pub fn run(scenario: Scenario) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(&scenario.protocol).expect("a protocol of this name");
     let until = scenario.until;
@@ -20,7 +19,7 @@ pub fn run(scenario: Scenario) -> Box<dyn Session> {
     session
 }
 
-/// Raft as it opens, but short.
+/// Raft's default scenario, cut to 1.5 s.
 pub fn raft(seed: u64) -> Scenario {
     let entry = lightcone_protocols::find("raft").expect("raft");
     let mut scenario = (entry.scenario)(None);
@@ -29,7 +28,7 @@ pub fn raft(seed: u64) -> Scenario {
     scenario
 }
 
-/// Raft with everything that can go wrong.
+/// Raft with many kinds of network, node and clock faults.
 pub fn troubled(seed: u64) -> Scenario {
     let mut scenario = raft(seed);
     let node = |name: &str| name.parse().expect("a node");
@@ -49,27 +48,22 @@ pub fn troubled(seed: u64) -> Scenario {
     scenario
 }
 
-/// The whole scene at a moment.
 pub fn scene(session: &dyn Session, view: &View, now: Ns) -> Scene {
     Layout::new(session, view, SPACE).scene(session, &Frame::at(Key::end_of(now)))
 }
 
-/// All shapes of the layers of this name.
 pub fn layer<'a>(scene: &'a Scene, name: &'a str) -> impl Iterator<Item = &'a Shape> {
     scene.layers.iter().filter(move |layer| layer.name == name).flat_map(|layer| layer.shapes.iter())
 }
 
-/// Whether a shape has all of these classes.
 pub fn is(shape: &Shape, classes: &str) -> bool {
     classes.split(' ').all(|class| shape.class.split(' ').any(|own| own == class))
 }
 
-/// How many shapes of the scene have these classes.
 pub fn count(scene: &Scene, classes: &str) -> usize {
     lightcone_diagram::shapes(scene).filter(|shape| is(shape, classes)).count()
 }
 
-/// All that is written in the body.
 pub fn texts(scene: &Scene) -> Vec<&str> {
     let shapes = scene.layers.iter().flat_map(|layer| layer.shapes.iter());
     shapes
@@ -80,8 +74,7 @@ pub fn texts(scene: &Scene) -> Vec<&str> {
         .collect()
 }
 
-/// A log: each event as `host: what happened`, one after the other. `messages` say from which event another one heard, by
-/// their places.
+/// Builds a log from `host: text` lines. `messages` holds (send, receive) pairs of line indices.
 pub fn log(lines: &[&str], messages: &[(u32, u32)]) -> Box<dyn Session> {
     let lines: Vec<(&str, &str)> = lines.iter().map(|line| line.split_once(": ").expect("a host")).collect();
     let mut hosts: Vec<String> = Vec::new();
