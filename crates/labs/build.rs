@@ -1,5 +1,5 @@
-//! The course's catalogue is made of the labs' own files, so a lab is one file and nothing else. It is made anew when one
-//! changes. So is the list of lessons, whose names a page shows before it has read them.
+//! Generates the course catalogue from the lab files, so adding a lab takes only one file. Also generates the list of
+//! lesson names, which the page shows before it parses the lessons.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -42,7 +42,6 @@ fn offered(lessons: &str) -> Vec<(String, String)> {
     lessons.filter_map(|lesson| Some((text(lesson, "name")?, text(lesson, "title")?))).collect()
 }
 
-/// Every lab's file below a folder.
 fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder)? {

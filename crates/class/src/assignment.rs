@@ -1,4 +1,4 @@
-//! The text in which a lecturer sets homework.
+//! Parses the assignment file that a lecturer writes.
 
 use std::fmt;
 use std::hash::Hasher;
@@ -11,32 +11,25 @@ use crate::hand_in::tidy;
 
 const MAX_PARTS: usize = 50;
 
-/// Labs and exercises under a title.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    /// Its name. Hand-ins carry it, and the exercises depend on it.
+    /// Copied into hand-ins, and part of each exercise's seed.
     pub title: String,
-    /// What the lecturer tells the students.
     pub notes: Vec<String>,
-    /// What they are to do.
     pub parts: Vec<Part>,
 }
 
-/// One thing to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The questions and tasks of the course's lab with this id.
     Lab(String),
-    /// An exercise.
     Exercise(Practice),
 }
 
-/// Why an assignment cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLine {
-    /// The line, from 1.
+    /// Counted from 1.
     pub line: usize,
-    /// What is wrong.
     pub text: String,
 }
 
@@ -48,7 +41,7 @@ impl fmt::Display for BadLine {
 
 impl std::error::Error for BadLine {}
 
-/// The lines that say something: number, keyword in lower case, and the rest.
+/// Returns each line's number, lowercase keyword and remaining text. Skips blank lines and comments.
 fn lines(text: &str) -> impl Iterator<Item = (usize, String, &str)> {
     let lines =
         (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty() && !line.starts_with('#'));
@@ -59,7 +52,7 @@ fn lines(text: &str) -> impl Iterator<Item = (usize, String, &str)> {
 }
 
 impl Assignment {
-    /// Whether a text is meant as an assignment. It may have errors.
+    /// Whether the text starts like an assignment. The rest is not validated.
     pub fn is_one(text: &str) -> bool {
         lines(text).next().is_some_and(|(_, keyword, _)| keyword == "assignment")
     }
@@ -128,7 +121,6 @@ impl Assignment {
         Ok(())
     }
 
-    /// The ids of its labs.
     pub fn labs(&self) -> impl Iterator<Item = &str> {
         self.parts.iter().filter_map(|part| match part {
             Part::Lab(id) => Some(id.as_str()),
@@ -136,7 +128,8 @@ impl Assignment {
         })
     }
 
-    /// The seed of a student's exercise, which is named by its [`Item::id`](crate::Item::id). Case and spacing do not count.
+    /// Derives an exercise's seed from the title, the student's name and the `Item::id`. Case and extra spaces in the
+    /// name are ignored.
     pub fn seed(&self, student: &str, item: &str) -> u64 {
         let mut hasher = PortableHasher::default();
         hasher.write(format!("{}\n{}\n{item}", self.title, tidy(student)).to_lowercase().as_bytes());

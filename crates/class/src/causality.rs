@@ -11,16 +11,16 @@ use crate::exercise::{Blank, Dice, Exercise, Form, NODES, run};
 /// The label that keeps a cut's verdict out of the picture.
 pub(crate) const ASKING: &str = ": consistent?";
 
-/// An event of the sketch. The event at place `n` happens at time `n + 1`.
+/// An event of the sketch. The event with index `n` happens at time `n + 1`.
 struct Event {
     name: char,
     lane: usize,
     id: EventId,
-    /// The place of the event whose message it receives.
+    /// For a receive event, the index of the send event.
     sender: Option<usize>,
 }
 
-/// Makes an exercise, unless chance has made a dull sketch.
+/// Generates a random exercise. Returns `None` if the sketch is unsuitable, so that the caller tries again.
 pub(crate) fn attempt(
     kind: ExerciseKind,
     messages: usize,
@@ -62,7 +62,7 @@ pub(crate) fn attempt(
     Some(Exercise { kind, sketch, description, question, blanks })
 }
 
-/// So many messages, and one local event.
+/// Generates a send and a receive for each message, plus one local event.
 fn random_events(messages: usize, dice: &mut Dice) -> Vec<Event> {
     let (mut events, mut under_way, mut counts) = (Vec::new(), Vec::new(), [0; NODES.len()]);
     let (count, mut unsent) = (2 * messages + 1, messages);
@@ -157,7 +157,7 @@ fn clocks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32>) -> 
         Blank { label: event.name.to_string(), form, answer: written(&right), why, traps }
     };
     let blanks: Vec<Blank> = events.iter().map(blank).collect();
-    // Some message must move a clock.
+    // At least one message must affect its receiver's clock.
     blanks.iter().any(|blank| blank.traps.len() > 1 && blank.traps[0].0 != blank.answer).then_some(blanks)
 }
 
@@ -185,7 +185,7 @@ fn concurrent(events: &[Event], trace: &Trace, dice: &mut Dice) -> Option<(Strin
     (has("yes") && has("no")).then(|| (format!("Which events are concurrent with {}?", chosen.name), blanks))
 }
 
-/// A causal path between two events, of which the first happens before the last.
+/// Formats a causal path such as `a → c → d`. `first` must happen before `last`.
 fn path(events: &[Event], trace: &Trace, first: &Event, last: &Event) -> String {
     let is_reached = |event: &&Event| event.id == first.id || trace.happens_before(first.id, event.id);
     let back = |event: &&Event| {

@@ -1,4 +1,4 @@
-//! An exercise: a sketch, a question, and blanks that mark themselves.
+//! An exercise: a sketch, a question, and blanks with their correct answers.
 
 use lightcone_diagram::{Flow, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
 use lightcone_formats::picture::{Picture, PictureLayout, Size};
@@ -9,31 +9,23 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 
 use crate::{causality, history};
 
-/// The lanes of every exercise.
 pub(crate) const NODES: [&str; 3] = ["P", "Q", "R"];
 
-/// The room of an exercise's picture.
 const ROOM: Room = Room { width: 760.0, height: 320.0, flow: Flow::LeftToRight, text_px: 14.0 };
 
 /// A random sketch with a question about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exercise {
-    /// What it asks.
     pub kind: ExerciseKind,
-    /// The text of its sketch.
     pub sketch: String,
     /// The sketch in sentences, for a reader who cannot see it.
     pub description: String,
-    /// The question.
     pub question: String,
-    /// What the reader fills in.
     pub blanks: Vec<Blank>,
 }
 
-/// The form of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// One number.
     Number,
     /// One number for each node.
     Vector,
@@ -44,15 +36,12 @@ pub enum Form {
 /// One answer to fill in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Blank {
-    /// What it is about: an event's name, or a short question.
+    /// An event's name, or a short question.
     pub label: String,
-    /// The form of its answer.
     pub form: Form,
-    /// The right answer.
     pub answer: String,
-    /// Why that answer is right.
     pub why: String,
-    /// Wrong answers that a known mistake leads to, each with that mistake.
+    /// Predictable wrong answers, each with a description of the mistake behind it.
     pub(crate) traps: Vec<(String, &'static str)>,
 }
 
@@ -81,7 +70,8 @@ impl Blank {
         })
     }
 
-    /// The form that a clock needs, if an answer has another. This gives nothing away, so homework can show it too.
+    /// Describes the expected format if `given` is a malformed clock. This does not reveal the answer, so homework can
+    /// show it too.
     pub fn needs(&self, given: &str) -> Option<&'static str> {
         let (count, form) = match self.form {
             Form::Number => (1, "one whole number"),
@@ -100,12 +90,12 @@ fn words(answer: &str) -> Vec<String> {
 }
 
 impl Exercise {
-    /// The exercise that stands for a lab's practice step in figures and handouts.
+    /// The fixed exercise that figures and handouts show for a lab's practice step.
     pub fn sample(practice: Practice) -> Exercise {
         Exercise::new(practice, 1)
     }
 
-    /// The exercise of a seed. Hand-ins depend on it, so a seed must give the same exercise in every release.
+    /// Generates an exercise. Hand-ins depend on it, so a seed must give the same exercise in every release.
     pub fn new(practice: Practice, seed: u64) -> Exercise {
         let mut dice = Dice(Xoshiro256PlusPlus::seed_from_u64(seed));
         // The answer of a yes-or-no question is drawn first, so that guessing is right half of the time.
@@ -122,13 +112,12 @@ impl Exercise {
         }
     }
 
-    /// The first mistake in some answers, which are in the order of the blanks. Later ones often follow from it.
+    /// Returns only the first mistake, since later ones often follow from it. `answers` is in the order of the blanks.
     pub fn first_mistake(&self, answers: &[String]) -> Option<&'static str> {
         let given = |place: usize| answers.get(place).map_or("", String::as_str);
         self.blanks.iter().enumerate().find_map(|(place, blank)| blank.mistake(given(place)))
     }
 
-    /// The right answers, in the order of the blanks.
     pub fn answers(&self) -> Vec<String> {
         self.blanks.iter().map(|blank| blank.answer.clone()).collect()
     }
@@ -163,7 +152,7 @@ impl Exercise {
         (svg_on(&scene, theme, (0.0, layout.length()), Some(layout.size())), layout.size())
     }
 
-    /// The sketch's shapes in a room, and the part of the time axis that they cover.
+    /// Lays the sketch out to fit `room`. Returns the scene and the range to draw along the time axis, in px.
     pub fn shapes(&self, is_solved: bool, room: Room) -> Option<(Scene, (f64, f64))> {
         let (scene, layout) = self.layout(is_solved, room)?;
         let (width, height) = Sheet::of(&scene, (0.0, layout.length()), None).size;
@@ -190,13 +179,11 @@ impl Exercise {
         let size = Size::Box(room.width as u32, room.height as u32);
         let layout = Picture { view, size, theme: Theme::Auto, from: None, to: None }.lay(&*session);
         let (mut scene, _) = layout.shapes(&*session, end(&*session));
-        // An exercise has no playhead.
         scene.layers.retain(|layer| layer.name != "now");
         Some((scene, layout))
     }
 }
 
-/// The whole run of a sketch.
 pub(crate) fn run(text: &str) -> Option<Box<dyn Session>> {
     let scenario = lightcone_sketch::scenario(text);
     let until = scenario.until;

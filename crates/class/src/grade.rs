@@ -11,37 +11,30 @@ use lightcone_sim::session::Progress;
 
 use crate::{Assignment, Edits, Exercise, Grades, HandIn, Part, Row, Upload, tidy};
 
-/// A student's run may have so many events.
+/// The event limit for replaying a student's run.
 pub const MAX_EVENTS: u64 = 200_000;
 
 /// One question, task or exercise of an assignment. It is worth one point.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// Its name in hand-ins and tables: `clocks/vector/2 question`, `clocks/vector/5 task`, `exercise vector 1`.
+    /// The item's key in hand-ins and tables: `clocks/vector/2 question`, `clocks/vector/5 task`, `exercise vector 1`.
     pub id: String,
-    /// The heading of its step, or of its exercise.
     pub title: String,
-    /// What it is.
     pub subject: Subject,
 }
 
-/// What an item is. Steps count from 0.
+/// The kind of an item. Questions and tasks hold a lab id and a step index, counted from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// The question in this lab and step.
     Question(String, usize),
-    /// The task in this lab and step.
     Task(String, usize),
-    /// An exercise.
     Exercise(Practice),
 }
 
-/// How a student did on one item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// Answered rightly, or solved.
     Right,
-    /// The wrong choice, the mistake, or what the run lacks.
+    /// Holds the wrong choice, the mistake, or the feedback on the run.
     Wrong(String),
     /// Not tried.
     Missing,
@@ -50,9 +43,7 @@ pub enum Mark {
 /// A mark, with the student's run if the item is a task.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cell {
-    /// The mark.
     pub mark: Mark,
-    /// The run that was replayed.
     pub run: Option<Rc<Scenario>>,
 }
 
@@ -64,15 +55,13 @@ impl From<Mark> for Cell {
 
 /// Marks the hand-ins for one assignment.
 pub struct Grader {
-    /// The assignment.
     pub assignment: Assignment,
-    /// All that it asks, in order.
     pub items: Vec<Item>,
     labs: BTreeMap<String, Rc<Lab>>,
     registry: Vec<ProtocolEntry>,
-    /// By item: each choice of its question, and whether it is right.
+    /// By item id: the question's choices, and whether each is correct.
     choices: BTreeMap<String, Vec<(String, bool)>>,
-    /// By item and edits. Many students find the same solution.
+    /// Caches replays by item id and edits, since many students find the same solution.
     replayed: RefCell<BTreeMap<(String, String), Cell>>,
 }
 
@@ -83,7 +72,7 @@ impl std::fmt::Debug for Grader {
 }
 
 impl Grader {
-    /// Lists the items, and runs the labs' questions. `labs` holds each of [`Assignment::labs`].
+    /// Lists the items, and runs the labs to find the correct choices. `labs` must contain all of [`Assignment::labs`].
     pub fn new(
         assignment: Assignment,
         labs: BTreeMap<String, Rc<Lab>>,
@@ -134,13 +123,13 @@ impl Grader {
         })
     }
 
-    /// A student's own exercise, if the item is one.
+    /// Generates this student's version of an exercise. `None` if the item is not an exercise.
     pub fn exercise(&self, item: &Item, student: &str) -> Option<Exercise> {
         let Subject::Exercise(practice) = item.subject else { return None };
         Some(Exercise::new(practice, self.assignment.seed(student, &item.id)))
     }
 
-    /// Adds a file to the grades: as a row, or as one that was not graded.
+    /// Grades a file and adds its row to `grades`, or records why it was refused.
     pub fn grade(&self, grades: &mut Grades, file: &str, bytes: &[u8]) {
         let (file, title) = (file.replace(char::is_control, " "), &self.assignment.title);
         match HandIn::read(bytes) {
@@ -163,7 +152,6 @@ impl Grader {
         }
     }
 
-    /// Marks one item.
     pub fn mark(&self, item: &Item, work: &HandIn) -> Cell {
         let answers =
             work.answers.get(&item.id).filter(|answers| answers.iter().any(|answer| !answer.is_empty()));

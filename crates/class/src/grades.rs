@@ -6,13 +6,12 @@ use std::collections::BTreeMap;
 use crate::hand_in::sort_key;
 use crate::{Cell, HandIn, Item, Mark};
 
-/// So many wrong answers are listed for an item.
+/// The maximum number of common mistakes listed per item.
 const COMMON: usize = 3;
 
-/// The marks of all hand-ins.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grades {
-    /// A row for each hand-in, in the order of the names.
+    /// One row per hand-in, sorted by student name.
     pub rows: Vec<Row>,
     /// A sentence for each file that was not graded.
     pub refused: Vec<String>,
@@ -21,23 +20,21 @@ pub struct Grades {
 /// The marks of one hand-in.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
-    /// The name of its file.
     pub file: String,
-    /// What the student handed in.
     pub work: HandIn,
     /// A cell for each item.
     pub cells: Vec<Cell>,
 }
 
 impl Row {
-    /// The number of items that are right.
     pub fn points(&self) -> usize {
         self.cells.iter().filter(|cell| cell.mark == Mark::Right).count()
     }
 }
 
 impl Grades {
-    /// Adds a row, unless its file has one. Another file with the same content can be another student's.
+    /// Inserts a row unless both its file name and content are duplicates. Equal content alone may be another
+    /// student's.
     pub(crate) fn add(&mut self, row: Row) {
         if self.rows.iter().all(|other| other.file != row.file || other.work != row.work) {
             let key = (sort_key(&row.work.name), &row.file);
@@ -70,12 +67,11 @@ impl Grades {
         if is_shared { format!("{} ({file})", work.name) } else { work.name.clone() }
     }
 
-    /// How many students have the item at this place right.
     pub fn solved(&self, item: usize) -> usize {
         self.marks(item).filter(|mark| **mark == Mark::Right).count()
     }
 
-    /// The most common wrong answers to the item at this place, each with its count.
+    /// Returns an item's most common wrong answers, with their counts.
     pub fn common_mistakes(&self, item: usize) -> Vec<(&str, usize)> {
         let mut counts = BTreeMap::new();
         for mark in self.marks(item) {
@@ -110,7 +106,7 @@ impl Grades {
     }
 }
 
-/// A field of text. An apostrophe keeps a spreadsheet from reading it as a formula.
+/// Quotes a CSV field. A leading apostrophe keeps a spreadsheet from reading it as a formula.
 fn quoted(text: &str) -> String {
     let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
     format!("\"{}{}\"", if is_formula { "'" } else { "" }, text.replace('"', "\"\""))

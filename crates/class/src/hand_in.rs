@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::VERSION;
 
-/// A larger file is neither an assignment nor a hand-in.
+/// The size limit for assignment and hand-in files.
 pub const MAX_BYTES: usize = 1 << 20;
 pub(crate) const TOO_LARGE: &str = "is too large for a hand-in: the limit is 1 MiB";
 const MAX_NAME: usize = 100;
-/// A student's run lasts at most so many times as long as the lab's.
+/// The maximum length of a student's run, as a multiple of the lab's.
 const MAX_STRETCH: u64 = 10;
 
 /// A student's answers and edits, by [`Item::id`](crate::Item::id). It holds no marks.
@@ -20,7 +20,6 @@ const MAX_STRETCH: u64 = 10;
 pub struct HandIn {
     /// The title of the assignment.
     pub assignment: String,
-    /// The student's name.
     pub name: String,
     /// The choice of each question, and the blanks of each exercise.
     #[serde(default)]
@@ -30,22 +29,19 @@ pub struct HandIn {
     pub edits: BTreeMap<String, Edits>,
 }
 
-/// All that a student may change in a task's scenario.
+/// The parts of a task's scenario that a student may change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edits {
-    /// The whole script.
     pub script: Vec<Entry>,
-    /// The end of the run.
     pub until: Ns,
 }
 
 impl Edits {
-    /// The edits in a student's scenario.
     pub fn of(made: &Scenario) -> Edits {
         Edits { script: made.script.clone(), until: made.until }
     }
 
-    /// The lab's scenario with these edits. It never ends earlier, because that could hide what goes wrong.
+    /// Applies the edits to the lab's scenario. The run cannot be shortened, because that could hide a failure.
     pub(crate) fn applied(&self, given: &Scenario) -> Scenario {
         let until = self.until.clamp(given.until, Ns(given.until.0.saturating_mul(MAX_STRETCH)));
         Scenario { script: self.script.clone(), until, ..given.clone() }
@@ -64,17 +60,15 @@ struct File<T> {
 struct Nothing {}
 
 impl HandIn {
-    /// Whether a text is meant as a hand-in. It may be damaged.
+    /// Whether the text has the hand-in marker. The rest is not validated.
     pub fn is_one(text: &str) -> bool {
         text.contains("\"lightcone-hand-in\"")
     }
 
-    /// The text of its file.
     pub fn write(&self) -> String {
         serde_json::to_string(&File { version: VERSION, content: self }).unwrap_or_default() + "\n"
     }
 
-    /// A name for its file.
     pub fn file_name(&self) -> String {
         let both = format!("{} {}", self.assignment, self.name).to_lowercase();
         let words: Vec<&str> =
@@ -82,7 +76,7 @@ impl HandIn {
         format!("{}.hand-in.json", words.join("-"))
     }
 
-    /// Reads a file. An error follows the file's name.
+    /// Parses a hand-in. Errors are worded to follow the file name: "is damaged: …".
     pub fn read(bytes: &[u8]) -> Result<HandIn, String> {
         if bytes.len() > MAX_BYTES {
             return Err(TOO_LARGE.to_owned());
@@ -103,7 +97,7 @@ impl HandIn {
     }
 }
 
-/// A name as one short line, with single spaces, composed accents and no control characters.
+/// Normalizes a name to one short line, with single spaces, composed accents and no control characters.
 pub fn tidy(name: &str) -> String {
     let name = composed(name);
     let words = name.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());

@@ -5,7 +5,7 @@ use lightcone_labs::{ExerciseKind, end};
 
 use crate::exercise::{Blank, Dice, Exercise, NODES, run};
 
-/// A bar lasts at least this long, and a history at most that long. Then every label fits into its bar.
+/// The minimum duration of an operation. With `LONGEST`, the maximum for a history, it makes every label fit its bar.
 const SHORTEST: usize = 4;
 const LONGEST: usize = 19;
 
@@ -50,9 +50,10 @@ pub(crate) fn attempt(operations: usize, is_yes: bool, dice: &mut Dice) -> Optio
     })
 }
 
-/// Operations as lines of a sketch, if some overlap and at least two are reads. A read returns one of the last two values.
+/// Generates operations as sketch lines. A read returns one of the last two values. `None` if the history is too long
+/// or too simple.
 fn random_lines(operations: usize, dice: &mut Dice) -> Option<Vec<String>> {
-    // By lane: when its operation began, and the value if it is a write.
+    // Each lane's pending operation: its start time, and its value if it is a write.
     let mut open: [Option<(usize, Option<usize>)>; 3] = [None; 3];
     let (mut lines, mut begun, mut writes, mut overlaps) = (Vec::new(), 0, 0, 0);
     let mut is_used = [false; 3];

@@ -1,8 +1,10 @@
-//! Exercises and homework. `docs/homework.md` describes both, and their files.
+//! Exercises and homework: generates exercises, parses assignments and grades hand-ins. Start with `exercise.rs`.
+//! `docs/homework.md` describes the file formats.
 //!
 //! - An [`Exercise`] is a random sketch with questions. Its run decides the answers. [`sheet`] lays it out for paper.
 //! - An [`Assignment`] names labs and exercises. A student's [`HandIn`] holds answers and edits, and no verdicts.
-//! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`]. An [`Upload`] unpacks a zip archive of them.
+//! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`]. An [`Upload`] unpacks a zip archive of
+//!   them.
 
 mod assignment;
 mod causality;
@@ -22,9 +24,8 @@ pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
 pub use lightcone_labs::{ExerciseKind, Practice};
 pub use upload::Upload;
 
-/// The version of assignments and of hand-ins.
+/// The file format version of assignments and hand-ins.
 pub const VERSION: u32 = 1;
 
-/// What students and lecturers must know about the marks.
 pub const CAVEAT: &str = "A student can look up the answers to a lab's questions and the solutions of its tasks: the lab shows \
     them. Exercises differ by name, but Lightcone can solve them too. Use this for practice, not for exams.";

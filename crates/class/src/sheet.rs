@@ -9,9 +9,9 @@ use crate::exercise::{Exercise, Form};
 /// Half of an A4 page, in px.
 const PAGE: (f64, f64) = (794.0, 560.0);
 const MARGIN: f64 = 36.0;
-/// The most height of the diagram.
+/// The maximum height of the diagram.
 const PICTURE_PX: f64 = 310.0;
-/// The most letters in a line of text.
+/// The line length at which text wraps.
 const LINE: usize = 96;
 const COLUMNS: usize = 6;
 
@@ -66,7 +66,6 @@ pub fn html(versions: &[(u64, Exercise)]) -> String {
     html + "</html>\n"
 }
 
-/// An SVG file as the source of an image.
 pub fn data_url(svg: &str) -> String {
     let mut url = "data:image/svg+xml;charset=utf-8,".to_owned();
     for byte in svg.bytes() {
@@ -88,7 +87,7 @@ fn text(page: &mut String, (x, y): (f64, f64), size: u32, words: &str) {
     );
 }
 
-/// Writes wrapped text, and returns the height below it.
+/// Writes wrapped text, and returns the `y` of the next line.
 fn paragraph(page: &mut String, mut y: f64, words: &str) -> f64 {
     let mut lines: Vec<String> = Vec::new();
     for word in words.split_whitespace() {

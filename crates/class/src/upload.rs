@@ -10,19 +10,18 @@ use rawzip::{CompressionMethod, ZipArchive, ZipFileHeaderRecord, ZipSliceArchive
 use crate::MAX_BYTES;
 use crate::hand_in::TOO_LARGE;
 
-/// The limit for an archive, and for all that is unpacked from it.
+/// The size limit for an archive, both packed and unpacked.
 const MAX_ARCHIVE_BYTES: usize = 512 << 20;
 const MAX_FILES: usize = 20_000;
-/// A student's archive in the class's archive, which somebody has packed once more.
+/// The nesting limit. Allows a student's archive inside the class's archive, which was then zipped again.
 const MAX_DEPTH: usize = 3;
 const ARCHIVE_TOO_LARGE: &str = "is too large: an archive can hold 512 MiB and 20,000 files";
 
-/// A file to grade.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Upload {
-    /// The file's path, which goes on inside an archive: `class.zip/ada/week-3.json`.
+    /// Includes the path inside an archive: `class.zip/ada/week-3.json`.
     pub path: String,
-    /// The file's bytes, or an error that follows the path in a sentence.
+    /// The file's bytes, or an error worded to follow the path: "is damaged: …".
     pub content: Result<Vec<u8>, String>,
 }
 
@@ -121,7 +120,7 @@ impl Unpacker {
             _ => return Err("is not compressed with Deflate: unpack the archive first".to_owned()),
         };
         let mut bytes = Vec::new();
-        // The declared size can be false, so it also bounds the reading.
+        // The declared size may be false, so stop reading just past it.
         entry.verifying_reader(reader.take(size + 1)).read_to_end(&mut bytes).map_err(damaged)?;
         Ok(bytes)
     }

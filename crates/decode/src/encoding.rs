@@ -5,20 +5,18 @@ use encoding_rs::{Decoder, Encoding, UTF_16BE, UTF_16LE};
 
 use crate::refused::{NotText, refuse};
 
-/// So many bytes from the first on that is no UTF-8 tell whether the text is in a code page.
+/// The number of bytes, starting at an invalid UTF-8 byte, that are examined to detect a code page.
 const WINDOW: usize = 1 << 16;
 
-/// Bytes that become letters. A letter may begin in one piece and end in the next.
 #[derive(Debug)]
 pub(crate) struct CharDecoder {
     how: Decoding,
-    /// Bytes that wait for more.
+    /// Bytes that cannot be decoded until more input arrives.
     rest: Vec<u8>,
-    /// How many lines have ended.
     lines: u32,
-    /// Whether there was a letter that only UTF-8 writes like that.
+    /// Whether a byte order mark or a valid multi-byte UTF-8 character has been seen.
     is_surely_utf8: bool,
-    /// How many bytes could not be read, and the line of the first, counted from 1.
+    /// The number of undecodable bytes, and the line of the first, counted from 1.
     strays: Option<(u32, u32)>,
 }
 
@@ -43,7 +41,7 @@ impl Decoding {
 }
 
 impl CharDecoder {
-    /// Those of a text that begins so, and how long the mark at its beginning is.
+    /// Chooses a decoder from the start of a file. Also returns the length of the byte order mark.
     pub fn of(head: &[u8]) -> Result<(CharDecoder, usize), NotText> {
         let marked = Encoding::for_bom(head);
         let how = match marked {
@@ -77,7 +75,7 @@ impl CharDecoder {
         text
     }
 
-    /// Reads UTF-8 up to where it turns out to be something else.
+    /// Decodes `rest` as UTF-8. Stops and switches the decoding if it detects a code page.
     fn push_utf8(&mut self, text: &mut String, is_all: bool) {
         let rest = std::mem::take(&mut self.rest);
         let mut at = 0;
@@ -95,7 +93,7 @@ impl CharDecoder {
             text.push_str(good);
             at += good.len();
             let wants_more = match error.error_len() {
-                // A letter may go on in the next piece.
+                // The character may continue in the next chunk.
                 None => !is_all,
                 Some(_) => self.may_be_code_page() && !is_all && rest.len() - at < WINDOW,
             };
@@ -116,7 +114,8 @@ impl CharDecoder {
         }
     }
 
-    /// Whether to try a code page at the next byte that is no UTF-8. Each try reads a whole [`WINDOW`].
+    /// Whether to try code page detection at the next invalid byte. Tries are limited, since each reads a whole
+    /// [`WINDOW`].
     fn may_be_code_page(&self) -> bool {
         const TRIES: u32 = 32;
         !self.is_surely_utf8 && self.strays.is_none_or(|(count, _)| count < TRIES)
@@ -153,7 +152,7 @@ impl CharDecoder {
     }
 }
 
-/// UTF-16 without a mark: of most letters, one of the two bytes is 0.
+/// Detects UTF-16 without a byte order mark: in most characters, one of the two bytes is 0.
 fn wide(head: &[u8]) -> Option<&'static Encoding> {
     let pairs = head.len() / 2;
     let zeros = |place: usize| head.chunks_exact(2).filter(|pair| pair[place] == 0).count();
@@ -166,7 +165,8 @@ fn wide(head: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-/// The code page of a text that was ASCII up to here, if what follows looks like one and not like a stray byte.
+/// Guesses the code page of `rest`, which follows the ASCII text `before`. `None` if the invalid bytes look like
+/// strays.
 fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
     let window = &rest[..rest.len().min(WINDOW)];
     if is_mostly_utf8(window) {
@@ -183,7 +183,8 @@ fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
     (likely > unlikely).then_some(encoding)
 }
 
-/// How many letters beyond ASCII stand in words, or are signs such as a dash, and how many do not.
+/// Counts the non-ASCII characters as `(plausible, implausible)`. Letters within words and symbols such as dashes are
+/// plausible.
 fn looks(text: &str) -> (usize, usize) {
     let (mut likely, mut unlikely) = (0, 0);
     for word in text.split(|letter: char| !letter.is_alphabetic()) {
@@ -198,14 +199,13 @@ fn looks(text: &str) -> (usize, usize) {
     (likely, unlikely)
 }
 
-/// Whether most of what is no ASCII is UTF-8.
 fn is_mostly_utf8(bytes: &[u8]) -> bool {
     let (mut good, mut bad) = (0, 0);
     for chunk in bytes.utf8_chunks() {
         good += chunk.valid().chars().filter(|letter| !letter.is_ascii()).count();
         bad += usize::from(!chunk.invalid().is_empty());
     }
-    // The last letter may have been cut.
+    // Allow for a truncated last character.
     good > 0 && good + 1 >= bad
 }
 

@@ -1,14 +1,13 @@
 //! Escape sequences of terminals, which colour a log and move the cursor.
 
-/// With what each begins.
 pub(crate) const ESCAPE: u8 = 0x1b;
 /// The longest escape sequence that is recognised; anything longer is text.
 const LONGEST: usize = 1 << 12;
 
-/// Takes them out of a text that comes in pieces.
+/// Strips escape sequences from streamed text.
 #[derive(Debug, Default)]
 pub(crate) struct Escapes {
-    /// A sequence that has begun.
+    /// An incomplete sequence from the end of the previous chunk.
     rest: String,
 }
 
@@ -36,14 +35,14 @@ impl Escapes {
     }
 }
 
-/// How long the sequence is with which a text begins; `None`: it does not end here. (ECMA-48, sections 5.3 to 5.6: a control
-/// sequence ends with a byte from `@` to `~`, a control string with BEL or `ESC \`.)
+/// Returns the length of the escape sequence that starts `text`, or `None` if it is incomplete. ECMA-48, sections 5.3
+/// to 5.6: a control sequence ends with a byte from `@` to `~`, a control string with BEL or `ESC \`.
 fn length(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     match bytes.get(1)? {
         b'[' => {
             let end = bytes[2..].iter().position(|byte| !(0x20..0x40).contains(byte))? + 2;
-            // What cannot stand there belongs to the text.
+            // An invalid final byte is kept as text.
             Some(end + usize::from((0x40..0x7f).contains(&bytes[end])))
         }
         b']' | b'P' | b'X' | b'^' | b'_' => {
@@ -54,7 +53,7 @@ fn length(text: &str) -> Option<usize> {
                 bytes.get(end + 1).map(|next| end + 1 + usize::from(next.is_ascii()))
             }
         }
-        // `ESC ( B` chooses a set of letters.
+        // For example `ESC ( B`, which selects a character set.
         0x20..0x30 => {
             let end = bytes[2..].iter().position(|byte| !(0x20..0x30).contains(byte))? + 2;
             Some(end + usize::from(bytes[end].is_ascii()))

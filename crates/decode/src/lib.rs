@@ -1,19 +1,17 @@
 //! Decodes arbitrary bytes as text.
 //!
-//! People save files in UTF-16 (PowerShell's `>`), in a code page of their country, with the ends of lines of other systems, and
-//! with the colours of the terminal from which they were copied. Every reader of logs and histories gets its text from here, so
-//! that all of them understand the same files.
+//! Files arrive in UTF-16 (PowerShell's `>`) or a legacy code page, with various line endings, and with terminal colour
+//! codes. All log and history parsers use this crate, so they all accept the same files. Start with `text` and
+//! `Decoder` in this file.
 //!
-//! | bytes | text |
-//! |---|---|
-//! | a byte-order mark | says the encoding, and is left out |
-//! | every second byte is 0 | UTF-16 without a mark |
-//! | no UTF-8 at all | a code page, which `chardetng` finds out |
-//! | UTF-8 with a few other bytes | UTF-8; each of the others is shown as `�` |
-//! | `\r\n`; `\r` alone, where no line ends otherwise | `\n` |
-//! | escape sequences of terminals | nothing |
+//! - A byte order mark selects the encoding and is dropped.
+//! - If every second byte is 0, the file is read as UTF-16.
+//! - A file that is not UTF-8 is read in the code page that `chardetng` guesses.
+//! - Stray bytes in a UTF-8 file become `�`.
+//! - `\r\n` becomes `\n`. So does a lone `\r`, if the file has no other line endings.
+//! - Terminal escape sequences are removed.
 //!
-//! What was guessed, and what was lost, is among the [`Text::notes`].
+//! [`Text::notes`] reports guessed encodings and lost bytes.
 
 mod encoding;
 mod escapes;
@@ -27,22 +25,21 @@ use crate::escapes::Escapes;
 use crate::lines::Ends;
 pub use crate::refused::NotText;
 
-/// A text, and what its reader is to know of how it was read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Text<'a> {
-    /// The text. Its lines end with `\n`.
+    /// Line endings are normalized to `\n`.
     pub text: Cow<'a, str>,
-    /// One sentence each, without a full stop.
+    /// Warnings about guessed encodings and lost bytes: one sentence each, without a full stop.
     pub notes: Vec<String>,
 }
 
-/// The text in a whole file.
+/// Decodes a whole file.
 pub fn text(bytes: &[u8]) -> Result<Text<'_>, NotText> {
     if let Some(text) = plain(bytes) {
         return Ok(Text { text: text.into(), notes: Vec::new() });
     }
     let mut decoder = Decoder::default();
-    // Each stage of the decoder copies its piece.
+    // Decode in chunks to save memory: each stage of the decoder copies its input.
     let mut text = String::with_capacity(bytes.len());
     for piece in bytes.chunks(1 << 22) {
         text.push_str(&decoder.push(piece)?);
@@ -51,10 +48,10 @@ pub fn text(bytes: &[u8]) -> Result<Text<'_>, NotText> {
     Ok(Text { text: text.into(), notes: decoder.notes() })
 }
 
-/// The same of bytes that nobody else needs: where nothing is to be changed, nothing is copied.
+/// Like `text`, but takes ownership. Reuses the buffer if no conversion is needed.
 pub fn owned(bytes: Vec<u8>) -> Result<Text<'static>, NotText> {
     if plain(&bytes).is_some() {
-        // It is UTF-8, as was just seen.
+        // Cannot fail: `plain` has validated the UTF-8.
         let text = String::from_utf8(bytes).unwrap_or_default();
         return Ok(Text { text: text.into(), notes: Vec::new() });
     }
@@ -62,7 +59,7 @@ pub fn owned(bytes: Vec<u8>) -> Result<Text<'static>, NotText> {
     Ok(Text { text: text.into_owned().into(), notes })
 }
 
-/// A text without the escape sequences of terminals: JSON hides them from [`text`].
+/// Strips terminal escape sequences. Needed for strings from JSON, whose escaping hides them from [`text`].
 pub fn without_escapes(text: &str) -> Cow<'_, str> {
     if !text.as_bytes().contains(&escapes::ESCAPE) {
         return text.into();
@@ -70,19 +67,19 @@ pub fn without_escapes(text: &str) -> Cow<'_, str> {
     Escapes::default().push(text.to_owned(), true).into()
 }
 
-/// Bytes that are text as they stand.
+/// Returns the bytes as a string if they need no conversion.
 fn plain(bytes: &[u8]) -> Option<&str> {
     let is_odd = [0, b'\r', escapes::ESCAPE].iter().any(|odd| bytes.contains(odd));
     std::str::from_utf8(bytes).ok().filter(|text| !is_odd && !text.starts_with('\u{feff}'))
 }
 
-/// So many bytes at the beginning tell the encoding and the ends of lines.
+/// The number of leading bytes used to detect the encoding and the line endings.
 const HEAD: usize = 1 << 16;
 
-/// Bytes that come in pieces, cut anywhere. It reads them as [`text`] does.
+/// The streaming form of [`text`]. Chunks may be split at any byte.
 #[derive(Debug, Default)]
 pub struct Decoder {
-    /// What came before anything was known.
+    /// Input buffered until the encoding is detected.
     head: Vec<u8>,
     letters: Option<CharDecoder>,
     ends: Ends,
@@ -90,7 +87,7 @@ pub struct Decoder {
 }
 
 impl Decoder {
-    /// The text of the next piece, as far as it is known. The first of it comes after 64 kB, or with [`Decoder::finish`].
+    /// Decodes the next chunk. Output is held back until 64 kB have arrived or [`Decoder::finish`] is called.
     pub fn push(&mut self, bytes: &[u8]) -> Result<String, NotText> {
         if self.letters.is_some() {
             return Ok(self.decode(bytes, false));
@@ -99,12 +96,11 @@ impl Decoder {
         if self.head.len() < HEAD { Ok(String::new()) } else { self.begin(false) }
     }
 
-    /// The rest of the text.
     pub fn finish(&mut self) -> Result<String, NotText> {
         if self.letters.is_none() { self.begin(true) } else { Ok(self.decode(&[], true)) }
     }
 
-    /// What was guessed, and what was lost.
+    /// Warnings about guessed encodings and lost bytes.
     pub fn notes(&self) -> Vec<String> {
         self.letters.iter().flat_map(CharDecoder::notes).collect()
     }

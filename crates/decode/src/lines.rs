@@ -1,11 +1,11 @@
 //! Line endings.
 
-/// Ends all lines of a text that comes in pieces with `\n`.
+/// Normalizes the line endings of streamed text to `\n`.
 #[derive(Debug, Default)]
 pub(crate) struct Ends {
-    /// Whether `\r` alone ends a line, as on old Macs; `None`: nothing has come yet.
+    /// Whether `\r` alone ends a line, as on old Macs. `None` before the first chunk.
     is_mac: Option<bool>,
-    /// A `\r` stood at the end of the last piece.
+    /// Whether the previous chunk ended in `\r`.
     is_half: bool,
 }
 

@@ -1,8 +1,7 @@
-//! Files that hold no text.
+//! Detects binary files.
 
 use std::fmt;
 
-/// Why bytes are no text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotText(&'static str);
 
@@ -14,7 +13,7 @@ impl fmt::Display for NotText {
 
 impl std::error::Error for NotText {}
 
-/// With what files of other kinds begin, and what is to be done with them. Each from the description of its format.
+/// Magic numbers from each format's specification, with advice for the user.
 const KNOWN: [(&[u8], NotText); 6] = [
     (b"PK\x03\x04", NotText("this is a zip archive: take the files out of it first")),
     (b"\x28\xb5\x2f\xfd", NotText("this is packed with zstd: unpack it first (`zstd -d`)")),
@@ -24,10 +23,10 @@ const KNOWN: [(&[u8], NotText); 6] = [
     (b"\x89PNG", NotText("this is a picture")),
 ];
 
-/// Why bytes that begin so are no text, if they are none.
+/// Returns an error if `head` looks like the start of a binary file.
 pub(crate) fn refuse(head: &[u8]) -> Option<NotText> {
     let known = KNOWN.iter().find(|(magic, _)| head.starts_with(magic)).map(|&(_, why)| why);
-    // A text may have a few of them where a program wrote what it had not filled.
+    // Text may contain a few NULs where a program wrote an unfilled buffer.
     let zeros = head.iter().filter(|&&byte| byte == 0).count();
     let is_binary = zeros > 4 && zeros > head.len() / 100;
     known.or_else(|| {

@@ -1,12 +1,11 @@
-//! Files as people save them.
+//! Tests with the encodings, line endings and colour codes of real files.
 
 use lightcone_decode::{Decoder, text};
 
-/// Seven lines with a letter that is no ASCII.
 const LOG: &str =
     "A {\"A\": 1}\nstartet\nA {\"A\": 2}\nfragt an\nB {\"A\": 2, \"B\": 1}\nhört davon, für jetzt\nEnde\n";
 
-/// A text and its notes, read at once and in pieces of every length.
+/// Returns the decoded text and its notes. Asserts that decoding in chunks gives the same result.
 fn read(bytes: &[u8]) -> (String, Vec<String>) {
     let whole = text(bytes).expect("a text");
     for length in [1, 2, 3, 7, 64] {
@@ -23,7 +22,6 @@ fn wide(text: &str, bytes: impl Fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(bytes).collect()
 }
 
-/// In a code page where the letters of western Europe stand at their Unicode numbers.
 fn latin(text: &str) -> Vec<u8> {
     text.chars().map(|letter| u8::try_from(letter).expect("a letter of Latin-1")).collect()
 }
@@ -71,7 +69,7 @@ fn a_stray_byte_is_shown_as_such_with_one_warning() {
     let (text, notes) = read(&bytes);
     assert_eq!(text, LOG.replace("für", "f�r"));
     assert_eq!(notes, ["a byte on line 6 is no UTF-8, and is shown as �"]);
-    // The first letter that is no ASCII may be the stray one.
+    // The stray byte may come before any valid non-ASCII character.
     let at = LOG.find("hört").expect("it is there") + 1;
     let mut bytes = LOG.as_bytes().to_vec();
     bytes.splice(at..at + 2, [0xf6]);

@@ -1,8 +1,8 @@
 //! A short checksum of a saved run, so that a later version can detect whether and where its run diverges.
 //!
-//! It holds a short hash of the run up to a moment, and a trail: two-byte hashes of the run up to evenly spaced
-//! events. Hashes of prefixes agree up to where two runs part and differ from there on, so the first mark of the
-//! trail that differs brackets the parting.
+//! The checksum holds a short hash of the run up to a moment, and a trail of marks. Each mark is a two-byte hash of a
+//! prefix of the run, and the prefixes are evenly spaced. Two runs diverge between the last mark that matches and the
+//! first that does not.
 
 use std::fmt;
 
@@ -15,14 +15,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::text::{from_hex, to_hex};
 
-/// How many bytes of the hash are kept.
 const SHORT: usize = 6;
-/// How many marks a new trail has at most.
 const MARKS: usize = 12;
-/// How many marks a trail from elsewhere may have.
+/// The maximum number of marks accepted when parsing.
 const MARKS_MAX: usize = 64;
 
-/// The first bytes of a run's hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShortHash([u8; SHORT]);
 
@@ -32,30 +29,28 @@ impl fmt::Display for ShortHash {
     }
 }
 
-/// What a run looked like up to a moment.
+/// A checksum of a run up to a moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Seal {
-    /// Up to when.
+    /// The last moment that the checksum covers.
     pub at: Key,
-    /// Hash of all up to then.
     #[serde(with = "short_hash")]
     hash: ShortHash,
-    /// How many events there were up to then.
+    /// The number of events up to `at`.
     events: u32,
-    /// Hashes up to evenly spaced events, the last of them included.
+    /// Hashes of evenly spaced prefixes of the run. The last prefix has all the events.
     #[serde(with = "trail")]
     marks: Vec<[u8; 2]>,
 }
 
-/// Whether a run is the one that was sealed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SealVerdict {
-    /// It is, up to the seal's moment.
     Same,
-    /// It differs: everything before this event agrees, the first difference is at it or after it.
+    /// The first difference is at or after this event.
     DiffersFrom(EventId, Ns),
-    /// It differs after this event, its last up to the seal's moment; `None`: nothing at all has happened in it.
+    /// The runs differ after this event, the current run's last before the seal's moment. `None` if it has no events by
+    /// then.
     DiffersAfter(Option<(EventId, Ns)>),
     /// The run has not been computed up to the seal's moment.
     NotComputed,
@@ -79,7 +74,7 @@ impl fmt::Display for SealVerdict {
 }
 
 impl Seal {
-    /// The seal of a run that has been computed up to a moment.
+    /// Computes the checksum. The session must have run up to `at`.
     pub fn of(session: &dyn Session, at: Key) -> Seal {
         let trace = session.trace();
         let events = u32::try_from(trace.count_until(at)).unwrap_or(u32::MAX);
@@ -99,12 +94,11 @@ impl Seal {
         }
     }
 
-    /// The short hash of the run up to the seal's moment.
     pub fn hash(&self) -> ShortHash {
         self.hash
     }
 
-    /// Whether a run is the one that was sealed, and if not, from where it differs.
+    /// Compares a run with the checksum, and locates the first difference.
     pub fn compare(&self, session: &dyn Session) -> SealVerdict {
         let trace = session.trace();
         if trace.reached() < self.at.at.min(session.scenario().until) {
@@ -113,7 +107,7 @@ impl Seal {
         if short(session, self.at) == self.hash {
             return SealVerdict::Same;
         }
-        // Prefixes agree up to where the runs part, and nowhere behind it: halve the trail.
+        // Marks match before the divergence and differ after it, so binary search finds it.
         let marks: Vec<usize> = (1..=self.marks.len()).collect();
         let agreeing = marks.partition_point(|&mark| {
             mark_of(session, place(self.events, self.marks.len(), mark)) == Some(self.marks[mark - 1])
@@ -131,7 +125,7 @@ impl Seal {
         }
     }
 
-    /// The seal without its moment, as it stands in a link: hash, count of events, trail.
+    /// Returns the two strings that a link stores: the hash, and `events.marks`.
     pub(crate) fn link_parts(&self) -> (String, String) {
         (self.hash.to_string(), format!("{}.{}", self.events, to_hex(self.marks.as_flattened())))
     }
@@ -143,12 +137,12 @@ impl Seal {
     }
 }
 
-/// How many events stand at or before a mark (counted from 1).
+/// The number of events that a mark covers. `mark` counts from 1.
 fn place(events: u32, marks: usize, mark: usize) -> usize {
     (u64::from(events) * mark as u64 / marks as u64) as usize
 }
 
-/// The hash up to the event that stands so many places from the beginning.
+/// The two-byte hash of the run's first `events` events.
 fn mark_of(session: &dyn Session, events: usize) -> Option<[u8; 2]> {
     let (_, key) = timed(session.trace(), events.checked_sub(1)?)?;
     let [first, second, ..] = session.hash(key);

@@ -1,4 +1,4 @@
-//! Node names in lines and logs.
+//! Node names for text output and exported logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,16 +6,15 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 
-/// The names of a run's nodes: no two are the same.
-///
-/// Hosts of a recorded log are called as there. In a simulated run all that is said speaks of A, B, …, and so do its lines.
+/// Unique names for a run's nodes. Hosts of a recorded log keep their names. Simulated nodes are A, B, …, as in all
+/// other text about the run.
 pub(crate) struct Hosts {
     nodes: Nodes,
     names: Vec<String>,
 }
 
 impl Hosts {
-    /// With this between the words of a name.
+    /// `between` replaces whitespace inside names.
     pub(crate) fn of(session: &dyn Session, between: &str) -> Hosts {
         let (scenario, nodes) = (session.scenario(), session.trace().nodes());
         let name = |node: NodeId| {
@@ -41,7 +40,6 @@ impl Hosts {
         Hosts { nodes, names }
     }
 
-    /// What a node is called.
     pub(crate) fn name(&self, node: NodeId) -> &str {
         self.nodes.index(node).and_then(|place| self.names.get(place)).map_or("", String::as_str)
     }

@@ -1,4 +1,5 @@
-//! How scenarios and runs enter and leave: permalinks, saved files, JSON lines and their schemas, other tools' formats.
+//! Reads and writes scenarios and runs: permalinks and saved files, JSON lines and their schemas, pictures, and other
+//! tools' formats. Start with `export/mod.rs` for output, or `import/mod.rs` for logs and traces of real systems.
 
 pub mod checksum;
 mod compat;

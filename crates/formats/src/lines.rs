@@ -1,7 +1,7 @@
-//! A run as lines, in total order: events, fates of messages, broken invariants.
+//! Lists a run in total order: events, message fates and invariant violations.
 //!
-//! A message's fate is a line of its own, where it befalls: just before the event at which it is handled, or where it
-//! was lost. What is still under way at the end comes last. A broken invariant follows the event that broke it.
+//! A message's fate comes just before the event that handles it, or at the time of its loss. Messages still in flight
+//! come last. A violation follows the event that caused it.
 
 mod json;
 mod people;
@@ -17,30 +17,26 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, MessageRecord, Trace};
 
-/// One line.
 #[derive(Clone, Copy, Debug)]
 pub enum Line<'a> {
-    /// Something happened on a node's line.
     Event(EventId, &'a EventRecord),
-    /// A message's fate: what, and when; `None`: it is still under way.
+    /// A message's delivery or loss. The time is `None` if the message is still in flight.
     Fate(MsgId, &'a MessageRecord, Option<Ns>),
-    /// An invariant broke.
     Violation(&'a Violation),
 }
 
-/// The lines of a run, as far as it has been computed, up to a time.
+/// Iterates over the computed part of a run, up to a given time.
 pub struct Lines<'a> {
     trace: &'a Trace,
     events: slice::Iter<'a, EventId>,
     violations: Peekable<slice::Iter<'a, Violation>>,
-    /// Fates in total order; those of messages under way stand at the end of time.
+    /// In total order, with in-flight messages last.
     fates: Peekable<std::vec::IntoIter<(Key, MsgId)>>,
-    /// The event of the line before.
+    /// The most recently returned event.
     last: Option<EventId>,
 }
 
 impl<'a> Lines<'a> {
-    /// The lines up to a time.
     pub fn new(trace: &'a Trace, until: Ns) -> Lines<'a> {
         let end = until.min(trace.reached());
         let events = trace.order()[..trace.count_until(Key::end_of(end))].iter();
@@ -56,7 +52,7 @@ impl<'a> Lines<'a> {
         Lines { trace, events, violations, fates: fates.into_iter().peekable(), last: None }
     }
 
-    /// The fate that is due before a key.
+    /// Pops the next fate if it precedes `key`.
     fn fate_before(&mut self, key: Key) -> Option<Line<'a>> {
         let (at, id) = self.fates.next_if(|&(at, _)| at < key)?;
         let message = self.trace.message(id)?;
@@ -64,7 +60,7 @@ impl<'a> Lines<'a> {
     }
 }
 
-/// Where the fate of a message stands that has none yet: behind all that happens.
+/// The sort key of in-flight messages: after all events.
 const UNDER_WAY: Key = Key::end_of(Ns(u64::MAX - 1));
 
 impl<'a> Iterator for Lines<'a> {
@@ -92,13 +88,13 @@ pub fn write_json(session: &dyn Session, until: Ns, to: &mut dyn io::Write) -> i
     Lines::new(session.trace(), until).try_for_each(|line| json::write(session, line, to))
 }
 
-/// Writes a run for people: one line an event, one for each message that was lost, one for each broken invariant.
+/// Writes a run as readable text: one line per event, lost message and violation.
 pub fn write_text(session: &dyn Session, until: Ns, to: &mut dyn io::Write) -> io::Result<()> {
     let columns = people::Columns::of(session, until);
     Lines::new(session.trace(), until).try_for_each(|line| columns.write(session, line, to))
 }
 
-/// An event in a few words, without deriving its node's state again: what was said, fired or asked, or what a log says.
+/// A short label for an event: its message, timer, request or log text. Does not recompute the node's state.
 pub(crate) fn label(session: &dyn Session, id: EventId, event: &EventRecord) -> String {
     if let Some(words) = session.words(id) {
         return words.to_owned();

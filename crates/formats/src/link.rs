@@ -1,6 +1,6 @@
 //! Permalinks and saved files: a scenario, the view, and a checksum of the run.
 //!
-//! A link of an unedited protocol reads like what it opens:
+//! The link to an unedited scenario is human-readable:
 //!
 //! ```text
 //! #raft
@@ -15,7 +15,7 @@
 //! | `view.NAME` | an option of the page's view: JSON or plain text |
 //! | `quiz` | hides what lies ahead of the playhead; it has no value |
 //! | `v` | the format's version; absent: 1 |
-//! | `h`, `trail`, `at` | the seal: short hash, trail, and its moment where that is not the playhead |
+//! | `h`, `trail`, `at` | the checksum: short hash, trail, and its moment if different from the playhead |
 //!
 //! An edited scenario is packed: `#1~` and the saved file, deflated, in URL-safe base64; the number before `~` is the
 //! format's version.
@@ -43,25 +43,24 @@ use crate::text::excerpt;
 /// The version of links and saved files that this release writes. A newer one is refused.
 pub const VERSION: u32 = 1;
 
-/// Beyond this many bytes a link does not travel well: offer a file instead.
+/// Links longer than this many bytes are hard to share, so offer a file instead.
 pub const MAX_LINK: usize = 8_000;
 
-/// The largest saved file in bytes: more than a script of as many entries as are allowed.
+/// The size limit for a saved file, in bytes. Large enough for the longest allowed script.
 pub const MAX_FILE: usize = 16 << 20;
 
-/// The largest link in bytes that is looked at, and the most that one may unpack to.
+/// The size limit for a link in bytes, both before and after unpacking.
 pub const MAX_UNPACKED: usize = 2 << 20;
 
-/// All that a link or a saved file holds.
+/// The contents of a link or a saved file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Document {
-    /// The scenario.
     pub scenario: Scenario,
-    /// The moment at which it opens; `None`: as the page thinks best.
+    /// The moment to open at. `None` lets the page choose.
     pub playhead: Option<Key>,
-    /// Options of the page's view. Nothing here knows what they mean.
+    /// The page's view options, stored uninterpreted.
     pub view: Map<String, Value>,
-    /// What the run looked like when it was saved.
+    /// The run's checksum when it was saved.
     pub sealed: Option<checksum::Seal>,
     /// Hides what lies ahead of the playhead, for a lecturer's "what happens next?".
     pub quiz: bool,
@@ -74,8 +73,8 @@ impl From<Scenario> for Document {
 }
 
 impl Document {
-    /// Completes a sketch that somebody wrote: its nodes follow from its text, and it opens at its end, to scale, with the
-    /// clocks that the text asks for. A saved document keeps its view and playhead. Other runs stay as they are.
+    /// Fills in a hand-written sketch's defaults: nodes from its text, the playhead at the end, the true time scale,
+    /// and the requested clocks. A saved document keeps its view and playhead. Does nothing for other scenarios.
     pub fn complete_sketch(&mut self, entry: &ProtocolEntry) {
         if !lightcone_sim::recorded::is_sketch(&self.scenario) {
             return;
@@ -99,18 +98,14 @@ impl Document {
     }
 }
 
-/// Why a link or a file cannot be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BadLink {
-    /// It was written by a later release, in a format that this one does not know.
+    /// Written by a later release, in this format version.
     Newer(u64),
-    /// The name at its head opens nothing here.
     UnknownName(String),
-    /// It is larger than so many bytes, packed or unpacked.
+    /// Exceeds this limit in bytes, packed or unpacked.
     TooLarge(usize),
-    /// It is no link: the sentence says why.
     NotALink(String),
-    /// It is a link or a file, but part of it cannot be read: the sentence says which and why.
     Damaged(String),
 }
 
@@ -130,12 +125,12 @@ impl fmt::Display for BadLink {
 
 impl std::error::Error for BadLink {}
 
-/// What names open: a registry of protocols, or for those that have none, a function from a name to its scenario.
+/// Resolves protocol names to default scenarios. Implemented for a protocol registry and for closures.
 pub trait Names {
-    /// The scenario that a name opens, for so many servers or as many as usual.
+    /// Returns the named protocol's default scenario. `nodes` overrides the number of servers.
     fn scenario(&self, name: &str, nodes: Option<u16>) -> Option<Scenario>;
 
-    /// Sets what follows from a scenario's parameters, as [`ProtocolEntry::fit`] does.
+    /// Updates the fields that depend on the scenario's parameters, as [`ProtocolEntry::fit`] does.
     fn fit(&self, _scenario: &mut Scenario) {}
 }
 
@@ -152,26 +147,26 @@ impl Names for &[ProtocolEntry] {
 }
 
 impl<F: Fn(&str) -> Option<Scenario>> Names for F {
-    /// The function knows the usual scenario only: for other numbers of servers, nothing else in it changes.
+    /// The closure gives only the default scenario, so `nodes` changes no other field.
     fn scenario(&self, name: &str, nodes: Option<u16>) -> Option<Scenario> {
         let usual = self(name)?;
         Some(Scenario { nodes: nodes.unwrap_or(usual.nodes), ..usual })
     }
 }
 
-/// The fragment (without `#`) that opens this document, given what names open.
+/// Encodes a document as a URL fragment, without `#`. Uses the readable form if possible.
 pub fn to_fragment(document: &Document, names: impl Names) -> String {
-    // Nobody reads a log in an address.
+    // Always pack a recorded log: it would not be readable in a URL anyway.
     let has_name = !lightcone_sim::recorded::is_recorded(&document.scenario);
     has_name
         .then(|| readable::write(document, &names))
         .flatten()
-        // A readable link is an abbreviation; it must say all that it abbreviates.
+        // Use the readable form only if it round-trips.
         .filter(|link| readable::read(link, &names).as_ref() == Ok(document))
         .unwrap_or_else(|| packed::write(document))
 }
 
-/// What a link opens, given as the whole URL or its fragment alone, with or without `#`.
+/// Parses a link: a whole URL, or its fragment with or without `#`.
 pub fn from_fragment(link: &str, names: impl Names) -> Result<Document, BadLink> {
     if link.len() > MAX_UNPACKED {
         return Err(BadLink::TooLarge(MAX_UNPACKED));
@@ -190,18 +185,17 @@ pub fn from_fragment(link: &str, names: impl Names) -> Result<Document, BadLink>
     }
 }
 
-/// The saved file of this document.
 pub fn to_json(document: &Document) -> String {
     file::write(document, true)
 }
 
-/// What a saved file opens. A scenario alone is a saved file as well. Its entries must name their targets by id.
+/// Parses a saved file or a bare scenario. Script entries must name their targets by id.
 pub fn from_json(text: &str) -> Result<Document, BadLink> {
     file::read(text)
 }
 
-/// What a file opens that a person may have written. The entries that describe their targets are not in the script until
-/// [`NamedEntries::resolve`] has run the protocol.
+/// Parses a file that may be hand-written. Entries that describe their targets instead of giving ids are returned
+/// separately, for [`NamedEntries::resolve`] to add to the script.
 pub fn draft_from_json(text: &str) -> Result<(Document, NamedEntries), BadLink> {
     file::read_with(text, lightcone_sim::validate::draft_from_value)
 }

@@ -1,8 +1,7 @@
-//! Messages of Maelstrom's protocol in a few words, for the events of a diagram.
+//! Short diagram labels for Maelstrom messages.
 
 use serde_json::Value;
 
-/// How many characters a label has at most.
 const LABEL: usize = 40;
 
 /// A body's type and its other values, without ids: `broadcast 7`, `cas from=1 key=0 to=2`.

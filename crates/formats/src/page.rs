@@ -1,21 +1,20 @@
-//! A run in a file of its own: the page with the run in it, which opens from a disk, with neither a network nor a server.
+//! Saves a run as a self-contained HTML file that works offline.
 //!
-//! Its body is the page in one script, which `cargo xtask build` writes (`dist/lightcone-web-….js`, the one that ends in
-//! `-one.js`). The file's policy lets in that script and nothing else, and nothing leaves.
+//! The file embeds the single-script build of the page, which `cargo xtask build` writes to
+//! `dist/lightcone-web-…-one.js`. Its content security policy allows only that script, and no network requests.
 
 use std::fmt;
 
 use lightcone_diagram::escape_markup;
 
-/// The longest fragment, in bytes, that such a file can open: browsers cut off, or refuse, longer addresses.
+/// The maximum URL fragment length in bytes. Browsers truncate or reject longer URLs.
 pub const MAX_FRAGMENT: usize = 1_000_000;
 
-/// Why there can be no such file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BadPage {
-    /// This is not the page in one script.
+    /// The script is not the single-script build of the page.
     NotThePage,
-    /// The run has more edits than an address can hold.
+    /// The run has too many edits to fit in a URL.
     TooLong,
 }
 
@@ -30,10 +29,10 @@ impl fmt::Display for BadPage {
 
 impl std::error::Error for BadPage {}
 
-/// The file that opens what a fragment (without `#`) opens.
+/// Builds an HTML file that opens the run in `fragment` (without `#`).
 ///
 /// # Errors
-/// If `script` is not the page in one script, or the fragment is longer than [`MAX_FRAGMENT`].
+/// If `script` is not the single-script build of the page, or the fragment is longer than [`MAX_FRAGMENT`].
 pub fn html(script: &str, title: &str, fragment: &str) -> Result<String, BadPage> {
     if fragment.len() > MAX_FRAGMENT {
         return Err(BadPage::TooLong);
@@ -65,7 +64,7 @@ pub fn html(script: &str, title: &str, fragment: &str) -> Result<String, BadPage
     ))
 }
 
-/// Whether this is a hash as a policy names it, and nothing that could say more there.
+/// Whether this is a well-formed CSP hash, and so cannot inject other directives into the policy.
 fn is_hash(hash: &str) -> bool {
     let base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte);
     hash.strip_prefix("sha256-").is_some_and(|hash| hash.len() == 44 && hash.bytes().all(base64))

@@ -1,9 +1,7 @@
 //! JSON Schemas (draft 2020-12) of the JSON inputs and outputs.
 
-/// A schema by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Schema {
-    /// A scenario file.
     Scenario,
     /// One line of a run written as JSON.
     Event,
@@ -12,10 +10,9 @@ pub enum Schema {
 }
 
 impl Schema {
-    /// All of them.
     pub const ALL: [Schema; 3] = [Schema::Scenario, Schema::Event, Schema::History];
 
-    /// Its name on the command line.
+    /// The name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Schema::Scenario => "scenario",
@@ -24,7 +21,6 @@ impl Schema {
         }
     }
 
-    /// The schema as JSON text.
     pub const fn text(self) -> &'static str {
         match self {
             Schema::Scenario => include_str!("../schema/scenario.json"),

@@ -1,9 +1,8 @@
-//! What exports keep of the spans of an imported trace.
+//! Helpers for exporting the attributes of imported spans.
 
 use lightcone_sim::session::SpanView;
 use serde_json::{Map, Value};
 
-/// The attributes of a span, in their order.
 pub(crate) fn pairs<'a>(
     span: &SpanView<'a>,
 ) -> impl DoubleEndedIterator<Item = (&'a str, &'a str)> + use<'a> {

@@ -2,17 +2,17 @@
 
 use lightcone_sim::time::Ns;
 
-/// How much of a stranger's text an error quotes.
+/// The maximum number of characters of input quoted in an error.
 const EXCERPT: usize = 60;
-/// How long an error may grow.
+/// The maximum length of an error message, in characters.
 const SENTENCE: usize = 300;
 
-/// The beginning of a stranger's text, on one line, to be quoted in an error.
+/// Shortens untrusted text to one line, for quoting in an error.
 pub(crate) fn excerpt(text: &str) -> String {
     shorten(text, EXCERPT)
 }
 
-/// Somebody else's error message as one line of bounded length.
+/// Shortens text, such as a library's error message, to one line of bounded length.
 pub(crate) fn one_line(text: &str) -> String {
     shorten(text, SENTENCE)
 }
@@ -26,7 +26,7 @@ pub(crate) fn shorten(text: &str, most: usize) -> String {
     short
 }
 
-/// A time without loss, in the unit that a person would choose: `2.31s`, `150ms`, `7ns`. Reads back as the same.
+/// Formats a time losslessly in a natural unit: `2.31s`, `150ms`, `7ns`.
 pub(crate) fn exact_time(time: Ns) -> String {
     let (unit, digits) = match time.0 {
         0 => return "0s".to_owned(),
@@ -44,13 +44,12 @@ pub(crate) fn exact_time(time: Ns) -> String {
     format!("{whole}.{}{unit}", fraction.trim_end_matches('0'))
 }
 
-/// Whether a byte stands for itself in a link. Quotes, brackets and the like would be safe in a URL, but not in the
-/// mails, chats and Markdown through which links travel.
+/// Whether a byte needs no percent-encoding. Quotes and brackets would work in a URL, but break links in mail, chat and
+/// Markdown.
 fn is_plain(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"-._~:,@/".contains(&byte)
 }
 
-/// Adds text to a link, percent-encoded where need be.
 pub(crate) fn push_encoded(link: &mut String, text: &str) {
     for &byte in text.as_bytes() {
         if is_plain(byte) {
@@ -74,13 +73,11 @@ pub(crate) fn decode(text: &str) -> Option<String> {
     String::from_utf8(bytes).ok()
 }
 
-/// Bytes as lower-case hex digits.
 pub(crate) fn to_hex(bytes: &[u8]) -> String {
     let digit = |nibble: u8| char::from(b"0123456789abcdef"[usize::from(nibble)]);
     bytes.iter().flat_map(|&byte| [digit(byte >> 4), digit(byte & 15)]).collect()
 }
 
-/// Bytes from hex digits.
 pub(crate) fn from_hex(text: &str) -> Option<Vec<u8>> {
     let digits = text.as_bytes();
     if !digits.len().is_multiple_of(2) {

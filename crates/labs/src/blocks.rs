@@ -1,4 +1,4 @@
-//! TOML, with errors that say where and what would be right.
+//! Parses TOML, with error positions and suggestions.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,7 +9,6 @@ use serde::{Deserialize, Deserializer, Serializer};
 
 use crate::error::{TextError, instead};
 
-/// Reads TOML.
 pub(crate) fn parse<T: DeserializeOwned>(source: &str) -> Result<T, TextError> {
     toml::from_str(source).map_err(|error| {
         let message = error.message().trim().replace('\n', "; ");
@@ -17,7 +16,7 @@ pub(crate) fn parse<T: DeserializeOwned>(source: &str) -> Result<T, TextError> {
     })
 }
 
-/// serde says ``unknown variant `safee`, expected one of `safe`, `violated` ``; a reader wants to know which was meant.
+/// Rewrites serde's "unknown …, expected one of …" errors to suggest the closest name.
 pub(crate) fn with_suggestion(message: &str) -> String {
     let mut quoted = message.split('`').skip(1).step_by(2);
     match quoted.next() {
@@ -29,7 +28,7 @@ pub(crate) fn with_suggestion(message: &str) -> String {
     }
 }
 
-/// A value written as text, such as a time or the name of a node.
+/// Deserializes a string with `FromStr`, such as a time or a node name.
 pub(crate) fn written<'de, D: Deserializer<'de>, T: FromStr<Err: fmt::Display>>(
     from: D,
 ) -> Result<T, D::Error> {
@@ -37,19 +36,17 @@ pub(crate) fn written<'de, D: Deserializer<'de>, T: FromStr<Err: fmt::Display>>(
     text.parse().map_err(serde::de::Error::custom)
 }
 
-/// The same, if it is there.
 pub(crate) fn maybe_written<'de, D: Deserializer<'de>, T: FromStr<Err: fmt::Display>>(
     from: D,
 ) -> Result<Option<T>, D::Error> {
     written(from).map(Some)
 }
 
-/// A time as `written` reads it.
+/// Serializes a time in the form that `written` parses.
 pub(crate) fn write<S: Serializer>(time: &Ns, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_str(&time.to_string().replace(' ', ""))
 }
 
-/// The same, if there is one.
 pub(crate) fn maybe_write<S: Serializer>(time: &Option<Ns>, to: S) -> Result<S::Ok, S::Error> {
     match time {
         Some(time) => write(time, to),

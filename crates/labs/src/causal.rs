@@ -26,7 +26,7 @@ pub(crate) fn concurrent(trace: &Trace, places: &[Place], now: Key) -> bool {
 }
 
 pub(crate) fn lamport(trace: &Trace, claim: &Lamport, now: Key) -> bool {
-    // Environment events have none.
+    // Environment events have no Lamport clock.
     let clock = |place: Place| {
         let event = trace.event(place.find(trace, now)?)?;
         (event.lamport > 0).then_some(event.lamport)

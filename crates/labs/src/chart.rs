@@ -11,15 +11,14 @@ use crate::blocks::parse;
 use crate::error::{TextError, instead};
 use crate::predicate::bounds;
 
-/// A chart in a step.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct StepChart {
-    /// What it plots, over the step's scenario as its controls have set it.
+    /// Computed from the step's scenario, with its controls applied.
     pub chart: Chart,
-    /// Whether it stands in [`Step::after`](crate::Step::after) rather than in the step's prose.
+    /// Whether the chart is in [`Step::after`](crate::Step::after) rather than in the step's prose.
     pub is_after: bool,
-    /// How many blocks of that text stand before it.
+    /// The number of text blocks before the chart.
     pub place: usize,
     expect: Vec<Expect>,
 }
@@ -45,14 +44,14 @@ struct Block {
 }
 
 impl StepChart {
-    /// A chart as it is written in a step with this scenario.
+    /// Parses a chart block and validates it against the step's scenario.
     pub(crate) fn new(
         source: &str,
         (is_after, place): (bool, usize),
         scenario: &Scenario,
         registry: &[ProtocolEntry],
     ) -> Result<StepChart, TextError> {
-        // An error that quotes a word is put where that word stands.
+        // Locate an error at the word that it quotes.
         let placed = |text: String| {
             let word = text.split('`').nth(1).unwrap_or_default().to_owned();
             TextError::new(crate::blocks::with_suggestion(&text)).near(source, &word)
@@ -74,14 +73,14 @@ impl StepChart {
         Ok(StepChart { chart, is_after, place, expect })
     }
 
-    /// Computes it for a scenario, all at once.
+    /// Computes the whole chart, blocking until it is done.
     pub fn computed(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Job, String> {
         let mut job = Job::new(&self.chart, scenario, registry)?;
         job.advance(u64::MAX)?;
         Ok(job)
     }
 
-    /// Its claims, each with whether it holds.
+    /// Checks the chart's claims. Returns `(holds, description)` for each.
     pub(crate) fn claims(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Vec<(bool, String)> {
         let of_chart = |text: String| format!("the chart “{}”: {text}", self.chart.title);
         let job = match self.computed(scenario, registry) {

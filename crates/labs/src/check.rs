@@ -11,42 +11,36 @@ use crate::predicate::Predicate;
 use crate::runs::{Runs, with};
 use crate::scene::Scenes;
 
-/// What was checked, claim by claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CheckReport {
-    /// The claims, in order.
     pub claims: Vec<Claim>,
 }
 
-/// One claim of a lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     /// The step's title.
     pub step: String,
     /// The line of the step's heading.
     pub line: usize,
-    /// What is claimed, or what is wrong with it.
+    /// The claim, or the reason why it fails.
     pub text: String,
-    /// Whether it holds.
     pub holds: bool,
 }
 
 impl CheckReport {
-    /// Whether every claim holds.
     pub fn holds(&self) -> bool {
         self.claims.iter().all(|claim| claim.holds)
     }
 }
 
-/// Runs all that a lab would show, and holds its claims against it: `shows` blocks, the one right choice of each
-/// prediction, moments and events that it points at, and for each task that it is not done before the reader begins and
-/// that its solution does it.
+/// Runs a lab's scenarios and verifies its claims: `shows` blocks hold, each prediction has exactly one correct choice,
+/// referenced moments and events exist, and each task starts unsolved and is completed by its solution.
 pub fn check(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
     checked(lab, registry, false)
 }
 
-/// As [`check`], and also whether each step is a good scene: its focus is in frame and not crowded, its labels can be read, its
-/// answer is not visible when it is asked, and its challenge opens in time.
+/// Like `check`, but also checks each step's presentation: the focus is in frame and not crowded, labels are legible,
+/// the question does not reveal its answer, and the challenge opens early enough.
 pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
     checked(lab, registry, true)
 }
@@ -103,7 +97,7 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
     checked
 }
 
-/// What the step points at is there, and every entry of its script acts.
+/// Checks that the step's selection and times lie within the run, and that every script entry has an effect.
 fn points(step: &Step, session: &dyn Session, say: &mut impl FnMut(bool, String)) {
     if let Some(select) = step.look.select.filter(|select| !select.is_in(session.trace())) {
         say(false, format!("there is no {select} in this run to be selected"));
@@ -122,7 +116,7 @@ fn points(step: &Step, session: &dyn Session, say: &mut impl FnMut(bool, String)
     }
 }
 
-/// Which choices of a prediction are right, each judged in the run of the scenario with what it gives.
+/// Returns whether each choice is correct. Each is judged on the scenario plus its own `given` entries.
 pub fn right(
     prediction: &Prediction,
     entry: &ProtocolEntry,
@@ -161,7 +155,7 @@ fn solved(task: &Task, runs: &Runs<'_>, scenario: &Scenario, say: &mut impl FnMu
     }
 }
 
-/// What the measures in a predicate are, for an author who sets their bounds.
+/// Formats the actual values of a predicate's measures, to help the author choose bounds.
 fn numbers(predicate: &Predicate, session: &dyn Session) -> String {
     match predicate {
         Predicate::All(parts) | Predicate::Any(parts) => {

@@ -19,33 +19,29 @@ use crate::quantity::Number;
 use crate::read::protocol_of;
 use crate::scenario::{changed, json, of_protocol, validated};
 
-/// A control has at most so many settings.
 const MAX_SETTINGS: usize = 201;
 
 /// A slider or a switch.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Control {
-    /// What it sets.
     pub label: String,
-    /// Whether its settings are a range of numbers. Otherwise it is a switch.
+    /// True for a range of numbers, false for a switch.
     pub is_slider: bool,
-    /// What it can be set to: at least two.
+    /// At least two.
     pub settings: Vec<Setting>,
-    /// The setting that the step's scenario has.
+    /// The index of the setting that matches the step's scenario.
     pub initial: usize,
-    /// The line below it.
     pub report: Option<Report>,
-    /// Whether it stands in [`Step::after`](crate::Step::after) rather than in the step's prose.
+    /// Whether the control is in [`Step::after`](crate::Step::after) rather than in the step's prose.
     pub is_after: bool,
-    /// How many blocks of that text stand before it.
+    /// The number of text blocks before the control.
     pub place: usize,
 }
 
-/// One position of a [`Control`].
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Setting {
-    /// What it is called, with its unit: `150 ms`.
+    /// The display name, with its unit: `150 ms`.
     pub name: String,
     change: Change,
 }
@@ -54,22 +50,22 @@ pub struct Setting {
 enum Change {
     /// A value at a path such as `params.r`.
     Value(String, Value),
-    /// What a block `scenario` could say.
+    /// Overrides in the syntax of a `scenario` block.
     Scenario(toml::Table),
 }
 
-/// What a [`Control`] tells about the run.
+/// A line below a [`Control`] that summarizes the resulting run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub enum Report {
     /// The first sentence if a predicate holds, and the second otherwise.
     Whether(Predicate, String, String),
-    /// A measure, and what it is called.
+    /// A measure and its label.
     Measure(Measure, String),
 }
 
 impl Report {
-    /// The line for a run that is computed to its end.
+    /// Formats the report for a finished run.
     pub fn of(&self, session: &dyn Session) -> String {
         match self {
             Report::Whether(when, yes, no) => {
@@ -80,7 +76,7 @@ impl Report {
         }
     }
 
-    /// The line for a scenario, if a run without a trace can tell it.
+    /// Formats the report from a run without a trace. `None` if the report needs one.
     pub fn untraced(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Option<String> {
         let Report::Measure(measure, text) = self else { return None };
         Some(line(measure, text, measure.untraced(scenario, registry)?))
@@ -109,7 +105,8 @@ fn line(measure: &Measure, text: &str, number: Result<Number, String>) -> String
 }
 
 impl Lab {
-    /// A step's scenario with its controls at these settings, one index for each control; or why the protocol refuses them.
+    /// Returns a step's scenario with its controls applied. `settings` has one index per control. Fails if the result
+    /// is invalid.
     pub fn controlled(
         &self,
         step: usize,
@@ -152,7 +149,7 @@ fn applied(base: &Scenario, changes: &[&Change], registry: &[ProtocolEntry]) -> 
 }
 
 impl Control {
-    /// A control as it is written in a step with this scenario.
+    /// Builds a control from its block, and validates it against the step's scenario.
     pub(crate) fn new(
         mut block: ControlBlock,
         (is_after, place): (bool, usize),
@@ -175,7 +172,7 @@ impl Control {
                 runs.iter().position(|run| run == scenario).ok_or_else(|| TextError::new(text))?
             }
         };
-        // A key that the protocol does not know is refused with every value.
+        // If every other setting fails, as with an unknown key, report the error.
         let others = || settings.iter().filter(|setting| **setting != settings[initial]).map(tried);
         if !others().any(|run| run.is_ok()) {
             others().next().transpose()?;
@@ -185,7 +182,8 @@ impl Control {
     }
 }
 
-/// Which setting has the scenario's own value. What a scenario leaves out, such as a clock's drift, is 0 or off.
+/// Returns the index of the setting that matches the scenario. An omitted value, such as a clock's drift, counts as 0
+/// or off.
 fn initial(
     key: &str,
     settings: &[Setting],
@@ -281,7 +279,7 @@ fn range(
     Ok((0..=steps as u32).map(at).collect())
 }
 
-/// A number, or a time in nanoseconds. A clock's offset has a sign.
+/// Parses a number, or a time as nanoseconds. Times may be negative, for clock offsets.
 fn number(value: &toml::Value) -> Option<f64> {
     match value {
         toml::Value::Integer(number) => Some(*number as f64),
@@ -294,7 +292,7 @@ fn number(value: &toml::Value) -> Option<f64> {
     }
 }
 
-/// A number as the reader sees it, and as the scenario has it.
+/// Returns a setting's display name and its value in the scenario.
 fn numbered(number: f64, is_time: bool, factor: Option<f64>) -> (String, Value) {
     // Steps of 0.1 add up to 0.30000000000000004.
     let tidy = |number: f64| if number.fract() == 0.0 { number } else { (number * 1e6).round() / 1e6 + 0.0 };

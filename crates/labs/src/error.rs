@@ -2,14 +2,11 @@
 
 use std::fmt;
 
-/// Why a lab cannot be read: in which file and line, and what would be right.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLab {
-    /// The file, as its reader calls it.
     pub file: String,
     /// The line, from 1.
     pub line: usize,
-    /// What is wrong, in a sentence.
     pub text: String,
 }
 
@@ -21,7 +18,7 @@ impl fmt::Display for BadLab {
 
 impl std::error::Error for BadLab {}
 
-/// Something wrong in a piece of text, at a byte of it if that is known.
+/// An error in a piece of text. `at` is the byte offset, if known.
 #[derive(Debug)]
 pub(crate) struct TextError {
     pub at: Option<usize>,
@@ -33,20 +30,20 @@ impl TextError {
         TextError { at: None, text: text.into() }
     }
 
-    /// Puts the trouble where this word stands in the text, if it is not yet known where.
+    /// Locates the error at the first occurrence of `word`, unless it already has a position.
     pub fn near(mut self, source: &str, word: &str) -> TextError {
         self.at = self.at.or_else(|| source.find(word));
         self
     }
 
-    /// In which line of a file, for a piece of text that begins in the file's line `first`.
+    /// Converts the byte offset to a line in the file. `source` starts on line `first`.
     pub fn in_file(self, file: &str, first: usize, source: &str) -> BadLab {
         let before = self.at.map_or("", |at| source.get(..at).unwrap_or(source));
         BadLab { file: file.to_owned(), line: first + before.matches('\n').count(), text: self.text }
     }
 }
 
-/// The end of a sentence that says which known name was perhaps meant, or which there are.
+/// Suggests the closest known name, or lists all names if none is close.
 pub(crate) fn instead<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let known: Vec<&str> = known.into_iter().collect();
     let nearest = known.iter().map(|name| (strsim::normalized_damerau_levenshtein(given, name), *name));

@@ -1,4 +1,4 @@
-//! Why a predicate holds in a run: the event that decides it, and the marks that show it.
+//! Finds the event that decides a predicate, and the diagram elements that show it.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -9,22 +9,22 @@ use crate::judge::Judge;
 use crate::place::Place;
 use crate::predicate::{Operation, Predicate};
 
-/// A predicate is tried at so many moments at most before the search narrows down. In a short run, that is after every event.
+/// The maximum number of moments sampled before a binary search. In a short run, every event is sampled.
 const SAMPLES: usize = 128;
-/// A chain of causes is followed back through so many messages.
+/// The maximum number of messages shown in a causal chain.
 const CHAIN: usize = 4;
-/// So many calls stand for a predicate about many.
+/// The maximum number of calls shown as evidence.
 const CALLS: usize = 3;
-/// So many messages stand for a predicate about many.
+/// The maximum number of messages shown as evidence.
 const MESSAGES: usize = 8;
 
-/// A part of a predicate that has no parts, with its value at the moment at which it is judged.
+/// A leaf of a predicate, with its value at `now`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Fact<'p> {
     pub predicate: &'p Predicate,
     pub holds: bool,
     pub now: Key,
-    /// The time that an `at` around it names.
+    /// The time of the enclosing `at` predicate, if any.
     pub time: Option<Ns>,
 }
 
@@ -58,7 +58,8 @@ impl Judge<'_> {
         Some((part, self.moments(now).find(|&moment| self.holds(part, moment) == wanted)?))
     }
 
-    /// The event from which on a fact is so. `None`: it has always been so, or no single event decides it.
+    /// Returns the event at which a fact took its current value. `None` if it never changed, or no single event decides
+    /// it.
     pub(crate) fn since(&self, fact: Fact<'_>) -> Option<(EventId, Key)> {
         use Predicate::{Added, Always, Ever, Measured};
         if matches!(fact.predicate, Ever(_) | Always(_) | Measured(_) | Added(_)) {
@@ -72,11 +73,11 @@ impl Judge<'_> {
         let before = (0..events.len()).step_by(stride).rev().find(|&place| differs(&events[place]))?;
         let stretch = &events[before..events.len().min(before + stride)];
         let id = *events.get(before + stretch.partition_point(differs))?;
-        // A node that has not started yet has no state.
+        // Ignore the change from "no state" to a node's initial state at startup.
         (key(id).at > Ns::ZERO || trace.cause(id).is_some()).then(|| (id, key(id)))
     }
 
-    /// The subjects that show a fact, as far as they lie in a span.
+    /// Returns the focus subjects that illustrate a fact within a time range.
     pub(crate) fn evidence(&self, fact: Fact<'_>, (from, to): (Ns, Ns)) -> Vec<String> {
         let trace = self.session.trace();
         let events = |places: &[Place]| places.iter().map(ToString::to_string).collect();
@@ -105,7 +106,7 @@ impl Judge<'_> {
             .collect()
     }
 
-    /// The calls that a predicate counts. If there are none, those that got another answer.
+    /// Returns focus subjects for the matching calls. If none match, ignores the conditions on the answer.
     fn calls_shown(&self, wanted: &Operation, now: Key, (from, to): (Ns, Ns)) -> Vec<String> {
         let trace = self.session.trace();
         let event = |op: &OpRecord, index| EventId { node: op.id.client, index };
@@ -120,7 +121,7 @@ impl Judge<'_> {
         }
         calls.sort_by_key(|op| std::cmp::Reverse(at(op, op.invoked)));
         let subjects = |op: &OpRecord| match op.returned {
-            // Its words would name other calls as well.
+            // The call's text is ambiguous, so select its events instead.
             Some(end) if texts.iter().filter(|other| other.starts_with(&text(op))).count() > 1 => {
                 let path = with_causes(trace, event(op, end), from.max(at(op, op.invoked)));
                 path.into_iter().chain([event(op, op.invoked).to_string()]).collect()
@@ -130,9 +131,9 @@ impl Judge<'_> {
         calls.into_iter().filter(is_within).take(CALLS).flat_map(subjects).collect()
     }
 
-    /// A predicate's value at `now`, if a reader can tell it who has seen the run up to `seen`.
+    /// Returns a predicate's value at `now` if the run up to `seen` already reveals it.
     ///
-    /// That something has not happened yet tells nothing: `safe` holds from the start without being visible.
+    /// The absence of an event reveals nothing: `safe` holds from the start, but is not visible.
     pub(crate) fn visible(&self, predicate: &Predicate, now: Key, seen: Key) -> Option<bool> {
         let holds = self.holds(predicate, now);
         let is_visible = match predicate {
@@ -170,7 +171,7 @@ impl Judge<'_> {
             }
             Predicate::Sent(sent) => has_come_about && fact.holds == sent.at_most.is_none(),
             Predicate::Judged(judged) => has_come_about && judged.is != fact.holds,
-            // A node's state can change again. It is an open question whether it survives a later fault.
+            // A later fault could change a node's state again.
             Predicate::Role(_) | Predicate::Condition(_) | Predicate::Field(_) | Predicate::Log(_) => {
                 let is_later = |at: Ns| since.is_some_and(|key| at > key.at);
                 has_come_about
@@ -183,13 +184,13 @@ impl Judge<'_> {
 }
 
 impl Operation {
-    /// The same calls, answered or not.
+    /// Returns this filter without its conditions on the answer.
     pub(crate) fn whatever_the_answer(&self) -> Operation {
         Operation { answered: None, answer: None, within: None, ..self.clone() }
     }
 }
 
-/// An event and the last messages that led to it, from a time on, as subjects.
+/// Returns focus subjects for an event and the last few messages that led to it, sent at `from` or later.
 pub(crate) fn with_causes(trace: &Trace, event: EventId, from: Ns) -> Vec<String> {
     let message = |id: EventId| match trace.event(id)?.cause {
         Cause::Message(message) => {

@@ -1,4 +1,4 @@
-//! What a reader is told after an attempt at a task: what happened instead and when, then what is to be done.
+//! Feedback on a failed attempt at a task: describes the outcome, then suggests a fix.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::registry::ProtocolEntry;
@@ -12,11 +12,11 @@ use crate::missing::{clause, count, noun};
 use crate::predicate::{Bound, Field, Operation, Predicate, Role};
 use crate::runs::Runs;
 
-/// So many things that went wrong are told.
+/// The maximum number of problems reported.
 const TOLD: usize = 2;
 
 impl Judge<'_> {
-    /// What to tell a reader whose run does not reach a task's goal, in whole sentences. None: it does.
+    /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal.
     pub fn feedback(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
         let now = end(self.session);
         if self.holds(&task.when, now) {
@@ -44,7 +44,8 @@ impl Judge<'_> {
         sentences.into_iter().map(|text| self.session.scenario().named(text)).collect()
     }
 
-    /// Whether the reader's changes came too late or too early. `None`: at the solution's times they would fail as well.
+    /// Returns `Some(true)` if the reader's changes came too late, and `Some(false)` if too early. `None` if they also
+    /// fail at the solution's times.
     fn is_late(&self, task: &Task, registry: &[ProtocolEntry]) -> Option<bool> {
         let mut own: Vec<&Entry> = self.added().collect();
         own.sort_by_key(|entry| entry.at);
@@ -61,7 +62,7 @@ impl Judge<'_> {
         Judge::new(&*run, self.given).holds(&task.when, end(&*run)).then_some(old > new)
     }
 
-    /// What happened in the run that makes a fact so, in the past tense.
+    /// Describes a fact in the past tense, with its time and cause.
     fn happened(&self, fact: Fact<'_>) -> Option<String> {
         let since = self.since(fact);
         let when =
@@ -112,7 +113,7 @@ impl Judge<'_> {
         }
     }
 
-    /// What became of the last call that a predicate is about.
+    /// Describes the result of the last matching call, or the number of calls if the predicate bounds it.
     fn answered(&self, wanted: &Operation, fact: Fact<'_>) -> Option<String> {
         let mut calls = self.calls(wanted, fact.now);
         if wanted.at_least.max(wanted.at_most).is_some() && !calls.is_empty() {
@@ -142,7 +143,7 @@ impl Judge<'_> {
         format!(", when {}'s “{label}” arrived", message.node)
     }
 
-    /// What the reader should do: first about their own changes, then about the run.
+    /// Returns advice for the reader: first on their own changes, then on the run.
     fn advice(&self, goal: &Predicate) -> Vec<String> {
         let (mut orders, mut goals) = (Vec::new(), Vec::new());
         for part in self.missing_parts(goal, end(self.session)) {
@@ -175,7 +176,7 @@ impl Judge<'_> {
     }
 }
 
-/// A clause as a sentence. A client's name keeps its small letter.
+/// Capitalizes a clause and adds a full stop. A client name such as `c1` stays lowercase.
 fn sentence(clause: &str) -> String {
     let is_client = clause.chars().nth(1).is_some_and(|second| second.is_ascii_digit());
     let mut letters = clause.chars();

@@ -1,4 +1,4 @@
-//! The glossary: what the field's terms mean, each in a sentence. A term is explained where it first stands in a lab.
+//! The glossary: one-sentence definitions of the field's terms. A lab explains each term at its first use.
 
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -8,13 +8,11 @@ use serde::Deserialize;
 use crate::lab::Lab;
 use crate::prose::{Block, Inline};
 
-/// A term of the glossary.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Term {
     /// The term, and its other forms: `quorum`, `quorums`.
     pub names: Vec<String>,
-    /// What it means, in a sentence.
     pub meaning: String,
 }
 
@@ -23,17 +21,17 @@ struct Glossary {
     term: Vec<Term>,
 }
 
-/// Every term, in the order of the alphabet.
+/// All terms, in alphabetical order.
 pub fn glossary() -> &'static [Term] {
     static GLOSSARY: OnceLock<Vec<Term>> = OnceLock::new();
     GLOSSARY.get_or_init(|| {
-        // A test reads the file, so that it is never without terms.
+        // A test ensures that the file parses.
         toml::from_str(include_str!("glossary.toml")).map(|read: Glossary| read.term).unwrap_or_default()
     })
 }
 
 impl Term {
-    /// Where a text has this term first, as a whole word.
+    /// The byte range of the term's first whole-word occurrence in `text`.
     pub fn place_in(&self, text: &str) -> Option<Range<usize>> {
         let small = text.to_ascii_lowercase();
         let is_word = |c: char| c.is_alphanumeric() || c == '-';
@@ -42,27 +40,23 @@ impl Term {
             let mut found = small.match_indices(&name).map(|(at, name)| at..at + name.len());
             found.find(|at| !small[..at.start].ends_with(is_word) && !small[at.end..].starts_with(is_word))
         });
-        // Of two that begin there, the longer one is meant.
+        // Prefer the earliest match, then the longest.
         places.min_by_key(|at| (at.start, usize::MAX - at.end))
     }
 }
 
-/// The terms that a step is the first to use, by the part of it in which they stand.
+/// The glossary terms that a step introduces, grouped by the part of the step that uses them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewTerms {
-    /// In what introduces the lab, before its first step.
+    /// Terms in the lab's introduction. Empty except for the first step.
     pub lead: Vec<&'static Term>,
-    /// In what the step tells.
     pub prose: Vec<&'static Term>,
-    /// In its question.
     pub question: Vec<&'static Term>,
-    /// In its task.
     pub goal: Vec<&'static Term>,
-    /// In what follows these.
     pub after: Vec<&'static Term>,
 }
 
-/// The terms that are to be explained in a step, counted from 0.
+/// Returns the terms first used in a step. `step` counts from 0.
 pub fn explained(lab: &Lab, step: usize) -> NewTerms {
     let mut open: Vec<&'static Term> = glossary().iter().collect();
     let mut take = |texts: Vec<&str>| -> Vec<&'static Term> {
@@ -85,12 +79,12 @@ pub fn explained(lab: &Lab, step: usize) -> NewTerms {
     NewTerms { lead: if step == 0 { lead } else { Vec::new() }, ..explained }
 }
 
-/// The parts of a short text between its signs for code and emphasis.
+/// Splits text at Markdown's code and emphasis markers.
 fn marked(text: &str) -> impl Iterator<Item = &str> {
     text.split(['*', '`'])
 }
 
-/// The words of prose in which terms are explained: links lead elsewhere, and code is code.
+/// Collects the text in which terms may be explained, which excludes links and code.
 fn texts(prose: &[Block]) -> Vec<&str> {
     prose.iter().flat_map(texts_of).collect()
 }

@@ -1,4 +1,4 @@
-//! A lab's head and blocks as the file has them. `docs/labs.md` describes each key.
+//! The serde types for a lab's front matter and blocks. `docs/labs.md` describes each key.
 
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
@@ -14,12 +14,12 @@ pub(crate) struct Head {
     pub format: u32,
     pub title: String,
     pub chapter: String,
-    /// Where in its chapter's list it stands. (The list is made of it by the build; here it is known.)
+    /// The lab's position in its chapter. Used by `build.rs`, and declared here only so that the key is accepted.
     #[serde(default, rename = "place")]
     pub _place: Option<u32>,
     pub claim: String,
     pub opening: Option<String>,
-    /// Other words that a search finds it by. (Like its place, read by the build.)
+    /// Extra search terms. Used by `build.rs`, and declared here only so that the key is accepted.
     #[serde(default, rename = "keywords")]
     pub _keywords: Vec<String>,
     #[serde(default)]
@@ -49,7 +49,6 @@ pub(crate) struct LookBlock {
     pub crowded: Option<String>,
 }
 
-/// What a run is shown as.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum ViewWord {
@@ -70,7 +69,6 @@ impl ViewWord {
     }
 }
 
-/// A logical clock that stands at events.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum ClockWord {

@@ -1,4 +1,4 @@
-//! The responses that clients received, and whether they were correct.
+//! Detects lost writes in the clients' history.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -14,8 +14,8 @@ struct Access {
     answer: Option<String>,
 }
 
-/// Whether a client was told `ok` for `put KEY VALUE`, and a later `get KEY` was answered with something else though no
-/// other write of that key can explain it.
+/// Whether a `put` was acknowledged, but a later `get` of its key returned another value that no other write can
+/// explain.
 pub(crate) fn acknowledged_write_lost(session: &dyn Session, now: Key) -> bool {
     let all: Vec<Access> = session.trace().ops().filter_map(|op| access(session, op, now)).collect();
     let lost_in = |write: &Access, read: &Access| {

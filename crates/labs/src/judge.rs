@@ -1,4 +1,4 @@
-//! Whether a predicate holds in a run.
+//! Evaluates predicates on a run.
 
 use lightcone_check::{Question, runs};
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
@@ -15,7 +15,6 @@ use crate::predicate::{
 };
 use crate::{causal, changes};
 
-/// The end of a run: all that its scenario lets happen.
 pub fn end(session: &dyn Session) -> Key {
     Key::end_of(session.scenario().until)
 }
@@ -34,13 +33,13 @@ impl std::fmt::Debug for Judge<'_> {
 }
 
 impl<'a> Judge<'a> {
-    /// A judge of a run, computed to its end. `given` is the script that the lab set up: what stands in the run's script
-    /// beside it is the reader's.
+    /// `session` must have run to its end. `given` is the lab's own script: all other entries count as the reader's
+    /// changes.
     pub fn new(session: &'a dyn Session, given: &'a [Entry]) -> Judge<'a> {
         Judge { session, given }
     }
 
-    /// Whether a predicate holds when all up to `now` has happened.
+    /// Evaluates a predicate on the run up to `now`.
     pub fn holds(&self, predicate: &Predicate, now: Key) -> bool {
         match predicate {
             Predicate::All(parts) => parts.iter().all(|part| self.holds(part, now)),
@@ -74,7 +73,7 @@ impl<'a> Judge<'a> {
         self.moments(now).find(|&moment| self.holds(predicate, moment))
     }
 
-    /// After each event up to `now`, in order.
+    /// The keys of all events up to `now`, in order.
     pub(crate) fn moments(&self, now: Key) -> impl Iterator<Item = Key> + use<'a> {
         let trace = self.session.trace();
         let keys = trace.order().iter().filter_map(|&id| trace.event(id).map(|event| event.key));
@@ -91,7 +90,6 @@ impl<'a> Judge<'a> {
         Bound { at_least: role.at_least, at_most: role.at_most }.admits(self.with_role(role, now))
     }
 
-    /// How many nodes have a role.
     pub(crate) fn with_role(&self, role: &Role, now: Key) -> usize {
         let trace = self.session.trace();
         let with_role = |node: NodeId| {
@@ -144,7 +142,6 @@ impl<'a> Judge<'a> {
         Bound { at_least: sent.at_least, at_most: sent.at_most }.admits(self.messages(sent, now).len())
     }
 
-    /// All such messages.
     pub(crate) fn messages(&self, sent: &Sent, now: Key) -> Vec<MsgId> {
         let instant = now.instant();
         let messages = self.session.trace().messages().filter(|(id, message)| {
@@ -170,7 +167,6 @@ impl<'a> Judge<'a> {
         Bound { at_least: wanted.at_least, at_most: wanted.at_most }.admits(self.calls(wanted, now).len())
     }
 
-    /// All such calls.
     pub(crate) fn calls(&self, wanted: &Operation, now: Key) -> Vec<&'a OpRecord> {
         let trace = self.session.trace();
         let by_now = |node, index| trace.event(EventId { node, index }).is_some_and(|event| event.key <= now);
@@ -206,7 +202,7 @@ impl<'a> Judge<'a> {
         })
     }
 
-    /// Entries of the script that the lab has not given.
+    /// The script entries that the reader added.
     pub(crate) fn added(&self) -> impl Iterator<Item = &'a Entry> + use<'a> {
         let given = self.given;
         self.session.scenario().script.iter().filter(move |entry| !given.contains(entry))
@@ -220,7 +216,7 @@ impl<'a> Judge<'a> {
         Bound { at_least: done.at_least, at_most: done.at_most }.admits(self.count_changes(done, now))
     }
 
-    /// How many such entries the reader has added.
+    /// Counts the reader's entries that match `done` and have taken effect by `now`.
     pub(crate) fn count_changes(&self, done: &Done, now: Key) -> usize {
         let acted = |id: EntryId| self.session.trace().has_acted(id);
         let entries = self.added().filter(|entry| (entry.at, entry.rank) <= now.instant() && acted(entry.id));

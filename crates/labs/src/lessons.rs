@@ -1,5 +1,4 @@
-//! Classic lessons for a lecturer in a hurry: each a run, paused at its turning point, with notes for the presenter. They
-//! stand in `lessons.toml`.
+//! Ready-made lessons from `lessons.toml`. Each is a run paused at its turning point, with notes for the presenter.
 
 use std::sync::OnceLock;
 
@@ -13,60 +12,55 @@ use crate::blocks::written;
 use crate::predicate::Predicate;
 use crate::scenario;
 
-/// The name and the title of every lesson, in order: what a page offers before it has read them.
+/// Each lesson's `(name, title)`, so the page can list the lessons without parsing them.
 pub const OFFERED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/offered.rs"));
 
-/// A lesson.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
-    /// Its name in links.
+    /// The identifier used in links.
     pub name: String,
-    /// What its button says.
     pub title: String,
-    /// Other words that a search finds it by.
+    /// Extra search terms.
     pub keywords: Vec<String>,
-    /// What the presenter can point at.
+    /// A presenter's note on the detail to point out.
     pub point: String,
-    /// What to ask the class.
+    /// A question for the class.
     pub ask: String,
-    /// The answer to that.
     pub answer: String,
     /// Never set: each stop is framed by its focus.
     #[doc(hidden)]
     pub zoom: Option<f64>,
-    /// The moments of its story, in order. It opens at the first one.
+    /// In order. The lesson opens at the first stop.
     #[serde(rename = "stop")]
     pub stops: Vec<Stop>,
     scenario: toml::Table,
 }
 
-/// A moment of a lesson's story.
+/// A moment at which a lesson pauses.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stop {
-    /// When it is.
     #[serde(deserialize_with = "written")]
     pub at: Ns,
-    /// What the class reads there.
+    /// The caption shown to the class.
     pub says: String,
-    /// Where its scene begins.
+    /// The start of the time range to show.
     #[serde(deserialize_with = "written")]
     pub from: Ns,
-    /// The subjects of its sentence.
+    /// The subjects to highlight, such as events or messages.
     #[serde(rename = "focus")]
     pub subjects: Vec<String>,
-    /// The pictures of state that it speaks of.
+    /// The node state pictures to show.
     pub state: Option<Vec<String>>,
-    /// What must hold there, for that to be true.
+    /// The caption's claim, which must hold at this stop.
     pub that: Predicate,
-    /// Whether the run has answered the lesson's question by then.
+    /// Whether this stop reveals the answer to the lesson's question.
     #[serde(default)]
     pub answers: bool,
 }
 
 impl Stop {
-    /// What its picture is about.
     pub fn focus(&self) -> Focus {
         Focus { on: self.subjects.clone(), from: Some(self.from), to: Some(self.at) }
     }
@@ -78,17 +72,15 @@ struct Lessons {
 }
 
 impl Lesson {
-    /// Where its run is paused when it opens.
     pub fn at(&self) -> Ns {
         self.stops.first().map_or(Ns::ZERO, |stop| stop.at)
     }
 
-    /// The protocol that it runs.
     pub fn protocol(&self) -> &str {
         self.scenario.get("protocol").and_then(toml::Value::as_str).unwrap_or_default()
     }
 
-    /// What it runs, with the code of its protocol, or what is wrong with it.
+    /// Builds and validates the lesson's scenario.
     pub fn scenario(&self, registry: &[ProtocolEntry]) -> Result<Scenario, String> {
         scenario::of_protocol(&self.scenario, registry)
             .map(|(scenario, _)| scenario)
@@ -100,7 +92,7 @@ impl Lesson {
 pub fn lessons() -> &'static [Lesson] {
     static LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
     LESSONS.get_or_init(|| {
-        // A test reads the file, so that it is never without lessons.
+        // A test ensures that the file parses.
         toml::from_str(include_str!("lessons.toml")).map(|read: Lessons| read.lesson).unwrap_or_default()
     })
 }

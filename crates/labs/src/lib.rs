@@ -1,15 +1,17 @@
-//! Labs: data files that tell a story over a run, ask for predictions, and judge what the reader does.
+//! Labs: interactive lessons that explain a run, ask for predictions and check the reader's changes. Start with
+//! `lab.rs` for the data model, then `read.rs`.
 //!
-//! A lab is Markdown with a TOML head and fenced blocks of TOML. `docs/labs.md` describes the whole format, and [`TEMPLATE`] is a
-//! commented lab.
+//! A lab is Markdown with TOML front matter and fenced TOML blocks. `docs/labs.md` describes the format, and
+//! [`TEMPLATE`] is a commented example.
 //!
-//! - [`read`] turns a file into a [`Lab`]. It trusts nothing: HTML is plain text, and a [`BadLab`] names the line.
+//! - `read` parses a file into a [`Lab`]. Input is untrusted: HTML is treated as plain text, and a [`BadLab`] names the
+//!   faulty line.
 //! - [`check`](fn@check) runs a lab's scenarios and verifies every claim.
+//! - [`Beat`] is one clicker press in a lecture.
 //! - [`Scenes`] gives a step's picture at each beat: its run, its moment and its focus.
 //! - [`Judge`] evaluates a [`Predicate`] on a run.
-//! - [`Beat`] is what one press of a clicker shows in a lecture.
-//! - [`lessons`](fn@lessons) are runs for a lecturer in a hurry, with notes.
-//! - [`glossary`](fn@glossary) has the field's terms. [`explained`] tells which of them a step is the first to use.
+//! - [`lessons`](fn@lessons) are ready-made runs with presenter notes.
+//! - [`glossary`](fn@glossary) defines the field's terms. [`explained`] lists those that a step introduces.
 
 mod beats;
 mod blocks;
@@ -79,5 +81,5 @@ pub use self::compat::{Asks, Checked, Explained, Outcome};
 /// The version of the lab format that this release reads.
 pub const FORMAT: u32 = 1;
 
-/// A lab to begin with, commented.
+/// A commented starter lab.
 pub const TEMPLATE: &str = include_str!("template.md");

@@ -19,39 +19,38 @@ use crate::blocks::{maybe_write, maybe_written};
 use crate::error::instead;
 use crate::quantity::{Number, Quantity};
 
-/// A share of clients' calls in percent, or what they cost. Written as TOML: `{ answered = { is = "get", within = "100ms" } }`.
+/// A metric over the selected client calls. In TOML: `{ answered = { is = "get", within = "100ms" } }`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Measure {
-    /// Of these calls: those that took effect and were answered in time. (This is the *yield*.)
+    /// The percentage of calls that took effect and were answered in time: the *yield*.
     Answered(Calls),
-    /// Of these reads, if they were answered: those that missed a write which had ended before they began.
+    /// The percentage of answered reads that missed a write completed before they began.
     Stale(Calls),
-    /// Of these calls, if they were answered: how much of the whole the answers speak for, as they say themselves: `3/4: …`. (This
-    /// is the *harvest*: Fox and Brewer, *Harvest, Yield, and Scalable Tolerant Systems*, 1999.)
+    /// The percentage of the data that answers cover, as they report it: `3/4: …`. See Fox and Brewer, *Harvest, Yield,
+    /// and Scalable Tolerant Systems*, 1999.
     Harvest(Calls),
-    /// Apdex of these calls (*Apdex Technical Specification* 1.1): answered within `within`, and half of those answered within
-    /// four times that.
+    /// The Apdex score in percent (*Apdex Technical Specification* 1.1). A call counts fully if it meets the deadline
+    /// `within`, and half if it takes up to four times as long.
     Apdex(Calls),
-    /// How long half of these calls took at the most, in milliseconds.
+    /// The median latency in ms.
     Median(Calls),
-    /// How long 99 of 100 of these calls took at the most, in milliseconds. Of fewer than 100, this is the slowest.
+    /// The 99th percentile latency in ms. With fewer than 100 calls, this is the maximum.
     P99(Calls),
-    /// Of these calls, if they were answered: those that had no effect, as the answer says: `aborted: …`.
+    /// The percentage of answered calls whose answer is `aborted: …`.
     Aborted(Calls),
-    /// How many messages went from one place to another while these calls were made, for each that was answered. Heartbeats and the
-    /// like do not count.
+    /// The number of messages between different sites, per answered call. Excludes routine traffic such as heartbeats.
     Far(Calls),
-    /// How many messages were sent while these calls were made, for each that was answered. Heartbeats and the like do not count.
+    /// The number of messages per answered call. Excludes routine traffic such as heartbeats.
     Messages(Calls),
-    /// How many round trips from one place to another an answer waited for, one after another. One way is half of one.
+    /// The mean number of sequential round trips between sites per answered call. A one-way message counts as half.
     Trips(Calls),
-    /// How many of these calls committed: they were answered, and not with `aborted: …`.
+    /// The number of calls that were answered and not aborted.
     Commits(Calls),
-    /// How long clients waited for each commit on average, in milliseconds. The time of aborted calls counts too, so a store that
-    /// retries by itself compares fairly with one that leaves this to its client.
+    /// The mean waiting time per commit, in ms. Includes the time of aborted calls, so a store that retries internally
+    /// compares fairly with one whose client retries.
     UntilCommit(Calls),
-    /// A quantity that a run without a trace computes: `{ goodput = { within = "1s" } }`.
+    /// A metric computed without recording a trace: `{ goodput = { within = "1s" } }`.
     #[serde(skip)]
     Quantity(Box<Quantity>),
 }
@@ -106,28 +105,26 @@ impl<'de> Deserialize<'de> for Measure {
     }
 }
 
-/// Which calls.
+/// Selects the calls that a measure covers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Calls {
-    /// Those that begin with this word: `get`.
+    /// The call's first word, such as `get`, or its whole text.
     pub is: Option<String>,
-    /// Those of this client.
     #[serde(default, deserialize_with = "maybe_written")]
     pub client: Option<NodeId>,
-    /// Those that were called no sooner.
+    /// Only calls invoked at or after this time.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub from: Option<Ns>,
-    /// Those that were called sooner.
+    /// Only calls invoked before this time.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub to: Option<Ns>,
-    /// An answer after longer than this is none.
+    /// The deadline. Slower calls count as unanswered.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub within: Option<Ns>,
 }
 
 impl Measure {
-    /// Which calls it is of.
     pub(crate) fn calls(&self) -> &Calls {
         const ALL: &Calls = &Calls { is: None, client: None, from: None, to: None, within: None };
         let (Measure::Answered(calls)
@@ -148,7 +145,8 @@ impl Measure {
         calls
     }
 
-    /// The quantity that it is in a scenario, if it is one. Under load, a percentile counts a call under way with its age.
+    /// Returns the equivalent `Quantity`, if this scenario should use one. Percentiles do under load, so that a pending
+    /// call counts with its age so far.
     fn quantity(&self, scenario: &Scenario) -> Option<Quantity> {
         let is_under_load =
             scenario.protocol == "services" || matches!(scenario.workload.mode, WorkloadMode::Poisson(_));
@@ -161,7 +159,7 @@ impl Measure {
         Quantity::read(name, serde_json::to_value(self.calls()).ok()?).ok()
     }
 
-    /// What it is at the end of a scenario, or why it is nothing. `None`: it needs a traced run.
+    /// Computes the measure without recording a trace. `None` if it needs one.
     pub(crate) fn untraced(
         &self,
         scenario: &Scenario,
@@ -170,7 +168,7 @@ impl Measure {
         Some(self.quantity(scenario)?.among(scenario, None, registry))
     }
 
-    /// What it is in a run up to a moment, with its unit; or why it is nothing.
+    /// Returns the value up to `now`, with its unit.
     pub(crate) fn number(&self, session: &dyn Session, now: Key) -> Result<Number, String> {
         let scenario = session.scenario();
         let earlier = Some(now.at).filter(|&now| now < scenario.until);
@@ -186,7 +184,7 @@ impl Measure {
         }
     }
 
-    /// What it is in a run up to a moment, in its [`unit`](Measure::unit); `None`: there are no such calls.
+    /// Returns the value up to `now`. `None` if it cannot be computed, as when no calls match.
     pub fn of(&self, session: &dyn Session, now: Key) -> Option<f64> {
         self.number(session, now).ok().map(|(number, _)| number)
     }
@@ -235,7 +233,6 @@ impl Measure {
         share.map(|share| 100.0 * share)
     }
 
-    /// What its numbers count.
     pub(crate) fn unit(&self) -> &'static str {
         match self {
             Measure::Median(_) | Measure::P99(_) | Measure::UntilCommit(_) => "ms",
@@ -247,7 +244,7 @@ impl Measure {
         }
     }
 
-    /// A number of it as a reader wants it: whole percents, and tenths near the ends, where they matter.
+    /// Formats a value without its unit. Percentages get a decimal only below 10 and above 90, where it matters.
     pub(crate) fn in_words(&self, number: f64) -> String {
         match self {
             _ if number.is_infinite() => "never".to_owned(),
@@ -262,7 +259,7 @@ impl Measure {
     }
 }
 
-/// How long a call took, in milliseconds. One that is not answered takes for ever.
+/// A call's latency in ms. Infinite if it is unanswered.
 fn time(call: &Call) -> f64 {
     match call.answer {
         Some(_) => call.waited.0 as f64 / 1e6,
@@ -274,7 +271,7 @@ fn commits(calls: &[Call]) -> f64 {
     calls.iter().filter(|call| call.answer == Some(Answer::Done)).count() as f64
 }
 
-/// How long so many of a hundred calls took at the most. An answer that comes too late is none.
+/// A latency percentile in ms. Calls slower than `patience` count as infinite.
 fn waited(calls: &[Call], percent: usize, patience: Ns) -> Option<f64> {
     let in_time = |call: &Call| if call.waited <= patience { time(call) } else { f64::INFINITY };
     let mut times: Vec<f64> = calls.iter().map(in_time).collect();
@@ -298,8 +295,8 @@ fn messages_each(
     (answered > 0).then(|| sent.count() as f64 / answered as f64)
 }
 
-/// How many round trips between places lie in the chain of causes from a call to its answer. Messages in flight before the
-/// call do not count.
+/// Counts the round trips between sites on the causal chain from a call to its answer. Ignores messages sent before the
+/// call.
 fn trips(session: &dyn Session, id: OpId) -> f64 {
     let (trace, network) = (session.trace(), &session.scenario().network);
     let Some(call) = trace.lane(id.client).and_then(|lane| lane.ops.iter().find(|call| call.id == id)) else {
@@ -322,7 +319,6 @@ fn trips(session: &dyn Session, id: OpId) -> f64 {
     ways as f64 / 2.0
 }
 
-/// Longer than any run.
 const FOR_EVER: Ns = Ns(u64::MAX);
 
 impl Calls {
@@ -336,7 +332,7 @@ impl Calls {
             };
             self.is.as_deref().is_none_or(says) && self.client.is_none_or(|client| client == id.client)
         });
-        // Who has endless patience is disappointed at the end of the run.
+        // Without a deadline, a call that is still pending counts as never answered.
         for call in calls.iter_mut().filter(|call| self.within.is_none() && call.answer.is_none()) {
             call.waited = FOR_EVER;
         }

@@ -13,12 +13,12 @@ use crate::predicate::{
 };
 
 impl Judge<'_> {
-    /// What is still to come true for a predicate to hold: a clause each, such as “B is leader”. None: it holds.
+    /// Lists a predicate's unmet conditions as clauses, such as “B is leader”. Empty if the predicate holds.
     ///
-    /// What the reader should do is left out as long as there is something that they should reach: that would be the solution.
+    /// Required actions are omitted while other conditions are unmet, since they would give away the solution.
     pub fn missing(&self, predicate: &Predicate, now: Key) -> Vec<String> {
         let words = |part: Fact<'_>| {
-            // The reader's changes belong to the whole run.
+            // Give no time for a required action.
             let at =
                 part.time.filter(|_| !is_change(part)).map(|time| format!("at {time}, ")).unwrap_or_default();
             let instead = self.fact(part.predicate, part.now).map(|fact| format!(" (in this run: {fact})"));
@@ -35,7 +35,7 @@ impl Judge<'_> {
         if goals.is_empty() { changes } else { goals }
     }
 
-    /// The parts that give a predicate an unwanted value, `whole.holds`. Alternatives stay together.
+    /// Returns the parts responsible for the unwanted value `whole.holds`. Alternatives are not split up.
     fn parts_unlike<'p>(&self, whole: Fact<'p>) -> Vec<Fact<'p>> {
         if self.holds(whole.predicate, whole.now) != whole.holds {
             return Vec::new();
@@ -54,7 +54,7 @@ impl Judge<'_> {
         }
     }
 
-    /// What is so instead, where a word can say it.
+    /// Briefly states the actual value that a predicate tests, if possible.
     fn fact(&self, predicate: &Predicate, now: Key) -> Option<String> {
         let number = |count: usize| Some(if count == 0 { "none".to_owned() } else { count.to_string() });
         match predicate {
@@ -92,7 +92,7 @@ fn is_change(part: Fact<'_>) -> bool {
     !part.holds && matches!(part.predicate, Predicate::Done(_))
 }
 
-/// A predicate as a clause that says that it holds, or that it does not.
+/// Phrases a predicate as an English clause, negated if `holds` is false.
 pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) -> String {
     let is = if holds { "is" } else { "is not" };
     let all = |parts: &[Predicate], holds, between: &str| {
@@ -157,7 +157,8 @@ pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) 
     }
 }
 
-/// How many, as it stands before a noun; and whether that is one.
+/// Phrases a bound, such as "at most 2", negated if `holds` is false. Also returns whether the following noun is
+/// singular.
 pub(crate) fn count(bound: Bound, holds: bool) -> (String, bool) {
     let least = bound.at_least.unwrap_or(u32::from(bound.at_most.is_none()));
     let (text, number) = match (least, bound.at_most, holds) {
@@ -176,7 +177,7 @@ pub(crate) fn count(bound: Bound, holds: bool) -> (String, bool) {
     (text, number == 1)
 }
 
-/// So many of something are in some state: “at least 2 nodes are leader”.
+/// Builds a clause such as “at least 2 nodes are leader”.
 fn counted(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) -> String {
     let (count, is_one) = count(bound, holds);
     let (ending, are) = if is_one { ("", "is") } else { ("s", "are") };
@@ -184,7 +185,7 @@ fn counted(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) -> St
 }
 
 fn role(session: &dyn Session, role: &Role, holds: bool) -> String {
-    // As the lane's head has it: “leader 2”.
+    // Match the lane header's wording: “leader 2”.
     let epoch = role.epoch.map(|epoch| session.epoch_name(epoch)).filter(|name| !name.is_empty());
     let is = epoch.map_or_else(|| role.is.clone(), |epoch| format!("{} {epoch}", role.is));
     match role.node {
@@ -328,7 +329,7 @@ fn done(done: &Done, holds: bool) -> String {
     }
 }
 
-/// What an entry of a script does, as the page calls it.
+/// The page's display name for a kind of script entry.
 pub(crate) fn noun(kind: &str) -> &str {
     match kind {
         "op" => "call",

@@ -3,12 +3,12 @@
 use crate::lab::Step;
 use crate::scene::Room;
 
-/// Not a panel: the bar's buttons that change the run.
+/// A pseudo-panel for the toolbar buttons that edit the run.
 const VERBS: &str = "verbs";
 
-/// The width that panels take from the diagram on a desk, in px.
+/// The width that panels take from the diagram on a desktop.
 const PANEL_PX: f64 = 308.0;
-/// The height that the verbs take from the diagram on a phone, in px.
+/// The height that the edit buttons take from the diagram on a phone.
 const VERBS_PX: f64 = 36.0;
 
 /// The sandbox's names for its panels.
@@ -29,7 +29,8 @@ pub(crate) const PANELS: [&str; 13] = [
 ];
 
 impl Step {
-    /// The panels to show: those that the step asks for, or else the one of what it selects. A task always has the means to act.
+    /// The panels that the step names. Defaults to the event panel if the step has a selection. A task always gets the
+    /// edit buttons.
     pub fn panels(&self) -> Vec<&'static str> {
         let is_shown = |panel: &&str| match &self.look.panels {
             _ if *panel == VERBS && self.task.is_some() => true,
@@ -39,13 +40,13 @@ impl Step {
         PANELS.into_iter().filter(is_shown).collect()
     }
 
-    /// The room that its panels leave to the diagram, on a screen of 1280×720.
+    /// The space left for the diagram on a 1280×720 screen.
     pub fn desk(&self) -> Room {
         let taken = if self.panels().iter().any(|panel| *panel != VERBS) { PANEL_PX } else { 0.0 };
         Room { width: Room::DESK.width - taken, ..Room::DESK }
     }
 
-    /// The room that its verbs leave to the diagram, on a screen of 390×844.
+    /// The space left for the diagram on a 390×844 screen.
     pub fn phone(&self) -> Room {
         let taken = if self.panels().contains(&VERBS) { VERBS_PX } else { 0.0 };
         Room { height: Room::PHONE.height - taken, ..Room::PHONE }

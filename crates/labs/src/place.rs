@@ -8,20 +8,17 @@ use lightcone_sim::order::Key;
 use lightcone_sim::trace::Trace;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// An event: `"A:3"` is the third on A's line, `"sent A#2"` the one that sent A's second message, and `"got A#2"` the one that
-/// handled it. In a run that a reader has changed, the third event of a line may be another one; a message keeps its name.
+/// A reference to an event. `A:3` is A's third event. `sent A#2` and `got A#2` are the send and the receive of A's
+/// second message. A reader's edits can shift event numbers, so the message forms are more stable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// This one.
     Event(EventId),
-    /// Where this message was sent.
     Sent(MsgId),
-    /// Where this message was handled.
     Got(MsgId),
 }
 
 impl Place {
-    /// The node that it names: whose event, or who sent the message.
+    /// The event's node, or the message's sender.
     pub(crate) fn node(self) -> NodeId {
         match self {
             Place::Event(id) => id.node,
@@ -29,7 +26,7 @@ impl Place {
         }
     }
 
-    /// The event in this run, if it has happened by then.
+    /// Resolves the reference. `None` if the event has not happened by `now`.
     pub(crate) fn find(self, trace: &Trace, now: Key) -> Option<EventId> {
         let id = match self {
             Place::Event(id) => id,

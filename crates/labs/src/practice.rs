@@ -8,32 +8,24 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::instead;
 
-/// What an exercise asks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ExerciseKind {
-    /// Fill in Lamport clocks.
     Lamport,
-    /// Fill in vector clocks.
     Vector,
-    /// Which events are concurrent?
     Concurrent,
-    /// Is this cut consistent?
     Cut,
-    /// Is this history linearizable?
     Linearizable,
 }
 
 impl ExerciseKind {
-    /// Every kind.
     pub const ALL: [Self; 5] = [Self::Lamport, Self::Vector, Self::Concurrent, Self::Cut, Self::Linearizable];
 
-    /// Its name in files and commands.
+    /// The name used in files and commands.
     pub fn name(self) -> &'static str {
         ["lamport", "vector", "concurrent", "cut", "linearizable"][self as usize]
     }
 
-    /// Its heading.
     pub fn title(self) -> &'static str {
         ["Lamport clocks", "Vector clocks", "Concurrent events", "Consistent cuts", "Linearizability"]
             [self as usize]
@@ -57,7 +49,7 @@ impl FromStr for ExerciseKind {
     }
 }
 
-/// A kind of exercise with a size. Each seed makes another exercise of it.
+/// An exercise's kind and size. Each seed generates a different exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Practice {
     kind: ExerciseKind,
@@ -81,7 +73,6 @@ impl Practice {
         Ok(Practice { kind, size })
     }
 
-    /// What it asks.
     pub fn kind(self) -> ExerciseKind {
         self.kind
     }

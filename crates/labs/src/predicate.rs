@@ -10,60 +10,56 @@ use crate::measure::Measure;
 use crate::place::Place;
 use crate::quantity::Quantity;
 
-/// Something that is so, or not, in a run up to a moment. Written as TOML: `{ violated = "agreement" }`.
+/// A condition on a run up to a moment. In TOML: `{ violated = "agreement" }`.
 ///
-/// The moment is the end of the run, unless [`Predicate::At`], [`Predicate::Ever`] or [`Predicate::Always`] move it.
+/// The moment is the end of the run, unless [`Predicate::At`], [`Predicate::Ever`] or [`Predicate::Always`] changes it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Predicate {
-    /// All of these.
     All(Vec<Predicate>),
-    /// At least one of these.
     Any(Vec<Predicate>),
-    /// Not this.
     Not(Box<Predicate>),
-    /// This, at another moment: `at = { time = "2s", that = … }`.
+    /// Evaluates the inner predicate at a fixed time: `at = { time = "2s", that = … }`.
     At(Moment),
-    /// This, after some event up to the moment.
+    /// The inner predicate held after at least one event so far.
     Ever(Box<Predicate>),
-    /// This, after every event up to the moment.
+    /// The inner predicate held after every event so far.
     Always(Box<Predicate>),
     /// The invariant of this name was violated.
     Violated(String),
-    /// No invariant was violated (`safe = true`), or one was.
+    /// With `true`, no invariant was violated. With `false`, at least one was.
     Safe(bool),
-    /// So many nodes that are up have this role: `role = { is = "leader", at-least = 2, same-epoch = true }`.
+    /// Counts the running nodes with a role: `role = { is = "leader", at-least = 2, same-epoch = true }`.
     Role(Role),
     /// A node is up, paused or down: `condition = { node = "C", is = "down" }`.
     Condition(Condition),
-    /// A field of a node's state (or one of several of that name), as the inspector shows it: `field = { node = "B", name = "votedFor", is = "A" }`.
+    /// Tests a node's field as the inspector shows it: `field = { node = "B", name = "votedFor", is = "A" }`. If
+    /// several fields have that name, any may match.
     Field(Field),
     /// A node's log: `log = { node = "B", epochs = [1, 1, 4] }`.
     Log(Log),
-    /// So many messages were sent: `sent = { kind = "AppendEntries", from = "C", fate = "dropped", at-least = 1 }`.
+    /// Counts matching messages: `sent = { kind = "AppendEntries", from = "C", fate = "dropped", at-least = 1 }`.
     Sent(Sent),
-    /// So many operations were called: `operation = { is = "put x 1", answer = "ok" }`.
+    /// Counts matching client operations: `operation = { is = "put x 1", answer = "ok" }`.
     Operation(Operation),
-    /// A client was told that its write succeeded, and a later read of the same key, with no other write beside it, did
-    /// not return it.
+    /// A read missed an earlier acknowledged write of its key, and no other write explains it.
     AcknowledgedWriteLost(bool),
-    /// What clients have seen so far is as a model allows, or is not: `judged = { model = "linearizable", is = false }`. A search
-    /// that finds no answer in reasonable time makes neither true.
+    /// Checks the clients' history against a consistency model: `judged = { model = "linearizable", is = false }`. If
+    /// the checker gives up, the predicate is false for either value of `is`.
     Judged(Judged),
-    /// A share of clients' calls, in percent: `measured = { what = { answered = { is = "get" } }, at-least = 90 }`.
+    /// Bounds a metric: `measured = { what = { answered = { is = "get" } }, at-least = 90 }`.
     Measured(Measured),
     /// One event could have caused another: `happens-before = { first = "A:3", then = "got A#2" }`. See [`Place`].
     HappensBefore(HappensBefore),
-    /// None of these events could have caused another of them: `concurrent = ["A:3", "B:5"]`.
+    /// The events are pairwise concurrent: `concurrent = ["A:3", "B:5"]`.
     Concurrent(Vec<Place>),
     /// An event's Lamport clock: `lamport = { event = "A:3", is = 4 }`, `lamport = { event = "A:3", less-than = "B:5" }`.
     Lamport(Lamport),
-    /// A cut is consistent, given the last event of each line that has some in it:
-    /// `consistent-cut = { last = ["A:3", "B:5"] }`.
+    /// The cut that ends at these events is consistent: `consistent-cut = { last = ["A:3", "B:5"] }`.
     ConsistentCut(ConsistentCut),
-    /// The reader has so many entries of this kind in the script, that acted: `done = { what = "crash", node = "C" }`.
+    /// Counts the reader's script entries of one kind that took effect: `done = { what = "crash", node = "C" }`.
     Done(Done),
-    /// The reader has made so many changes: `added = { at-most = 2 }`. The script entries of one gesture count once.
+    /// Counts the reader's changes: `added = { at-most = 2 }`. The script entries of one gesture count once.
     Added(Bound),
 }
 
@@ -71,25 +67,21 @@ pub enum Predicate {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moment {
-    /// When: the end of this instant.
+    /// Events at exactly this time are included.
     #[serde(deserialize_with = "written", serialize_with = "write")]
     pub time: Ns,
-    /// What.
     pub that: Box<Predicate>,
 }
 
-/// How many: at least one, if nothing is said.
+/// Inclusive bounds on a count. With neither bound, the count must be at least one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Bound {
-    /// At least so many.
     pub at_least: Option<u32>,
-    /// At most so many.
     pub at_most: Option<u32>,
 }
 
 impl Bound {
-    /// Whether so many are within the bounds.
     pub fn admits(self, count: usize) -> bool {
         let least = self.at_least.unwrap_or(u32::from(self.at_most.is_none()));
         count >= least as usize && self.at_most.is_none_or(|most| count <= most as usize)
@@ -100,31 +92,24 @@ impl Bound {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Role {
-    /// The role, in the protocol's word.
+    /// The protocol's name for the role.
     pub is: String,
-    /// This node alone; absent: any.
+    /// `None` matches any node.
     #[serde(default, deserialize_with = "maybe_written")]
     pub node: Option<NodeId>,
-    /// Count those of one epoch only, whichever has most.
+    /// Count only the largest group of nodes that share an epoch.
     #[serde(default)]
     pub same_epoch: bool,
-    /// Of this epoch only.
     pub epoch: Option<u64>,
-    /// At least so many.
     pub at_least: Option<u32>,
-    /// At most so many.
     pub at_most: Option<u32>,
 }
 
-/// Whether a node runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Runs {
-    /// It runs.
     Up,
-    /// It stands still.
     Paused,
-    /// It is down.
     Down,
 }
 
@@ -132,10 +117,8 @@ pub enum Runs {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Condition {
-    /// Which node.
     #[serde(deserialize_with = "written")]
     pub node: NodeId,
-    /// What.
     pub is: Runs,
 }
 
@@ -143,14 +126,10 @@ pub struct Condition {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Field {
-    /// Whose.
     #[serde(deserialize_with = "written")]
     pub node: NodeId,
-    /// The field's name.
     pub name: String,
-    /// It is exactly this.
     pub is: Option<String>,
-    /// This is part of it.
     pub contains: Option<String>,
 }
 
@@ -158,16 +137,14 @@ pub struct Field {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Log {
-    /// Whose.
     #[serde(deserialize_with = "written")]
     pub node: NodeId,
-    /// The epochs of its entries, oldest first.
+    /// The epochs of the log's entries, oldest first.
     pub epochs: Option<Vec<u64>>,
-    /// It has an entry that reads like this.
+    /// The exact text of an entry that the log must contain.
     pub contains: Option<String>,
-    /// It has so many entries.
     pub length: Option<u64>,
-    /// It is the same as this node's.
+    /// A node whose log must be identical.
     #[serde(default, deserialize_with = "maybe_written")]
     pub same_as: Option<NodeId>,
 }
@@ -176,36 +153,31 @@ pub struct Log {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Sent {
-    /// The message's type, in the protocol's word.
+    /// The protocol's name for the message type.
     pub kind: Option<String>,
-    /// This is part of its label.
+    /// A substring of the message's label.
     pub label: Option<String>,
-    /// Who sent it.
     #[serde(default, deserialize_with = "maybe_written")]
     pub from: Option<NodeId>,
-    /// To whom.
     #[serde(default, deserialize_with = "maybe_written")]
     pub to: Option<NodeId>,
-    /// What became of it by then.
+    /// The message's state at the moment of evaluation.
     pub fate: Option<FateWord>,
-    /// Its way takes longer than this.
+    /// Only messages whose latency exceeds this.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub slower_than: Option<Ns>,
-    /// At least so many.
     pub at_least: Option<u32>,
-    /// At most so many.
     pub at_most: Option<u32>,
 }
 
-/// What became of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FateWord {
-    /// On its way, or held.
+    /// Includes held messages.
     InFlight,
     /// Handled by its receiver.
     Delivered,
-    /// Lost by chance or by hand.
+    /// Lost at random or dropped by the script.
     Dropped,
     /// Stopped by a cut of its link.
     Cut,
@@ -217,23 +189,18 @@ pub enum FateWord {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Operation {
-    /// What was asked, as the protocol writes it.
+    /// The exact request text, such as `put x 1`.
     pub is: Option<String>,
-    /// A part of that.
+    /// A substring of the request text.
     pub contains: Option<String>,
-    /// Who asked.
     #[serde(default, deserialize_with = "maybe_written")]
     pub client: Option<NodeId>,
-    /// Whether an answer came.
     pub answered: Option<bool>,
-    /// The answer.
     pub answer: Option<String>,
-    /// The answer came no later than this after the call.
+    /// The maximum time from call to answer.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub within: Option<Ns>,
-    /// At least so many.
     pub at_least: Option<u32>,
-    /// At most so many.
     pub at_most: Option<u32>,
 }
 
@@ -241,10 +208,10 @@ pub struct Operation {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Judged {
-    /// The model, by its name as `lightcone check` has it.
+    /// The consistency model, named as in `lightcone check`.
     #[serde(deserialize_with = "written", serialize_with = "write_name")]
     pub model: Model,
-    /// Whether it allows the history (`is = false`: it does not).
+    /// `false` asserts that the history violates the model.
     #[serde(default = "default_true")]
     pub is: bool,
 }
@@ -253,15 +220,12 @@ fn write_name<S: Serializer>(model: &Model, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_str(model.name())
 }
 
-/// See [`Predicate::Measured`]. Where there are no such calls, it is not so.
+/// See [`Predicate::Measured`]. False if no calls match.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", try_from = "WrittenMeasured")]
 pub struct Measured {
-    /// What is measured.
     pub what: Measure,
-    /// At least so much.
     pub at_least: Option<f64>,
-    /// At most so much.
     pub at_most: Option<f64>,
 }
 
@@ -284,10 +248,10 @@ impl TryFrom<WrittenMeasured> for Measured {
     }
 }
 
-/// The least and the most that a number may be.
+/// Inclusive lower and upper bounds.
 type Ends = (Option<f64>, Option<f64>);
 
-/// The ends that are given, or those within a tolerance in percent around a number.
+/// Returns the explicit bounds, or `about` ± `tolerance` percent (10 by default).
 pub(crate) fn bounds(ends: Ends, about: Option<f64>, tolerance: Option<f64>) -> Result<Ends, &'static str> {
     match (ends, about, tolerance.unwrap_or(10.0)) {
         (_, None, _) if tolerance.is_none() => Ok(ends),
@@ -299,38 +263,33 @@ pub(crate) fn bounds(ends: Ends, about: Option<f64>, tolerance: Option<f64>) -> 
     }
 }
 
-/// See [`Predicate::HappensBefore`]. Both events have happened.
+/// See [`Predicate::HappensBefore`]. False unless both events have happened.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HappensBefore {
-    /// What may be the cause.
     pub first: Place,
-    /// What may be the effect.
     pub then: Place,
-    /// Whether it is so (`is = false`: it is not).
+    /// `false` asserts that `first` does not happen before `then`.
     #[serde(default = "default_true")]
     pub is: bool,
 }
 
-/// See [`Predicate::Lamport`]. The events have happened, and tick clocks.
+/// See [`Predicate::Lamport`]. False unless the events have happened and have Lamport clocks.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Lamport {
-    /// Which event.
     pub event: Place,
-    /// Its clock is exactly this.
     pub is: Option<u32>,
-    /// Its clock is less than this event's.
     pub less_than: Option<Place>,
 }
 
-/// See [`Predicate::ConsistentCut`]. The events have happened.
+/// See [`Predicate::ConsistentCut`]. False unless all the events have happened.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsistentCut {
-    /// The last event of each line that is in the cut; lines not named have none in it.
+    /// Each node's last event in the cut. Nodes that are not listed have no events in it.
     pub last: Vec<Place>,
-    /// Whether it is so (`is = false`: it is not).
+    /// `false` asserts that the cut is inconsistent.
     #[serde(default = "default_true")]
     pub is: bool,
 }
@@ -343,32 +302,26 @@ fn default_true() -> bool {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Done {
-    /// What the entry does: `crash`, `partition`, `drop`, … as scripts write it.
+    /// The action's name in scripts: `crash`, `partition`, `drop`, …
     pub what: String,
-    /// To or at this node.
+    /// Only entries that involve this node.
     #[serde(default, deserialize_with = "maybe_written")]
     pub node: Option<NodeId>,
-    /// At least so many.
     pub at_least: Option<u32>,
-    /// At most so many.
     pub at_most: Option<u32>,
 }
 
-/// Names in a predicate that only the run can tell to be right.
+/// A name in a predicate that must be validated after parsing.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Name<'a> {
-    /// Of an invariant.
     Monitor(&'a str),
-    /// Of a node.
     Node(NodeId),
-    /// Of what an entry does.
+    /// The name of a script action.
     Deed(&'a str),
-    /// Those in a quantity.
     Quantity(&'a Quantity),
 }
 
 impl Predicate {
-    /// All names in it.
     pub(crate) fn names(&self) -> Vec<Name<'_>> {
         let of = |places: &[Place]| -> Vec<Name<'_>> {
             places.iter().map(|place| Name::Node(place.node())).collect()

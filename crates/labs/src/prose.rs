@@ -7,61 +7,45 @@ use serde::Serialize;
 
 use crate::error::TextError;
 
-/// A block of prose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Block {
-    /// A paragraph.
     Paragraph(Vec<Inline>),
-    /// A list.
     List {
-        /// Whether it counts.
         ordered: bool,
-        /// Its items.
         items: Vec<Vec<Block>>,
     },
-    /// Somebody else's words.
     Quote(Vec<Block>),
-    /// Program text.
     Code(String),
     /// A heading within a step.
     Heading(Vec<Inline>),
 }
 
-/// A piece of a paragraph.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Inline {
-    /// Text.
     Text(String),
-    /// Text as programs write it.
     Code(String),
-    /// Stressed.
     Emphasis(Vec<Inline>),
-    /// Stressed strongly.
     Strong(Vec<Inline>),
-    /// Leads somewhere.
     Link {
-        /// Where.
         to: Target,
-        /// What stands there.
         content: Vec<Inline>,
     },
 }
 
-/// Where a link leads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
-    /// A moment of the run: `[they part](at:2.4s)`.
+    /// A moment of the run: `[the crash](at:2.4s)`.
     Moment(Ns),
     /// An event of the run: `[C asks](event:C:4)`.
     Event(EventId),
     /// Another lab: `[the next](lab:raft/safety)`.
     Lab(String),
-    /// A page elsewhere, by https.
+    /// An external `https` URL.
     Web(String),
-    /// Marks of the diagram, by their subjects: `[B's requests](focus:RequestVote+from+B)`.
+    /// Diagram elements to highlight: `[B's requests](focus:RequestVote+from+B)`.
     Focus(Vec<String>),
 }
 
@@ -83,7 +67,7 @@ impl Target {
     }
 }
 
-/// The subjects of a link. Commas part them, except within quotes. `+` is a space, and `%2B` a plus.
+/// Splits a `focus:` link at commas outside quotes. `+` stands for a space, and `%2B` for a plus.
 fn subjects(list: &str) -> Vec<String> {
     let mut is_quoted = false;
     let parts = list.split(|sign| {
@@ -93,7 +77,7 @@ fn subjects(list: &str) -> Vec<String> {
     parts.map(|subject| subject.replace('+', " ").replace("%2B", "+").trim().to_owned()).collect()
 }
 
-/// What is being put together: blocks, or the inlines of one.
+/// A Markdown element whose end tag is still to come.
 enum OpenElement {
     Blocks(Vec<Block>),
     Items { ordered: bool, items: Vec<Vec<Block>> },
@@ -111,7 +95,7 @@ impl Builder {
         Builder { open: vec![OpenElement::Blocks(Vec::new())] }
     }
 
-    /// What has been read since the last call.
+    /// Returns the blocks built since the last call.
     pub fn take(&mut self) -> Vec<Block> {
         match std::mem::replace(&mut self.open, vec![OpenElement::Blocks(Vec::new())]).pop() {
             Some(OpenElement::Blocks(blocks)) => blocks,
@@ -173,7 +157,7 @@ impl Builder {
                     items.push(blocks);
                 }
             }
-            // Begin and end come in pairs.
+            // Cannot happen: the parser emits matching start and end tags.
             _ => {}
         }
     }
@@ -202,7 +186,7 @@ impl Builder {
     }
 }
 
-/// The words alone.
+/// The text without markup.
 pub(crate) fn plain(content: &[Inline]) -> String {
     let text = |inline: &Inline| match inline {
         Inline::Text(text) | Inline::Code(text) => text.clone(),
@@ -211,7 +195,7 @@ pub(crate) fn plain(content: &[Inline]) -> String {
     content.iter().map(text).collect()
 }
 
-/// What prose says, a text each paragraph or item, without its marks.
+/// Returns the plain text of each paragraph or list item.
 pub fn paragraphs(prose: &[Block]) -> Vec<String> {
     let of = |block: &Block| match block {
         Block::Paragraph(content) | Block::Heading(content) => vec![plain(content)],
@@ -239,7 +223,7 @@ pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {
     }
 }
 
-/// A text with its links, written as Markdown has them: `[title](https://…)`. All else in it stands as it is.
+/// Parses only Markdown links of the form `[title](https://…)`. The rest stays plain text.
 pub fn linked(text: &str) -> Vec<Inline> {
     const BETWEEN: &str = "](https://";
     let Some(between) = text.find(BETWEEN) else { return vec![Inline::Text(text.to_owned())] };
@@ -253,12 +237,11 @@ pub fn linked(text: &str) -> Vec<Inline> {
     [Inline::Text(text[..start].to_owned()), link].into_iter().chain(rest).collect()
 }
 
-/// So many letters an audience reads at a glance.
+/// The number of characters that an audience can read at a glance.
 const GLANCE: usize = 150;
 
-/// Prose in short: its first sentence, and those after it in its paragraph as long as all can be read at a glance. If the paragraph
-/// speaks of a moment of the run only after that, the text goes on to the end of that sentence: it tells what is seen, and the
-/// sentences before it set the scene.
+/// Shortens prose to the first paragraph's opening sentences: as many as fit in 150 characters, and at least one.
+/// Always extends to the paragraph's first link to a moment or event, since that sentence describes the picture.
 pub fn summed_up(prose: &[Block]) -> String {
     let first = paragraphs(prose).into_iter().next().unwrap_or_default();
     let moment_end = moment(prose).and_then(|words| Some(first.find(&words)? + words.len()));
@@ -267,7 +250,7 @@ pub fn summed_up(prose: &[Block]) -> String {
     first[..end].to_owned()
 }
 
-/// What stands for the first moment of the run that the first paragraph leads to.
+/// The text of the first link to a moment or event in the first paragraph.
 fn moment(prose: &[Block]) -> Option<String> {
     let Some(Block::Paragraph(content)) = prose.first() else { return None };
     content.iter().find_map(|part| match part {
@@ -276,14 +259,14 @@ fn moment(prose: &[Block]) -> Option<String> {
     })
 }
 
-/// Where sentences end.
+/// The byte offsets at which sentences end.
 fn ends(text: &str) -> Vec<usize> {
     let ends = text.match_indices(['.', '?', '!']).map(|(at, _)| at + 1);
-    // A sentence ends before a space: `1.A` and `2.5 s` do not.
+    // Require a following space or the end of the text, to skip `1.A` and `2.5 s`.
     ends.filter(|&end| text[end..].chars().next().is_none_or(char::is_whitespace)).collect()
 }
 
-/// How much of a text can be read at a glance: at least its first sentence.
+/// The byte length of the opening sentences that fit in `GLANCE`, or else of the first sentence.
 fn lead_length(first: &str) -> usize {
     let ends = ends(first);
     let end = ends.iter().rev().find(|&&end| first[..end].chars().count() <= GLANCE).or(ends.first());

@@ -1,4 +1,4 @@
-//! Measures that a run without a trace computes: the quantities of [`lightcone_measure`].
+//! Measures computed without recording a trace: the quantities of [`lightcone_measure`].
 
 use std::cell::RefCell;
 use std::sync::OnceLock;
@@ -14,26 +14,26 @@ use serde_json::{Map, Value};
 use crate::read::protocol_of;
 
 const MAX_SEEDS: u64 = 100;
-/// So many results are kept.
+/// The capacity of the `RESULTS` cache.
 const KEPT: usize = 32;
 
 /// A number and its unit.
 pub(crate) type Number = (f64, &'static str);
-/// What a run says of a query, with one request of that kind.
+/// A query's value, with a representative request.
 type QueryResult = Result<(Number, Option<Example>), String>;
 
 thread_local! {
-    /// Choices, scenes and feedback ask for the same number of a long run many times.
+    /// A cache, since choices, scenes and feedback repeat the same query on long runs.
     static RESULTS: RefCell<Vec<(Scenario, Query, QueryResult)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// A quantity of a step's run, or of longer runs like it.
+/// A metric of a step's scenario, optionally with scenario changes and averaged over several seeds.
 #[derive(Clone, Debug)]
 pub struct Quantity {
     pub(crate) query: Query,
     changes: Map<String, Value>,
     seeds: u64,
-    /// The protocols that its lab was read with. A judge has only a run, and this may need others.
+    /// Set by `bind`. Measuring starts other runs, and a `Judge` has no registry to pass in.
     registry: OnceLock<Vec<ProtocolEntry>>,
 }
 
@@ -62,18 +62,18 @@ impl Quantity {
         Ok(Quantity { query, changes, seeds, registry: OnceLock::new() })
     }
 
-    /// Tells it the lab's protocols, and checks it against a scenario.
+    /// Stores the registry, and validates the query against the scenario.
     pub(crate) fn bind(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<(), String> {
         self.registry.get_or_init(|| registry.to_vec());
         self.query.check(&changed(scenario, &self.changes, registry)?)
     }
 
-    /// Its number for a scenario, up to a moment or to the end; or why there is none.
+    /// Computes the value up to `now`, or to the end if `None`. Requires an earlier `bind`.
     pub(crate) fn of(&self, scenario: &Scenario, now: Option<Ns>) -> Result<Number, String> {
         self.among(scenario, now, self.registry.get().ok_or("this measure belongs to no lab")?)
     }
 
-    /// The same with these protocols.
+    /// Computes the mean value over all seeds, using the given registry.
     pub(crate) fn among(
         &self,
         scenario: &Scenario,
@@ -110,7 +110,7 @@ fn found(scenario: &Scenario, query: &Query, registry: &[ProtocolEntry]) -> Quer
     })
 }
 
-/// Measures a scenario's run, unless that was done lately.
+/// Measures a scenario's run, or returns the cached result.
 pub(crate) fn remembered(
     scenario: &Scenario,
     query: &Query,
@@ -137,7 +137,8 @@ fn measured(run: Measured, query: &Query) -> QueryResult {
     found.ok_or_else(|| readings.why_empty(query))
 }
 
-/// The subject `request p99 get` in a span of a run: the call that stands for that quantity. `None`: it is another subject.
+/// Resolves a focus subject such as `request p99 get` to a representative call in `span`. `None` for other subjects, or
+/// if no call is found.
 pub(crate) fn request(
     subject: &str,
     scenario: &Scenario,

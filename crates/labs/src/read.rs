@@ -23,15 +23,14 @@ use crate::quantity::Quantity;
 use crate::table::Table;
 use crate::{FORMAT, scenario, shuffle};
 
-/// A file that is larger is no lab.
 const MAX_SIZE: usize = 256 * 1024;
 
-/// So many events of a run are computed at most.
 pub(crate) const MAX_EVENTS: u64 = 1_000_000;
-/// The most events times servers. An event takes more memory in a large system: about 10 kB among a thousand Raft servers.
+/// The limit on events × servers. An event takes more memory in a large system: about 10 kB with a thousand Raft
+/// servers.
 const MAX_EVENTS_BY_SERVERS: u64 = 200_000_000;
 
-/// Reads a lab. `file` is what errors call it.
+/// Parses a lab. `file` is used only in error messages.
 pub fn read(file: &str, text: &str, registry: &[ProtocolEntry]) -> Result<Lab, BadLab> {
     let bad = |line, text: &str| BadLab { file: file.to_owned(), line, text: text.to_owned() };
     if text.len() > MAX_SIZE {
@@ -49,17 +48,16 @@ pub fn read(file: &str, text: &str, registry: &[ProtocolEntry]) -> Result<Lab, B
     reader.body(body, first)
 }
 
-/// Reads one file.
 struct Reader<'a> {
     file: &'a str,
     registry: &'a [ProtocolEntry],
-    /// The protocol of the lab's head, and that of the step at hand.
+    /// The protocol in the lab's front matter. `entry` is the current step's protocol.
     head: &'a ProtocolEntry,
     entry: &'a ProtocolEntry,
     lab: Lab,
-    /// The scenario of the step at hand.
+    /// The current step's scenario.
     scenario: Scenario,
-    /// Invariants and kinds of entry that a predicate may name.
+    /// The invariants that a predicate may name.
     monitors: Vec<&'static str>,
 }
 
@@ -113,7 +111,7 @@ impl<'a> Reader<'a> {
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(kind))) if !kind.is_empty() => {
                     let start = body[range.clone()].find('\n').map_or(range.end, |at| range.start + at + 1);
                     let source = inside(&mut events, TagEnd::CodeBlock);
-                    // What stands before a question is read before it, and what stands after it after.
+                    // Flush the prose first: after a question, text goes to `Step::after`.
                     self.add_prose(prose.take());
                     let line = first + body[..start].matches('\n').count();
                     self.block(&kind, &source).map_err(|error| error.in_file(self.file, line, &source))?;
@@ -135,7 +133,6 @@ impl<'a> Reader<'a> {
         TextError { at: Some(range.start), ..error }.in_file(self.file, first, body)
     }
 
-    /// The prose of the step at hand.
     fn add_prose(&mut self, prose: Vec<crate::prose::Block>) {
         match self.lab.steps.last_mut() {
             Some(step) if step.is_past_prose() => step.after.extend(prose),
@@ -144,7 +141,6 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// A fenced block of TOML.
     fn block(&mut self, kind: &str, source: &str) -> Result<(), TextError> {
         const KINDS: [&str; 10] = [
             "look",
@@ -337,7 +333,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Names in a predicate are of things that there are.
+    /// Checks that the invariants, nodes and actions in a predicate exist, and binds its quantities.
     fn names(&self, source: &str, predicate: &Predicate) -> Result<(), TextError> {
         let nodes = self.scenario.node_set();
         for name in predicate.names() {
@@ -377,7 +373,7 @@ impl Step {
         self.prediction.is_some() || self.task.is_some() || !self.tables.is_empty()
     }
 
-    /// Where a block stands that follows the text so far: whether after the prose, and after how many blocks.
+    /// The position of the next chart or control: whether it is in `after`, and the number of text blocks before it.
     fn next_place(&self) -> (bool, usize) {
         if self.is_past_prose() { (true, self.after.len()) } else { (false, self.prose.len()) }
     }
@@ -401,7 +397,7 @@ impl Step {
     }
 }
 
-/// The text up to the end of what has begun.
+/// Collects the text up to the tag `end`.
 fn inside<'a>(events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>, end: TagEnd) -> String {
     let mut text = String::new();
     for (event, _) in events {
@@ -415,12 +411,10 @@ fn inside<'a>(events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>, end:
     text
 }
 
-/// The invariants of a protocol.
 fn monitors(entry: &ProtocolEntry, scenario: &Scenario) -> Vec<&'static str> {
     (entry.start)(scenario.clone()).map(|session| session.monitors()).unwrap_or_default()
 }
 
-/// The protocol that a scenario names.
 pub(crate) fn protocol_of<'a>(
     scenario: &Scenario,
     registry: &'a [ProtocolEntry],
@@ -429,7 +423,7 @@ pub(crate) fn protocol_of<'a>(
     entry.ok_or_else(|| format!("there is no protocol `{}`", scenario.protocol))
 }
 
-/// A run of a scenario, computed to its end; or why there is none.
+/// Runs a scenario to its end. Fails if it is invalid or exceeds the event limit.
 pub(crate) fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Box<dyn Session>, String> {
     let mut session = (entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?;
     let most = MAX_EVENTS.min(MAX_EVENTS_BY_SERVERS / u64::from(scenario.nodes.max(1)));

@@ -11,10 +11,10 @@ use crate::judge::{Judge, end};
 use crate::lab::{Choice, Prediction};
 use crate::read::{protocol_of, run};
 
-/// So many runs are kept: those of a step and its choices, and of the step before.
+/// Enough for the runs of a step, its choices and the previous step.
 const KEPT: usize = 6;
 
-/// The runs that were used last, the latest at the end.
+/// An LRU cache of finished runs, the most recent last.
 pub(crate) struct Runs<'a> {
     pub registry: &'a [ProtocolEntry],
     kept: RefCell<Vec<(Scenario, Rc<dyn Session>)>>,
@@ -25,7 +25,7 @@ impl<'a> Runs<'a> {
         Runs { registry, kept: RefCell::default() }
     }
 
-    /// A scenario's run, computed to its end; or why there is none.
+    /// Returns a scenario's finished run, computing it on a cache miss.
     pub fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
         let mut kept = self.kept.borrow_mut();
         let session = match kept.iter().position(|(known, _)| known == scenario) {
@@ -39,7 +39,7 @@ impl<'a> Runs<'a> {
         Ok(session)
     }
 
-    /// Which choices of a prediction are right, each judged in the run of the scenario with what it gives.
+    /// Returns whether each choice is correct. Each is judged on the scenario plus its own `given` entries.
     pub fn right(&self, prediction: &Prediction, scenario: &Scenario) -> Result<Vec<bool>, String> {
         let judge = |choice: &Choice| {
             let session = self.of(&with(scenario, &choice.given))?;
@@ -52,7 +52,6 @@ impl<'a> Runs<'a> {
     }
 }
 
-/// A scenario with more in its script.
 pub(crate) fn with(scenario: &Scenario, more: &[Entry]) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.script.extend(more.iter().cloned());

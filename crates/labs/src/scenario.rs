@@ -1,4 +1,4 @@
-//! A lab's scenario: what differs from the protocol's usual one.
+//! Builds a lab's scenario by applying TOML overrides to the protocol's default.
 
 use lightcone_measure::{fitted, merge};
 use lightcone_sim::registry::ProtocolEntry;
@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use crate::error::{TextError, instead};
 
-/// The usual scenario of the protocol that a head or a step names, with its changes; and that protocol.
+/// Looks up the table's `protocol`, and applies the table to its default scenario.
 pub(crate) fn of_protocol<'a>(
     table: &toml::Table,
     registry: &'a [ProtocolEntry],
@@ -27,7 +27,7 @@ pub(crate) fn of_protocol<'a>(
     Ok((changed(&(entry.scenario)(nodes), table, entry)?, entry))
 }
 
-/// A scenario with changes: tables are merged, all else is replaced, and `also` adds to the script.
+/// Applies overrides: tables are merged, other values are replaced, and `also` appends to the script.
 pub(crate) fn changed(
     base: &Scenario,
     table: &toml::Table,
@@ -52,14 +52,14 @@ pub(crate) fn changed(
     validated(value, entry)
 }
 
-/// A scenario that this protocol can run.
+/// Parses a scenario and checks that the protocol can start it.
 pub(crate) fn validated(value: Value, entry: &ProtocolEntry) -> Result<Scenario, TextError> {
     let scenario = fitted(value, entry).map_err(TextError::new)?;
     (entry.start)(scenario.clone()).map_err(|bad| TextError::new(bad.to_string()))?;
     Ok(scenario)
 }
 
-/// Script entries that are added to a scenario.
+/// Parses extra script entries, numbering them after the scenario's own.
 pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec<Entry>, TextError> {
     let mut values: Vec<Value> =
         tables.iter().map(|table| json(&toml::Value::Table(table.clone()))).collect();

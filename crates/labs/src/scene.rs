@@ -1,5 +1,5 @@
-//! A step's scene at each beat: the run, the moment, and what the picture is about. The page, the figures and the check all
-//! take it from here.
+//! Computes a step's scene at each beat: the run, the playhead and the focus. Shared by the page, the figures and the
+//! lab checker.
 
 use std::fmt;
 use std::rc::Rc;
@@ -21,28 +21,25 @@ use crate::predicate::Predicate;
 use crate::quantity::request;
 use crate::runs::{Runs, with};
 
-/// The subject that stands for a predicate's evidence.
+/// The focus subject that expands to a predicate's evidence.
 pub(crate) const SHOWS: &str = "shows";
-/// The subject for all but routine traffic.
+/// The focus subject for everything except routine traffic.
 const ALL: &str = "all";
-/// A script entry has had its effect after so long.
+/// The time allowed for a script entry to show its effect.
 const EFFECT: Ns = Ns::ms(300);
 
-/// What a step shows at one beat.
+/// A step's diagram at one beat.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Scene {
     /// The run, computed to its end.
     pub run: Rc<dyn Session>,
-    /// Its focus, state, scale and clocks, and whether the future is hidden.
     pub view: View,
-    /// The moment that it shows.
     pub playhead: Key,
-    /// For an answer or a solution: the earlier moment from which it plays.
+    /// For an answer or a solution: the moment at which the animation starts.
     pub plays_from: Option<Key>,
-    /// What is marked.
     pub select: Option<Selection>,
-    /// Where subjects are looked for.
+    /// The time range searched for focus subjects.
     pub(crate) span: (Ns, Ns),
 }
 
@@ -55,16 +52,14 @@ impl fmt::Debug for Scene {
     }
 }
 
-/// The room of a picture.
+/// The space available for a diagram, in px.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Room {
-    /// Its width in px.
     pub width: f64,
-    /// Its height in px, where its lanes need no more.
+    /// The diagram exceeds this if its lanes need more.
     pub height: f64,
-    /// Which way time runs.
     pub flow: Flow,
-    /// The size of its smallest text in px.
+    /// The size of the smallest text.
     pub text_px: f64,
 }
 
@@ -78,7 +73,7 @@ impl Room {
 }
 
 impl Scene {
-    /// Its layout in a room, and the frame that shows its focus there.
+    /// Lays the scene out in `room`, and frames its focus.
     pub fn framed(&self, room: Room) -> (Layout, Frame) {
         let (along_px, across_px) = match room.flow {
             Flow::LeftToRight => (room.width, room.height),
@@ -97,7 +92,6 @@ impl Scene {
     }
 }
 
-/// Makes the scenes of a lab.
 pub struct Scenes<'a> {
     pub(crate) lab: &'a Lab,
     pub(crate) runs: Runs<'a>,
@@ -110,12 +104,11 @@ impl fmt::Debug for Scenes<'_> {
 }
 
 impl<'a> Scenes<'a> {
-    /// The scenes of a lab whose protocols are among these.
     pub fn new(lab: &'a Lab, registry: &'a [ProtocolEntry]) -> Scenes<'a> {
         Scenes { lab, runs: Runs::new(registry) }
     }
 
-    /// A step's scene at a beat, or why there is none. The future is hidden until the step's question is answered.
+    /// Returns a step's scene at a beat. The future is hidden until the step's question is answered.
     pub fn at(&self, step: usize, beat: Beat) -> Result<Scene, String> {
         let of = self.step(step)?;
         match (beat, &of.task) {
@@ -127,7 +120,7 @@ impl<'a> Scenes<'a> {
         }
     }
 
-    /// The scene that stands for the whole lab: the end of its first step.
+    /// The lab's cover picture: the end of its first step.
     pub fn cover(&self) -> Result<Scene, String> {
         if self.step(0)?.prediction.is_some() {
             return self.at(0, Beat::Answer);
@@ -137,7 +130,7 @@ impl<'a> Scenes<'a> {
         Ok(Scene { playhead: last.map_or(scene.playhead, Key::end_of), ..scene })
     }
 
-    /// The scene with which a step opens, over its own scenario or one that the reader has changed.
+    /// Returns a step's opening scene. `scenario` is the step's own, or the reader's edited copy.
     pub fn opening(&self, step: usize, scenario: &Scenario, hides_future: bool) -> Result<Scene, String> {
         let (own, aimed) = (self.step(step)?, self.step(self.aimed(step))?);
         let look = &aimed.look;
@@ -158,7 +151,7 @@ impl<'a> Scenes<'a> {
             (None, None) if asks => Key::START,
             (None, _) => Key::end_of(look.to.unwrap_or(scenario.until)),
         };
-        // A frame around hidden marks would be empty, and would tell where something happens.
+        // Framing hidden events would show an empty area, and reveal where something happens.
         let to = if hides_future { playhead.at } else { look.to.unwrap_or(scenario.until) };
         let (focus, call) =
             self.with_requests(&look.focus, scenario, (from, look.to.unwrap_or(scenario.until)));
@@ -173,7 +166,7 @@ impl<'a> Scenes<'a> {
             Some(select) => all_found(&*run, &highlighted(&*run, select, from), span),
             None => Vec::new(),
         };
-        // In another run, the numbers of events and messages mean others.
+        // In an edited run, drop subjects that are gone or that use event or message ids, which may have shifted.
         on.retain(|subject| !is_changed || (!subject.contains([':', '#']) && is_found(&*run, subject, span)));
         let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
@@ -183,13 +176,13 @@ impl<'a> Scenes<'a> {
 
     /// The scene in which a choice of a step's question plays out.
     pub fn choice(&self, step: usize, choice: &Choice) -> Result<Scene, String> {
-        // The author's subjects are those of the right choice's run.
+        // The author's view settings apply only to the correct choice's run.
         let is_right = self.right(step).is_ok_and(|right| right.given == choice.given);
         let outcome = self.step(step)?.prediction.as_ref().filter(|_| is_right).map(|it| it.outcome.clone());
         self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())
     }
 
-    /// The subjects of a phrase in a step's text, with `shows` resolved.
+    /// Resolves the subjects of a `focus:` link in a step's text, expanding `shows` and `request`.
     pub fn phrase(&self, step: usize, subjects: &[String]) -> Vec<String> {
         let look = self.step(self.aimed(step)).map(|of| (of.look.from, of.look.to)).unwrap_or_default();
         let scenario = self.lab.scenario_of(step);
@@ -203,7 +196,7 @@ impl<'a> Scenes<'a> {
         of.and_then(resolve).unwrap_or_else(|| subjects.to_vec())
     }
 
-    /// Subjects with a call in place of each `request p99`, and the span that those calls take.
+    /// Replaces subjects such as `request p99` with concrete calls. Also returns the time range of those calls.
     fn with_requests(
         &self,
         subjects: &[String],
@@ -221,7 +214,6 @@ impl<'a> Scenes<'a> {
         (subjects.iter().map(resolve).collect(), taken)
     }
 
-    /// The right choice of a step's question.
     pub(crate) fn right(&self, step: usize) -> Result<&'a Choice, String> {
         let question = self.step(step)?.prediction.as_ref().ok_or("this step asks nothing")?;
         let right = self.runs.right(question, self.lab.scenario_of(step))?;
@@ -233,7 +225,8 @@ impl<'a> Scenes<'a> {
         self.lab.steps.get(step).ok_or_else(|| format!("there is no step {}", step + 1))
     }
 
-    /// The step whose `look` aims this one's picture. A step that aims at nothing keeps the picture of the one before.
+    /// Returns the step whose `look` frames this step's picture. A step without a scenario, time, selection or focus
+    /// inherits the previous one.
     pub(crate) fn aimed(&self, step: usize) -> usize {
         let aims = |place: &usize| {
             let Step { look, scenario, .. } = &self.lab.steps[*place];
@@ -245,14 +238,14 @@ impl<'a> Scenes<'a> {
         (0..self.lab.steps.len().min(step + 1)).rev().find(aims).unwrap_or(0)
     }
 
-    /// The answer whose picture a step keeps, if it aims at nothing and follows a question.
+    /// If the step inherits its picture from an earlier question, returns that question's answer scene.
     fn earlier_answer(&self, step: usize) -> Option<Scene> {
         Some(self.aimed(step))
             .filter(|&aimed| aimed < step)
             .and_then(|aimed| self.at(aimed, Beat::Answer).ok())
     }
 
-    /// The step's run with more entries, played until a predicate is decided.
+    /// The scene of the step's run with `more` added to the script, played until `when` is decided.
     fn outcome(
         &self,
         step: usize,
@@ -309,7 +302,8 @@ impl<'a> Scenes<'a> {
     }
 }
 
-/// Where an answer stops: at the event that decides it, at the time that it speaks of, or, if nothing happens, at `to`.
+/// Returns the moment at which an answer's animation stops: the deciding event, a time that the predicate names, or
+/// else `to`.
 fn stop(facts: &[Fact<'_>], decisive: Option<Key>, start: Key, to: Ns) -> Key {
     let named =
         facts.iter().filter_map(|fact| fact.time).max().map(Key::end_of).filter(|&named| named > start);
@@ -323,7 +317,7 @@ fn stop(facts: &[Fact<'_>], decisive: Option<Key>, start: Key, to: Ns) -> Key {
 }
 
 fn view_of(look: &Look) -> View {
-    // Labs use the words that links do.
+    // Labs and links use the same option names.
     let scale = look.scale.as_deref().and_then(|word| serde_json::from_value(word.into()).ok());
     let stamps = look.clocks.as_deref().and_then(|word| serde_json::from_value(word.into()).ok());
     View { scale: scale.unwrap_or_default(), stamps: stamps.unwrap_or_default(), ..View::default() }
@@ -333,14 +327,14 @@ pub(crate) fn within(on: Vec<String>, (from, to): (Ns, Ns)) -> Focus {
     Focus { on, from: Some(from), to: Some(to) }
 }
 
-/// A focus whose frame holds the playhead and ends where the picture should. `has_end`: the author has said where.
+/// Adjusts a focus so that its frame includes the playhead. `has_end` is true if the author set an end time.
 fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> Focus {
     let from = focus.from.unwrap_or_default();
     if focus.on.is_empty() {
         let all = Focus { on: vec![ALL.to_owned()], ..focus.clone() };
         match find(run, &all).ok().filter(|_| has_end) {
             Some(marks) if marks.groups() <= MOST_GROUPS => focus = all,
-            // The picture is about what led to the playhead.
+            // Show the time leading up to the playhead.
             _ if playhead > from => return Focus { to: Some(playhead), ..focus },
             _ => return focus,
         }
@@ -356,13 +350,13 @@ fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {
     find(run, &within(vec![subject.to_owned()], span)).is_ok()
 }
 
-/// Those of some subjects that are in a span, each once.
+/// Keeps the subjects that occur in `span`, without duplicates.
 fn all_found(run: &dyn Session, subjects: &[String], span: (Ns, Ns)) -> Vec<String> {
     let once = subjects.iter().enumerate().filter(|&(place, subject)| !subjects[..place].contains(subject));
     once.map(|(_, subject)| subject).filter(|subject| is_found(run, subject, span)).cloned().collect()
 }
 
-/// What is selected, and the messages that caused it.
+/// Returns focus subjects for the selection and the messages that caused it.
 fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     let event = match select {
         Selection::Event(id) => Some(id),
@@ -371,7 +365,7 @@ fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     event.into_iter().flat_map(|id| with_causes(run.trace(), id, from)).chain([select.to_string()]).collect()
 }
 
-/// Subjects with the evidence of some predicates in place of `shows`.
+/// Replaces the subject `shows` with the predicates' evidence.
 fn resolved(subjects: &[String], run: &dyn Session, shows: &[Predicate], span: (Ns, Ns)) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
     let needed = shows.iter().filter(|_| subjects.iter().any(|subject| subject == SHOWS));
@@ -379,7 +373,8 @@ fn resolved(subjects: &[String], run: &dyn Session, shows: &[Predicate], span: (
     with_evidence(subjects, run, &facts, span)
 }
 
-/// Subjects with the evidence of some facts in place of `shows`. Without evidence it stays, and the check reports it.
+/// Replaces the subject `shows` with the facts' evidence. If there is none, `shows` remains so that the checker reports
+/// it.
 fn with_evidence(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
     let resolve = |subject: &String| {
         let found = if subject == SHOWS { evidence(run, facts, span) } else { Vec::new() };
@@ -388,7 +383,6 @@ fn with_evidence(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], spa
     subjects.iter().flat_map(resolve).collect()
 }
 
-/// The subjects that show some facts within a span.
 fn evidence(run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
     all_found(run, &facts.iter().flat_map(|&fact| judge.evidence(fact, span)).collect::<Vec<_>>(), span)

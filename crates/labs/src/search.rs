@@ -6,7 +6,7 @@ use crate::catalog::course;
 use crate::lessons::{Lesson, lessons};
 use crate::summary::Summary;
 
-/// The labs in which every word stands somewhere, best first. Without words, all labs in the order of the course.
+/// Returns the labs that match all words, best first. An empty query returns all labs in course order.
 pub fn find_labs(words: &str) -> Vec<&'static Summary> {
     let is_found = |lab: &&Summary| {
         let steps = lab.steps.iter().map(|step| step.title.as_str());
@@ -18,7 +18,7 @@ pub fn find_labs(words: &str) -> Vec<&'static Summary> {
     found
 }
 
-/// The lessons in which every word stands somewhere.
+/// Returns the lessons that match all words.
 pub fn find_lessons(words: &str) -> Vec<&'static Lesson> {
     let is_found = |lesson: &&Lesson| {
         has_all(words, [&lesson.title, &lesson.point].into_iter().chain(&lesson.keywords).map(String::as_str))
@@ -26,8 +26,7 @@ pub fn find_lessons(words: &str) -> Vec<&'static Lesson> {
     lessons().iter().filter(is_found).collect()
 }
 
-/// The protocols that have every word in their own description, then those of the lessons that the words find,
-/// then those that these labs begin with.
+/// Returns the protocols whose description matches all words, then those of matching lessons, then those of `labs`.
 pub fn find_protocols<'a>(
     words: &str,
     labs: &[&Summary],
@@ -44,8 +43,7 @@ pub fn find_protocols<'a>(
     found
 }
 
-/// How well a search fits a lab that it finds; the lowest fits best. Its title says what a lab is about, and then its keywords,
-/// the most important one first.
+/// Ranks a matching lab, lowest first: a title match beats a keyword match, and earlier keywords beat later ones.
 fn rank(words: &str, lab: &Summary) -> usize {
     let phrase = plain(words.trim());
     let about = || std::iter::once(&lab.title).chain(&lab.keywords);
@@ -53,13 +51,12 @@ fn rank(words: &str, lab: &Summary) -> usize {
     place.unwrap_or_else(|| about().count())
 }
 
-/// Whether every word stands in one of these texts.
 fn has_all<'a>(words: &str, texts: impl IntoIterator<Item = &'a str>) -> bool {
     let text = plain(&texts.into_iter().collect::<Vec<_>>().join("\n"));
     words.split_whitespace().all(|word| text.contains(&plain(word)))
 }
 
-/// A text as it is compared: "At-most-once" is "at most once".
+/// Normalizes text for search: "At-most-once" becomes "at most once".
 fn plain(text: &str) -> String {
     text.to_lowercase().replace('-', " ")
 }

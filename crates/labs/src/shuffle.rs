@@ -20,7 +20,7 @@ impl Prediction {
         choices
     }
 
-    /// The order that lectures and handouts share. It is that of seed 0.
+    /// The fixed order that lectures and handouts share.
     pub fn for_audience(&self) -> Vec<(usize, &Choice)> {
         self.shuffled(0)
     }

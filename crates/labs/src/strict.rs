@@ -1,4 +1,4 @@
-//! Checks a step's scenes: that what they name exists, and the rules of a strict check.
+//! Checks that the subjects in a step's scenes exist, and applies the strict presentation rules.
 
 use lightcone_diagram::focus::{MOST_GROUPS, find};
 use lightcone_diagram::{Focus, flaws, state_names};
@@ -13,14 +13,14 @@ use crate::lab::{Step, TaskKind};
 use crate::prose::phrases;
 use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 
-/// So many flaws of one picture are named.
+/// The maximum number of flaws listed per picture.
 const NAMED_FLAWS: usize = 3;
 
-/// The scenes of a step, each with the block that sets it.
+/// A step's scenes, each with its name for error messages.
 type NamedScenes = Vec<(&'static str, Scene)>;
 
 impl Scenes<'_> {
-    /// What is wrong with a step's scenes, a sentence each.
+    /// Returns one sentence per problem in a step's scenes.
     pub(crate) fn faults(&self, place: usize, is_strict: bool) -> Vec<String> {
         let step = &self.lab.steps[place];
         if !is_strict && !names_something(step) {
@@ -50,7 +50,7 @@ impl Scenes<'_> {
         faults
     }
 
-    /// A scene that cannot be made is left out: the check of the step's claims tells why.
+    /// Returns a step's scenes. Skips those that fail to build, since the claim check reports them.
     fn named(&self, place: usize) -> NamedScenes {
         let step = &self.lab.steps[place];
         let named = |beat| match beat {
@@ -77,7 +77,7 @@ impl Scenes<'_> {
         blocks.flat_map(phrases).filter_map(dead).collect()
     }
 
-    /// Whether a reader can see the answer when the question is asked, or has seen it in the step before.
+    /// Reports a question whose answer is already visible, in this step or the previous one.
     fn given_away(&self, place: usize) -> Option<String> {
         let question = self.lab.steps[place].prediction.as_ref().filter(|question| !question.reading)?;
         // The picture does not show what would happen in another run.
@@ -119,7 +119,7 @@ impl Scenes<'_> {
         ))
     }
 
-    /// Whether the moment for a challenge's solution has passed when it opens.
+    /// Reports a challenge whose playhead starts after its solution's first entry.
     fn opens_late(&self, place: usize) -> Option<String> {
         let task = self.lab.steps[place].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
         let first = task.solution.iter().map(|entry| entry.at).min()?;
@@ -130,7 +130,7 @@ impl Scenes<'_> {
     }
 }
 
-/// Whether a step names subjects or pictures. Otherwise its scenes follow from its run, and name nothing that could be missing.
+/// Whether a step names any focus subjects or state pictures. If not, there are no names to check.
 fn names_something(step: &Step) -> bool {
     let mut names =
         step.outcomes().map(|it| (&it.focus, &it.state)).chain([(&step.look.focus, &step.look.state)]);
@@ -138,7 +138,7 @@ fn names_something(step: &Step) -> bool {
         || step.prose.iter().chain(&step.after).any(|block| !phrases(block).is_empty())
 }
 
-/// The last moment that a scene shows. Its focus is in plain sight even if it lies after the playhead.
+/// The last moment that a scene reveals. Focused events can be visible even after the playhead.
 fn shown_until(scene: &Scene) -> Key {
     let marks = scene.view.focus.as_ref().and_then(|focus| find(&*scene.run, focus).ok());
     let last = marks.filter(|_| !scene.view.hide_future).map_or(Ns::ZERO, |marks| marks.span.1);

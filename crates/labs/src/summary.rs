@@ -1,40 +1,33 @@
-//! A lab's summary, available before the lab is fetched. The build makes it from the lab's own file: this module belongs to
-//! the crate's build script as well, so it uses nothing of the crate's.
+//! A lab's summary, available before the lab is fetched. `build.rs` includes this module too, so it must not depend on
+//! the rest of the crate.
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
-/// A lab's summary, available before the lab is fetched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
-    /// Its id: `raft/election`. Its file is of the same name.
+    /// The file's path below `labs/`, without `.md`: `raft/election`.
     pub id: String,
-    /// Its name.
     pub title: String,
-    /// The chapter of the course that it belongs to.
     pub chapter: String,
-    /// Where it stands in its chapter; those without a place come last, by their ids.
+    /// The position in the chapter. Labs without one come last, ordered by id.
     pub place: Option<u32>,
-    /// What it shows, in a paragraph.
+    /// The lab's main point, in a paragraph.
     pub claim: String,
-    /// What the reader will find out, without the answer.
+    /// An introductory sentence that does not give the answer away.
     #[serde(default)]
     pub opening: Option<String>,
-    /// Other words that a search finds it by.
+    /// Extra search terms.
     #[serde(default)]
     pub keywords: Vec<String>,
-    /// The protocol that runs in it.
     pub protocol: String,
-    /// Its steps.
     pub steps: Vec<Outline>,
 }
 
 /// A step of a [`Summary`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
-    /// Its heading.
     pub title: String,
-    /// Whether it has a challenge.
     pub challenge: bool,
 }
 
@@ -55,8 +48,8 @@ struct Scenario {
     protocol: String,
 }
 
-/// A lab's text without the differences that an editor does not show: a byte-order mark, the kind of line ends, spaces around
-/// `+++`, and no-break spaces where Markdown or TOML want plain ones. Every line keeps its number.
+/// Normalizes invisible differences: a byte order mark, line endings, spaces around `+++`, and non-breaking spaces in
+/// indentation and heading markers. Line numbers are preserved.
 pub(crate) fn tidied(text: &str) -> String {
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     let mut tidy = String::with_capacity(text.len() + 1);
@@ -71,13 +64,12 @@ pub(crate) fn tidied(text: &str) -> String {
 }
 
 impl Summary {
-    /// What introduces the lab.
     #[allow(dead_code, reason = "the build only writes summaries")]
     pub fn lead(&self) -> &str {
         self.opening.as_ref().unwrap_or(&self.claim)
     }
 
-    /// The summary of a lab from its file's text, or why there is none. Whether the lab is right is not looked at.
+    /// Extracts the summary from a lab's text, without validating the rest.
     pub fn of(id: &str, text: &str) -> Result<Summary, String> {
         let text = tidied(text);
         let parts = text.strip_prefix("+++\n").and_then(|rest| rest.split_once("\n+++\n"));

@@ -14,64 +14,50 @@ use crate::predicate::{Predicate, bounds};
 use crate::read::run;
 use crate::scenario::{changed, of_protocol};
 
-/// A table takes at most so many runs.
 const MAX_RUNS: usize = 500;
 
-/// A table of a lab.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Table {
-    /// What it shows.
     pub caption: String,
-    /// What its rows are.
+    /// The heading above the row names.
     pub corner: String,
-    /// What its columns are called.
     pub columns: Vec<String>,
-    /// Its rows.
     pub rows: Vec<Row>,
-    /// It can be read as curves, one a row: the unit of what its columns say.
+    /// If set, each row is also plotted as a curve, and this is the unit of the x axis.
     pub curve: Option<String>,
 }
 
-/// A row of a [`Table`].
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Row {
-    /// What it is called.
     pub name: String,
-    /// One a column.
     pub cells: Vec<Cell>,
 }
 
-/// A cell of a [`Table`].
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Cell {
-    /// The runs that answer, at least one.
+    /// The runs that determine the cell's value. At least one.
     pub cases: Vec<Case>,
-    /// What the lab says that the answer is.
+    /// The value that the lab claims.
     pub is: String,
-    /// For yes, between, and no.
+    /// The words shown when all, some or none of the cases hold.
     words: [String; 3],
 }
 
-/// A run, and what is asked of it.
+/// A scenario, and a query to evaluate at the end of its run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Case {
-    /// The run's scenario.
     pub scenario: Scenario,
-    /// What is asked at its end.
     pub asks: CellQuery,
 }
 
-/// What is asked of a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub enum CellQuery {
-    /// Whether this is so.
     When(Predicate),
-    /// How much this is.
     Share(Measure),
 }
 
 impl Table {
-    /// A table as it is written in a step with this scenario.
+    /// Builds a table from its block, with the step's scenario as the base.
     pub(crate) fn new(
         block: TableBlock,
         (base, entry): (&Scenario, &ProtocolEntry),
@@ -94,7 +80,7 @@ impl Table {
                 )));
             }
             let (usual, entry) = if row.scenario.contains_key("protocol") {
-                // Only its protocol and size matter here: all else may need what the table says.
+                // Apply only the protocol and node count here. The row's other settings may depend on the table's.
                 let mut named = row.scenario.clone();
                 named.retain(|name, _| name == "protocol" || name == "nodes");
                 of_protocol(&named, registry)?
@@ -115,8 +101,8 @@ impl Table {
         Ok(Table { caption: block.caption, corner: block.corner, columns, rows, curve: block.curve })
     }
 
-    /// Its rows as curves, from its cells' answers in reading order. `None`: it is no `curve`, or its columns are no numbers.
-    /// The run of a point's cause is its cell's place in that order.
+    /// Plots one curve per row. `answers` is in row-major order, and each point's `Cause::run` is an index into it.
+    /// `None` unless `curve` is set and the columns are numeric.
     pub fn plot(&self, answers: &[Result<String, String>]) -> Option<Plot> {
         type Answer = Result<String, String>;
         let unit = self.curve.as_ref()?;
@@ -148,7 +134,7 @@ impl Table {
     }
 }
 
-/// What a column asks of a row's scenario.
+/// Builds the cases for one cell.
 fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<Vec<Case>, TextError> {
     let scenario = changed(row, &column.scenario, entry)?;
     match (&column.when, &column.measure, &column.cases[..]) {
@@ -169,13 +155,13 @@ fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<
 }
 
 impl Cell {
-    /// How much an answer says: `full` for yes, `half` for between, `none` for no, and nothing for a number.
+    /// Classifies an answer for styling: `full`, `half` or `none` when all, some or no cases hold. Empty for a number.
     pub fn tone(&self, answer: &str) -> &'static str {
         let tones = self.words.iter().zip(["full", "half", "none"]);
         tones.into_iter().find(|(word, _)| *word == answer).map_or("", |(_, tone)| tone)
     }
 
-    /// Whether an answer is what the lab says. A number may be stated as `460 ± 20%` or as `400..500`.
+    /// Whether an answer matches the lab's claim. A number may be stated as `460 ± 20%` or as `400..500`.
     pub(crate) fn admits(&self, answer: &str) -> bool {
         let number = |text: &str| text.trim().parse::<f64>().ok();
         let ends = match (self.is.split_once('±'), self.is.split_once("..")) {
@@ -191,7 +177,7 @@ impl Cell {
         }
     }
 
-    /// What its runs say: one of the table's words, or a number. Or why there is no answer.
+    /// Runs the cell's cases. Returns one of the table's words, or a formatted number.
     pub fn answer(&self, registry: &[ProtocolEntry]) -> Result<String, String> {
         let mut truths = Vec::new();
         for case in &self.cases {

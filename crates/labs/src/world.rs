@@ -1,4 +1,4 @@
-//! The context shared by a lab's text and a reader's run.
+//! Resolves a lab's event references to moments in a run.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -7,7 +7,7 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::read::run;
 
-/// Where an event stands in a scenario's run, if it happens there.
+/// Runs a scenario and returns an event's key, if the event occurs.
 pub fn moment_of(scenario: &Scenario, event: EventId, registry: &[ProtocolEntry]) -> Option<Key> {
     let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
     run(entry, scenario).ok()?.trace().event(event).map(|event| event.key)

@@ -1,4 +1,4 @@
-//! The course as lectures. They follow from the labs' order and lengths, so every lab is in exactly one.
+//! Divides the course into lectures by the labs' order and length. Every lab is in exactly one lecture.
 
 use lightcone_labs::Summary;
 

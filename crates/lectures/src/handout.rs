@@ -1,4 +1,4 @@
-//! A lecture for students: one scene a page, as an HTML file without scripts, or as the pictures of a PDF.
+//! Student handouts with one scene per page, as HTML without scripts or as pictures for a PDF.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -23,22 +23,19 @@ const MARGIN: f32 = 48.0;
 const LEGIBLE_PX: f64 = 10.0;
 const ROOM: Room = Room { width: 1020.0, height: 480.0, flow: Flow::LeftToRight, text_px: 14.0 };
 
-/// One page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
-    /// The item that it belongs to, in small type above the heading.
+    /// Small text above the heading, such as the lab's title.
     pub context: String,
-    /// Its heading.
     pub heading: String,
-    /// Its paragraphs.
     pub text: Vec<String>,
-    /// Its diagram or chart, as SVG.
+    /// A diagram or chart, as SVG.
     pub figure: Option<String>,
-    /// Its table, by rows. The first row and the first column are headings.
+    /// The rows of a table. The first row and the first column are headings.
     pub table: Vec<Vec<String>>,
 }
 
-/// The pages of an item. `lab` is the lab that the item names, if it names one.
+/// Builds an item's pages. For an `Item::Lab`, pass the parsed lab as `lab`.
 pub fn pages(item: &Item, lab: Option<&Lab>, registry: &[ProtocolEntry]) -> Result<Vec<Page>, String> {
     lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
     let scenes = lab.map(|lab| Scenes::new(lab, registry));
@@ -60,7 +57,7 @@ pub fn pages(item: &Item, lab: Option<&Lab>, registry: &[ProtocolEntry]) -> Resu
     Ok(pages)
 }
 
-/// A lesson has a page for each stop. A sketch has one, which shows it whole, and so has a run that is legible on one.
+/// A lesson gets one page per stop, and a sketch a single page. A run gets a single page only if that is legible.
 fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
     let run = &*story.run;
     let page = |stop: &Stop, focus: Option<Focus>| {
@@ -81,7 +78,7 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
         return Ok(vec![whole]);
     }
     let scene = |(place, stop): (usize, &&Stop)| {
-        // Stops can be a moment apart, so a scene reaches back over a few.
+        // Stops can be very close together, so start three stops earlier.
         let from = place.checked_sub(3).map(|earlier| moment(stops[earlier]).at);
         let focus = Focus { on: Vec::new(), from, to: Some(moment(stop).at) };
         Ok(Page {
@@ -219,17 +216,16 @@ fn opening(step: &Step) -> Vec<String> {
 }
 
 impl Page {
-    /// A page with only a heading.
     pub fn title(title: &str) -> Page {
         Page { heading: title.to_owned(), ..Page::default() }
     }
 
-    /// Its pictures for a PDF: each an SVG, with the left, top, width and height of its room on the [`PAGE`].
+    /// Returns the page's SVGs for a PDF, each with its `[left, top, width, height]` on the [`PAGE`].
     pub fn pictures(&self) -> Vec<(String, [f32; 4])> {
         let figure = self.figure.clone().or_else(|| table_svg(&self.table));
         let scale = match figure {
             None => 1.8,
-            // A long text must leave the figure its room.
+            // Shrink long text to leave room for the figure.
             Some(_) if self.text.concat().len() > 600 => 0.82,
             Some(_) => 1.0,
         };
@@ -318,7 +314,7 @@ pub fn html(title: &str, pages: &[Page]) -> String {
         let (context, heading) = (escape_markup(&page.context), escape_markup(&page.heading));
         let text: String = page.text.iter().map(|text| format!("<p>{}</p>", escape_markup(text))).collect();
         let head = if heading.is_empty() { String::new() } else { format!("<h2>{heading}</h2>") };
-        // As an image, each figure keeps its styles and ids to itself.
+        // Embed each SVG as an image, so that its styles and ids cannot clash with another's.
         match page.figure.as_ref().map(|svg| STANDARD.encode(svg)) {
             Some(svg) => format!(
                 "<section><small>{context}</small>{head}{text}<img alt=\"Figure: {heading}\" src=\"data:image/svg+xml;base64,{svg}\"></section>\n"

@@ -2,10 +2,10 @@
 
 use lightcone_labs::{Block, Inline, Lab};
 
-/// The lab's opening paragraphs, if `step` needs them in a lecture that enters the lab at `first_step`.
+/// Returns the lab's opening paragraphs if `step` should show them. The lecture enters the lab at `first_step`.
 ///
-/// These paragraphs describe the lab's first run, such as a rule that is switched off. So the first step that is shown has them, and
-/// so has each question or task about that run. After the lab's own first step, a label sets them apart from the step's text.
+/// The paragraphs set up the lab's first run, for example by saying that a rule is switched off. So they appear on the
+/// first step shown, and on each question or task about that run. On any step but the lab's first, a label marks them.
 pub fn intro(lab: &Lab, step: usize, first_step: usize) -> Vec<Block> {
     let Some(shown) = lab.steps.get(step).filter(|it| step == 0 || it.exercise.is_none()) else {
         return Vec::new();

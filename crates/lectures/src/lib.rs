@@ -1,9 +1,10 @@
-//! Lectures: labs, lessons, runs and sketches in a row. `docs/lectures.md` describes the format.
+//! Lectures: sequences of labs, lessons, runs and sketches to present in class. Start with `Lecture` in this file, then
+//! `read.rs`. `docs/lectures.md` describes the format.
 //!
-//! - [`Lecture::read`] reads the text, and [`Lecture`]'s `Display` writes it. [`Lecture::address`] packs it into a link.
+//! - [`Lecture::read`] parses the text, and `Display` writes it. [`Lecture::address`] packs it into a link.
 //! - [`course`](fn@course) divides the labs into lectures of about an hour.
-//! - [`Story`] is what a clicker shows of a lesson, a run or a sketch.
-//! - [`handout`] draws one scene a page.
+//! - [`Story`] splits a lesson, a run or a sketch into clicker presses.
+//! - [`handout`] draws one scene per page.
 
 mod beats;
 mod course;
@@ -34,19 +35,14 @@ pub use story::{Stop, Story};
 /// The version of the format that this release reads and writes.
 pub const FORMAT: u32 = 1;
 
-/// The size of the largest lecture, in bytes.
 pub const MAX_BYTES: usize = 1 << 20;
 
-/// A lecture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lecture {
-    /// Its name.
     pub title: String,
-    /// What it shows, in order.
     pub items: Vec<Item>,
 }
 
-/// One entry of a lecture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Item {
@@ -54,20 +50,17 @@ pub enum Item {
     Title(String),
     /// A few sentences on a slide of their own.
     Note(String),
-    /// A lab of the course.
     Lab {
-        /// The lab.
         lab: &'static Summary,
         /// The steps to show, from 0. Never empty.
         steps: Range<usize>,
     },
-    /// A story of *Teach this*, by name.
+    /// The name of a lesson from the page's *Teach this* list.
     Lesson(String),
-    /// A run.
     Run {
-        /// The fragment of its link, without `#`.
+        /// The run's link fragment, without `#`.
         fragment: String,
-        /// Its heading. May be empty.
+        /// May be empty.
         title: String,
     },
     /// A sketch, as its text.
@@ -81,7 +74,6 @@ impl Default for Lecture {
 }
 
 impl Lecture {
-    /// An estimate of its length in minutes.
     pub fn minutes(&self) -> usize {
         self.items.iter().map(Item::seconds).sum::<usize>().div_ceil(60)
     }
@@ -93,7 +85,7 @@ impl Item {
         Item::Lab { lab, steps: 0..lab.steps.len() }
     }
 
-    /// The sketch that a scenario is, if it is one with a valid text.
+    /// Converts a scenario to a sketch item. `None` unless it is a valid, non-empty sketch.
     pub fn of_sketch(scenario: &Scenario) -> Option<Item> {
         let text = lightcone_sketch::text_of(scenario);
         let is_valid = is_sketch(scenario) && !text.trim().is_empty() && Sketch::read(text).is_ok();
@@ -107,7 +99,7 @@ impl Item {
         sketch.map(|sketch| sketch.warnings).unwrap_or_default()
     }
 
-    /// The word that begins its line.
+    /// The item's keyword in a lecture file.
     pub fn keyword(&self) -> &'static str {
         match self {
             Item::Title(_) => "title",
@@ -119,7 +111,6 @@ impl Item {
         }
     }
 
-    /// Its name in a list.
     pub fn label(&self) -> String {
         match self {
             Item::Title(text) | Item::Note(text) => text.clone(),
@@ -141,7 +132,7 @@ impl Item {
         }
     }
 
-    /// An estimate of the time that it takes in class.
+    /// The estimated time in class.
     fn seconds(&self) -> usize {
         match self {
             Item::Title(_) => 0,

@@ -7,16 +7,16 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
 use crate::{FORMAT, Lecture, MAX_BYTES, course};
 
-/// What a lecture's fragment begins with, in the page of the labs.
+/// The prefix of a lecture's URL fragment on the labs page.
 pub const ROUTE: &str = "lecture/";
 
 impl Lecture {
-    /// The part of its link after [`ROUTE`].
+    /// Encodes the lecture as the part of a link after [`ROUTE`].
     pub fn address(&self) -> String {
         format!("{FORMAT}~{}", URL_SAFE_NO_PAD.encode(compress_to_vec(self.to_string().as_bytes(), 9)))
     }
 
-    /// The lecture at an [`address`](Lecture::address), or one of the course: `course-7`.
+    /// Decodes an [`address`](Lecture::address), or looks up a course lecture such as `course-7`.
     pub fn at_address(address: &str) -> Result<Lecture, String> {
         if let Some(number) = address.strip_prefix("course-") {
             let all = course();
@@ -25,7 +25,7 @@ impl Lecture {
                 .cloned()
                 .ok_or(format!("the course has the lectures course-1 to course-{}", all.len()));
         }
-        // The text states its own version.
+        // Ignore the version prefix: the text has its own version line.
         let packed = address.split_once('~').and_then(|(_, packed)| URL_SAFE_NO_PAD.decode(packed).ok());
         let bytes = packed.and_then(|packed| decompress_to_vec_with_limit(&packed, MAX_BYTES).ok());
         let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok());

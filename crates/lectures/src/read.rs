@@ -10,12 +10,10 @@ use crate::{FORMAT, Item, Lecture, MAX_BYTES, one_line};
 const KEYWORDS: [&str; 6] = ["title", "note", "lab", "lesson", "run", "sketch"];
 const MAX_ITEMS: usize = 500;
 
-/// Why a text is no lecture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLecture {
     /// The line, from 1.
     pub line: usize,
-    /// What is wrong, and the right form.
     pub text: String,
 }
 
@@ -27,7 +25,7 @@ impl fmt::Display for BadLecture {
 
 impl std::error::Error for BadLecture {}
 
-/// Whether a file is meant as a lecture: by its ending, or by its first line.
+/// Detects a lecture file by its extension or its first line.
 pub fn is_lecture(name: &str, text: &str) -> bool {
     let first = text.trim_start_matches('\u{feff}').lines().find(|line| !is_skipped(line)).map(first_word);
     name.to_lowercase().ends_with(".lecture")
@@ -41,7 +39,7 @@ impl Lecture {
         Lecture::read_with_lines(text).map(|(lecture, _)| lecture)
     }
 
-    /// Reads a lecture, and the number of each item's line.
+    /// Parses a lecture, and also returns each item's line number.
     pub fn read_with_lines(text: &str) -> Result<(Lecture, Vec<usize>), BadLecture> {
         if text.len() > MAX_BYTES {
             return Err(BadLecture { line: 1, text: "a lecture can have at most 1 MiB".to_owned() });
@@ -101,7 +99,7 @@ fn indent(line: &str) -> usize {
     line.chars().take_while(|c| c.is_whitespace()).count()
 }
 
-/// A line's first word without a colon after it, and the rest.
+/// Splits off a line's first word, dropping any colon after it.
 pub(crate) fn first_word(line: &str) -> (&str, &str) {
     let line = line.trim();
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -155,7 +153,7 @@ fn suggestion<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> Stri
 fn lab(text: &str) -> Result<Item, String> {
     let text = text.to_lowercase();
     let (link, range) = first_word(&text);
-    // The link of a lab or of a step is as good as its id.
+    // Accept a link to a lab or a step in place of the id.
     let id = link.rsplit('#').next().unwrap_or(link);
     let (id, range) = match id.rsplit_once('/') {
         Some((id, step)) if range.is_empty() && step.parse::<usize>().is_ok() => (id, step),
@@ -203,7 +201,7 @@ fn run(text: &str) -> Result<Item, String> {
     Ok(Item::Run { fragment: fragment.to_owned(), title: one_line(title) })
 }
 
-/// Reads the indented lines below the line `sketch`, which has this number.
+/// Parses a sketch's indented body. `number` is the line of the `sketch` keyword.
 fn sketch(number: usize, rest: &str, body: &[&str]) -> Result<Item, BadLecture> {
     let margin = body.iter().filter(|line| !line.trim().is_empty()).map(|line| indent(line)).min();
     let Some(margin) = margin.filter(|_| rest.is_empty() || rest == "1") else {

@@ -1,4 +1,4 @@
-//! What a clicker shows of a lesson, a run or a sketch: one run, and the moments at which it stops.
+//! Turns a lesson, a run or a sketch into a sequence of stops, one per clicker press.
 
 use std::fmt;
 
@@ -13,27 +13,24 @@ use serde_json::Value;
 use crate::Item;
 use crate::read::excerpt;
 
-/// A run stops at so many highlights, and then at its end. A busy run has hundreds.
+/// The maximum number of highlights to stop at. A busy run has hundreds.
 const MAX_HIGHLIGHTS: usize = 8;
-/// A run is computed for at most so many events.
 const MAX_EVENTS: u64 = 200_000;
 
 /// A run and its stops.
 pub struct Story {
-    /// The run.
     pub run: Box<dyn Session>,
-    /// One for each press. Never empty.
+    /// One per clicker press. Never empty.
     pub stops: Vec<Stop>,
     /// Notes for the presenter.
     pub notes: Vec<String>,
 }
 
-/// What one press shows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Stop {
-    /// The run at that moment.
+    /// The scenario, playhead and view to show.
     pub document: Document,
-    /// A lesson's sentences for the class. Other runs have none.
+    /// Captions for the class. Only lessons have them.
     pub says: Vec<String>,
 }
 
@@ -44,7 +41,7 @@ impl fmt::Debug for Story {
 }
 
 impl Item {
-    /// A scenario that names the code which [`Item::story`] needs, for a page that fetches protocols on demand.
+    /// Returns a scenario that names the protocol needed by [`Item::story`], so that the page can fetch it first.
     pub fn needs(&self, registry: &[ProtocolEntry]) -> Option<Scenario> {
         match self {
             Item::Lesson(name) => Some(Scenario::new(lesson(name).ok()?.protocol(), 1)),
@@ -112,7 +109,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
 /// A run opens at the moment of its link, stops at its next highlights, and ends with its last event.
 fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let run = simulate(&document.scenario, registry)?;
-    // The clicker decides what plays, and the caption tells the story.
+    // Drop these view options: the lecture controls playback and captions.
     document.view.remove("plays");
     document.view.remove("lesson");
     let trace = run.trace();
@@ -133,7 +130,7 @@ fn completed(mut document: Document, registry: &[ProtocolEntry]) -> Document {
     document
 }
 
-/// A sketch stops at each of its times.
+/// Stops at each distinct event time.
 fn of_sketch(text: &str, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let document = completed(lightcone_sketch::scenario(text).into(), registry);
     let run = simulate(&document.scenario, registry)?;

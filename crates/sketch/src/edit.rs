@@ -3,40 +3,37 @@
 use crate::model::{Item, Point, Sketch, Time};
 use crate::{foreign, parse};
 
-/// What a stroke does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tool {
-    /// Across lanes, adds a message. In one place, adds an event. Along a lane, moves the event where it begins.
+    /// Dragging across lanes adds a message. A tap adds an event. Dragging along a lane moves an event.
     Pen,
-    /// Loses the message with these ends or this end, or delivers it again. Elsewhere across lanes, adds a lost message.
+    /// Toggles whether the touched message is lost. Dragging across lanes elsewhere adds a lost message.
     Loss,
-    /// Crashes a node, or recovers one that is down. Along a lane, does both.
+    /// A tap crashes or recovers a node. Dragging along a lane adds both a crash and a recovery.
     Crash,
-    /// Across lanes, adds a cut. In one place, bends the last cut to it.
+    /// Dragging across lanes adds a cut. A tap moves the last cut's point on that lane.
     Cut,
-    /// Adds a note.
     Note,
     /// Adds the bar of a write.
     Write,
-    /// Adds the bar of a read. In one place on a read, changes the value that it returns.
+    /// Adds the bar of a read. A tap on an existing read changes its result.
     Read,
-    /// Removes the message with these ends, or what is at the point.
+    /// Removes the message under the stroke, or the items at the tapped point.
     Erase,
 }
 
-/// A text after a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EditedText {
-    /// The whole text. It has no errors.
+    /// The whole edited text, which always parses.
     pub text: String,
     /// The line that was added or changed, from 1; `None` after erasing.
     pub line: Option<usize>,
 }
 
-/// The line of an item that the text does not have yet.
+/// The placeholder line number of an item that is not in the text yet.
 const NEW: usize = usize::MAX;
 
-/// The text after a stroke, or why the stroke is refused. Mermaid and PlantUML become a sketch.
+/// Applies a stroke to a sketch's text. Mermaid and PlantUML input is converted to the sketch format.
 pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText, String> {
     change(text, |sketch| {
         if from.lane.max(to.lane) >= sketch.nodes.len() {
@@ -57,7 +54,7 @@ pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText
     })
 }
 
-/// The text with one more node, named by the next free letter.
+/// Adds a node, named with the next free letter.
 pub fn add_node(text: &str) -> Result<EditedText, String> {
     change(text, |sketch| {
         let last = sketch.nodes.last().and_then(|name| name.parse().ok()).filter(char::is_ascii_uppercase);
@@ -73,7 +70,7 @@ pub fn add_node(text: &str) -> Result<EditedText, String> {
     })
 }
 
-/// The text with other clocks: `lamport`, `vector`, or empty for none.
+/// Sets the clocks to show: `lamport`, `vector`, or empty for none.
 pub fn set_clocks(text: &str, clocks: &'static str) -> Result<EditedText, String> {
     change(text, |sketch| {
         sketch.clocks = clocks;
@@ -177,7 +174,7 @@ fn call(sketch: &Sketch, tool: Tool, from: Point, to: Point) -> Item {
     Item::Call { at, end: Some(end), request, result: result.to_owned() }
 }
 
-/// Makes the read at a point return the next of the values that are written to its key, or `nil` after the last.
+/// Cycles the result of the read at `point` through the values written to its key, then `nil`.
 fn change_read(sketch: &mut Sketch, point: Point) -> Option<()> {
     let requests: Vec<String> = (sketch.items.iter())
         .filter_map(
@@ -210,7 +207,7 @@ fn erase(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, Strin
         _ => false,
     };
     let before = sketch.items.len();
-    // A recovery goes with its crash.
+    // Erasing a crash also erases its recovery.
     if sketch.items.iter().any(|(_, item)| from == to && *item == Item::Crash(from)) {
         let recoveries = sketch.items.iter().filter_map(|(_, item)| match *item {
             Item::Recover(at) if at.lane == from.lane && at > from => Some(at),
@@ -241,7 +238,7 @@ fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> 
         sketch.nodes == after.nodes
             && sketch.items.iter().map(|(_, item)| item).eq(after.items.iter().map(|(_, item)| item))
     };
-    // A line without times follows the lines above it. If the change would move one, all lines get their times.
+    // Implicit times depend on earlier lines. If the edit would shift one, rewrite all lines with explicit times.
     let mut text_after = rewrite(&text, &before, &after, false);
     if !parse::read(&text_after).is_ok_and(is_right) {
         text_after = rewrite(&text, &before, &after, true);

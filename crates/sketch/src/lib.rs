@@ -1,4 +1,5 @@
-//! Sketches: small space-time diagrams that somebody typed or drew. `docs/sketches.md` describes their text.
+//! Sketches: small space-time diagrams, typed or drawn by hand. Start with `model.rs`. `docs/sketches.md` describes the
+//! text format:
 //!
 //! ```text
 //! nodes P, Q
@@ -6,8 +7,8 @@
 //! Q@3 -> P@6: slow
 //! ```
 //!
-//! [`Sketch::read`] reads that text, and the sequence diagrams of Mermaid and PlantUML. [`ENTRY`] runs a scenario that holds
-//! such a text, so clocks, cones, pictures and exports need no code here. [`draw`] turns a stroke of a pen into another text.
+//! [`Sketch::read`] parses that format, and also Mermaid and PlantUML sequence diagrams. [`ENTRY`] plays a sketch as an
+//! ordinary run, so clocks, cones, pictures and exports need no code here. [`draw`] applies a pen stroke to the text.
 
 mod compat;
 mod edit;
@@ -34,17 +35,16 @@ pub use self::compat::Drawn;
 /// The version of the text format. A text with a later one is refused.
 pub const VERSION: u32 = 1;
 
-/// The text of an empty sketch.
 const BLANK: &str = "sketch 1\nnodes P, Q, R\n";
 /// An empty sketch lasts until this time, so that there is room to draw.
 const BLANK_END: Time = Time::whole(11);
 
-/// A file is only recognised by a diagram that begins within so many bytes.
+/// Format detection searches only this many leading bytes of a file.
 pub const SEARCHED_BYTES: usize = 2 << 20;
 
 const UNCHANGEABLE: &str = "this is a sketch: change its text";
 
-/// What runs sketches. It is in no list of protocols.
+/// The registry entry that runs sketches. Not included in the protocol list.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "A space-time diagram that you type or draw",
     params: &[
@@ -68,12 +68,11 @@ pub fn scenario(text: &str) -> Scenario {
     scenario
 }
 
-/// The text in a sketch's scenario.
 pub fn text_of(scenario: &Scenario) -> &str {
     scenario.params.get("text").and_then(|text| text.as_str()).unwrap_or_default()
 }
 
-/// Whether a file with this name and this beginning is meant as a sketch. It may have errors.
+/// Detects a sketch from a file's name and first bytes. The sketch may still have errors.
 pub fn is_sketch(name: &str, head: &str) -> bool {
     let head = searched(head);
     extension(name) == "sketch" || foreign::has_diagram(head) || parse::begins_sketch(head)
@@ -98,7 +97,7 @@ fn searched(text: &str) -> &str {
     head.unwrap_or_default().trim_start_matches('\u{feff}')
 }
 
-/// Sets all that follows from the text: nodes, names, title and clocks. A scenario that ends too early gets longer.
+/// Derives the scenario's nodes, names, title and clocks from its text, and extends `until` if needed.
 fn fit(scenario: &mut Scenario) {
     scenario.workload.clients = 0;
     let Ok(sketch) = Sketch::read(text_of(scenario)) else { return };

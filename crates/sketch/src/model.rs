@@ -1,4 +1,4 @@
-//! What a sketch holds, whichever language it was written in.
+//! The data model of a sketch, independent of its source language.
 
 use std::fmt;
 
@@ -11,31 +11,29 @@ use crate::{foreign, parse};
 
 const MAX_NODES: usize = 64;
 const MAX_ITEMS: usize = 5_000;
-/// The most bytes of a name, as in any scenario.
+/// The maximum length of a node name in bytes, as in any scenario.
 const MAX_NAME: usize = 40;
-/// Longer labels and notes are shortened to so many characters.
+/// Longer labels and notes are shortened to this many characters.
 const MAX_LABEL: usize = 240;
 
-/// A time in a sketch, in tenths. It has no unit.
+/// A sketch's unitless time, stored in tenths: `2.5` is `Time(25)`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Time(pub u32);
 
 impl Time {
-    /// The latest time.
     pub const MAX: Time = Time::whole(10_000);
     const TENTH: u64 = STEP.0 / 10;
 
-    /// A time without tenths.
     pub const fn whole(time: u32) -> Time {
         Time(time * 10)
     }
 
-    /// The time at this time of the run, rounded down to a tenth.
+    /// Converts from simulation time, rounding down to a tenth.
     pub fn of(at: Ns) -> Time {
         Time((at.0 / Time::TENTH).min(u64::from(Time::MAX.0)) as u32)
     }
 
-    /// Its time in the run.
+    /// Converts to simulation time.
     pub fn ns(self) -> Ns {
         Ns(u64::from(self.0) * Time::TENTH)
     }
@@ -59,50 +57,40 @@ impl fmt::Display for Time {
 /// A place on a lane. Points are ordered by time, then by lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Point {
-    /// When.
     pub time: Time,
-    /// The node, by its place in [`Sketch::nodes`].
+    /// An index into [`Sketch::nodes`].
     pub lane: usize,
 }
 
 impl Point {
-    /// Its node in the run.
     pub fn node(self) -> NodeId {
         NodeId::server(self.lane as u16)
     }
 }
 
-/// One thing that a sketch shows. Items at the same point are one event.
+/// An element of a sketch. Items at the same point form one event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Item {
-    /// A message.
     Message {
-        /// Where it is sent.
         from: Point,
-        /// Where it arrives, or would have.
+        /// The arrival point, or the intended one if the message is lost.
         to: Point,
-        /// Whether the network drops it.
         is_lost: bool,
-        /// What stands on its arrow.
         label: String,
     },
     /// An event and its label.
     Event(Point, String),
-    /// A node stops.
     Crash(Point),
-    /// A node starts again.
     Recover(Point),
-    /// A note at an event.
     Note(Point, String),
     /// An operation, drawn as a bar.
     Call {
-        /// Where it is called.
         at: Point,
-        /// When it returns, if it does.
+        /// The return time. `None` if the operation never returns.
         end: Option<Time>,
-        /// `write x 1`
+        /// For example `write x 1`.
         request: String,
-        /// `ok`, or the value that it read; empty if it does not return.
+        /// `ok`, or the value read. Empty if the operation never returns.
         result: String,
     },
     /// A cut and its label. It holds each node's events up to that node's point.
@@ -111,15 +99,14 @@ pub enum Item {
     Partition {
         /// The lanes of each side.
         sides: Vec<Vec<usize>>,
-        /// When it begins.
         from: Time,
-        /// When it heals, if it does.
+        /// `None` if the partition never heals.
         end: Option<Time>,
     },
 }
 
 impl Item {
-    /// Its points on lanes. Cuts and partitions have none: they are no events.
+    /// The points of the item's events. Cuts and partitions have none.
     pub fn points(&self) -> Vec<Point> {
         match *self {
             Item::Message { from, to, .. } => vec![from, to],
@@ -146,7 +133,7 @@ impl Item {
 pub struct Remark {
     /// The line, from 1.
     pub line: usize,
-    /// What is wrong, without a full stop.
+    /// The message, without a full stop.
     pub text: String,
 }
 
@@ -162,25 +149,24 @@ impl std::error::Error for Remark {}
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Diagram {
-    /// Its title, or else the heading above it, or else its participants.
+    /// The diagram's title, or else the preceding heading, or else the participants.
     pub name: String,
-    /// Its first line, from 1.
+    /// The diagram's first line, counted from 1.
     pub line: usize,
     /// Whether [`Sketch::read`] opens this one.
     pub is_chosen: bool,
 }
 
-/// A space-time diagram that somebody made up.
+/// A hand-written space-time diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Sketch {
-    /// Its title; may be empty.
     pub title: String,
-    /// The clocks that it shows: `lamport`, `vector`, or empty.
+    /// The clocks to show: `lamport`, `vector`, or empty for none.
     pub clocks: &'static str,
     /// The names of the nodes, in the order of their lanes.
     pub nodes: Vec<String>,
-    /// What it shows, each item with its line, from 1.
+    /// Each item with its source line, counted from 1.
     pub items: Vec<(usize, Item)>,
     /// Lines that were skipped, or that may not mean what their author thinks.
     pub warnings: Vec<Remark>,
@@ -205,12 +191,12 @@ impl Sketch {
         Ok((sketch, timeline))
     }
 
-    /// The latest time that it names.
+    /// The latest time of any item.
     pub fn end(&self) -> Time {
         self.end
     }
 
-    /// The first line that has something at a point.
+    /// The source line of the first item at `point`.
     pub fn line_at(&self, point: Point) -> Option<usize> {
         self.items.iter().find(|(_, item)| item.points().contains(&point)).map(|(line, _)| *line)
     }
@@ -224,7 +210,7 @@ impl Sketch {
         Ok(())
     }
 
-    /// The lane of a node, whatever the case of its letters.
+    /// Finds a node's lane by name, ignoring case.
     pub(crate) fn lane(&self, name: &str) -> Option<usize> {
         let name = short_name(name).to_lowercase();
         self.nodes.iter().position(|known| known.to_lowercase() == name)
@@ -239,13 +225,13 @@ impl Sketch {
         Ok(self.nodes.len() - 1)
     }
 
-    /// This name, with a number before it if a node has it already.
+    /// Makes a name unique by prefixing a number if needed.
     pub(crate) fn free_name(&self, name: &str) -> String {
         let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("({number}) {name}")));
         short_name(&names.find(|name| self.lane(name).is_none()).unwrap_or_default())
     }
 
-    /// Where a note without a time stands: at the node's event in the previous item, or else at an event of its own.
+    /// Places a note that has no time: at the node's event in the previous item, or else at an event of its own.
     pub(crate) fn place_for_note(&self, lane: usize) -> Point {
         let points = match self.items.last() {
             None | Some((_, Item::Note(..))) => Vec::new(),
@@ -255,7 +241,8 @@ impl Sketch {
         points.into_iter().rfind(|point| point.lane == lane).unwrap_or(Point { time: self.end.next(), lane })
     }
 
-    /// Many books start a register at 0, null or ⊥. The checker would call such a read a value that nobody wrote.
+    /// Warns of reads that return 0, null or ⊥ as the initial value, as many textbooks do. The checker expects `nil`,
+    /// and would report a value that was never written.
     fn warn_of_initial_values(&mut self) {
         const INITIAL: [&str; 11] =
             ["0", "null", "none", "undefined", "empty", "nothing", "⊥", "∅", "-", "_", "\"\""];
@@ -285,7 +272,7 @@ pub(crate) fn label(text: &str) -> String {
     shortened(text, MAX_LABEL)
 }
 
-/// A piece of the input, for a message.
+/// Shortens input for quoting in an error or warning.
 pub(crate) fn excerpt(text: &str) -> String {
     shortened(text, 40)
 }

@@ -3,7 +3,7 @@
 use crate::VERSION;
 use crate::model::{Item, Point, Remark, Sketch, Time, excerpt, label};
 
-/// Words that begin a line. A node with such a name stands in quotes.
+/// Statement keywords. A node with such a name must be quoted.
 pub(crate) const KEYWORDS: [&str; 9] =
     ["sketch", "title", "nodes", "clocks", "crash", "recover", "note", "cut", "partition"];
 /// Operations that need no colon before them.
@@ -63,7 +63,7 @@ pub(crate) fn begins_sketch(text: &str) -> bool {
     false
 }
 
-/// Whether a text begins like a sketch, and names its version or has no wrong line.
+/// Whether the text starts with the version line, or starts like a sketch and parses without errors.
 pub(crate) fn is_sketch_throughout(text: &str) -> bool {
     let has_version = statements(text).next().is_some_and(|(_, line)| line == format!("sketch {VERSION}"));
     has_version || (begins_sketch(text) && read(text).is_ok())
@@ -76,12 +76,12 @@ pub(crate) fn keyword(line: &str) -> Option<&'static str> {
 
 /// Whether a character can be part of a name without quotes.
 pub(crate) fn is_in_name(c: char) -> bool {
-    // Accents, viramas, tone marks and joiners are not alphanumeric. These blocks hold them, among letters.
+    // Accents, viramas, tone marks and joiners are not alphanumeric, so allow the Unicode ranges that contain them.
     let is_mark = matches!(c, '\u{300}'..='\u{1dff}' | '\u{200c}' | '\u{200d}' | '\u{3099}' | '\u{309a}');
     c.is_alphanumeric() || c == '_' || c == '\'' || (is_mark && !c.is_whitespace())
 }
 
-/// The word that begins a text. Hyphens and dots may stand within it: `node-1`, `db.eu`.
+/// Returns the first word, which may contain hyphens and dots: `node-1`, `db.eu`.
 fn word(text: &str) -> &str {
     let is_joint = |at: usize, c| at > 0 && matches!(c, '-' | '.') && text[at + 1..].starts_with(is_in_name);
     let end = text.char_indices().find(|&(at, c)| !is_in_name(c) && !is_joint(at, c));
@@ -92,14 +92,14 @@ fn word(text: &str) -> &str {
 struct Reader<'a> {
     sketch: Sketch,
     line: usize,
-    /// What is left of the line, without leading spaces.
+    /// The unparsed rest of the line, without leading spaces.
     rest: &'a str,
     has_version: bool,
     /// Whether a line has listed the nodes. Any other name is then a typing error.
     has_nodes: bool,
-    /// Whether spaces part the names of a list that also has commas.
+    /// Whether spaces also separate names in a comma-separated list.
     spaces_part_names: bool,
-    /// Names of several words that were listed without quotes. They need none below, either.
+    /// Multi-word names that were declared without quotes. Later lines may use them unquoted too.
     long_names: Vec<&'a str>,
 }
 
@@ -241,7 +241,7 @@ impl<'a> Reader<'a> {
         self.push(Item::Partition { sides, from, end })
     }
 
-    /// A message, an event or an operation.
+    /// Parses a line that starts with a node: a message, an event or an operation.
     fn of_node(&mut self) -> Parsed<()> {
         let whole = self.rest;
         let unknown = || format!("cannot read `{}`. {FORMS}", excerpt(whole));
@@ -324,7 +324,7 @@ impl<'a> Reader<'a> {
         self.sketch.push(self.line, item)
     }
 
-    /// `A@3`, or `A` at the usual time.
+    /// Parses `A@3`, or `A` with the default time `usual`.
     fn point(&mut self, usual: Time, form: &str) -> Parsed<Point> {
         let lane = self.lane(form)?;
         Ok(Point { time: self.time()?.unwrap_or(usual), lane })
@@ -362,7 +362,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The name without quotes that comes next; may be empty.
+    /// Peeks at the next unquoted name, which may be empty.
     fn bare_name(&self) -> &'a str {
         let long = self.long_names.iter().filter_map(|name| {
             let (head, rest) = self.rest.split_at_checked(name.len())?;
@@ -383,12 +383,11 @@ impl<'a> Reader<'a> {
         Some(name)
     }
 
-    /// `@3`, if it comes next.
     fn time(&mut self) -> Parsed<Option<Time>> {
         if self.eat("@") { self.number().map(Some) } else { Ok(None) }
     }
 
-    /// `..5`, or `..` for a span without an end, if either comes next.
+    /// Parses `..5` as `Some(Some(5))`, and an open-ended `..` as `Some(None)`.
     fn span_end(&mut self) -> Parsed<Option<Option<Time>>> {
         if !(self.eat("...") || self.eat("..") || self.eat("…")) {
             return Ok(None);

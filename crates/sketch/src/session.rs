@@ -21,10 +21,9 @@ use crate::model::{Item, Point, Sketch, Time};
 use crate::timeline::{Event, Timeline};
 use crate::{UNCHANGEABLE, name_nodes, text_of};
 
-/// The diagram reads notes and partitions from the script. Those of the text get ids from this one on.
+/// The first id for script entries generated from the sketch. The diagram reads notes and partitions from the script.
 const FIRST_ENTRY: u32 = 1_000_000;
 
-/// A sketch as a session.
 pub(crate) struct Playback {
     scenario: Scenario,
     sketch: Sketch,
@@ -32,18 +31,17 @@ pub(crate) struct Playback {
     /// The points of all events, in the order of the trace.
     order: Vec<Point>,
     lanes: Vec<Lane>,
-    /// The ids of messages, by their place among the items.
+    /// Message ids, by index in `Sketch::items`.
     ids: BTreeMap<usize, MsgId>,
     cut_lines: Vec<CutLine>,
     builder: TraceBuilder,
 }
 
-/// What a node does, in order.
 #[derive(Clone, Default)]
 struct Lane {
-    /// Its events, each with its description.
+    /// The node's events in order, with their descriptions.
     events: Vec<(Point, String)>,
-    /// Its messages and its operations, as places among the items.
+    /// Indices into `Sketch::items`, as are `calls`.
     messages: Vec<usize>,
     calls: Vec<usize>,
 }
@@ -102,7 +100,7 @@ impl Playback {
             let after =
                 |tenths: u64| (at.time.ns() + Ns(to.time.ns().since(at.time.ns()).0 * tenths / 10), 0);
             let lost = match kind {
-                // Half way, the cross could stand on a lane in between.
+                // Not halfway, where the loss marker could land on a lane in between.
                 FateKind::Dropped => after(6),
                 FateKind::Cut => after(5),
                 _ => arrival,
@@ -190,7 +188,7 @@ fn add_entries(scenario: &mut Scenario, sketch: &Sketch, lanes: &[Lane]) -> Vec<
     cuts
 }
 
-/// Places a cut's line just after its points, and judges it (Chandy and Lamport 1985).
+/// Places a cut's line just after its points, and checks whether the cut is consistent (Chandy and Lamport 1985).
 fn cut_line(sketch: &Sketch, timeline: &Timeline, lanes: &[Lane], points: &[Point], label: &str) -> CutLine {
     let crossing = |at: &Point| {
         let next = lanes[at.lane].events.iter().map(|(point, _)| point.time).find(|&time| time > at.time);

@@ -1,4 +1,4 @@
-//! Gathers the items of a sketch into events, and refuses what cannot have happened.
+//! Groups a sketch's items into events, and rejects impossible ones.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,11 @@ use lightcone_sim::trace::{FateKind, Instant};
 
 use crate::model::{Item, Point, Remark, Sketch, Time};
 
-/// All that a node does at one time. Messages and operations are places in [`Sketch::items`].
+/// A node's actions at one time. Messages and operations are indices into [`Sketch::items`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Event {
     pub label: String,
-    /// The node recovers (`true`) or crashes. It does nothing else then.
+    /// `Some(true)` for a recovery, `Some(false)` for a crash. Such an event has no other actions.
     pub is_up: Option<bool>,
     pub receives: Vec<usize>,
     pub sends: Vec<usize>,
@@ -19,7 +19,7 @@ pub(crate) struct Event {
 }
 
 impl Event {
-    /// An operation that returns at a time precedes those that are called at that time, whatever their lanes.
+    /// Ranks simultaneous events so that returns come before calls, across all lanes.
     pub fn instant(&self, time: Time) -> Instant {
         (time.ns(), self.calls.map_or(0, |_| 1 + u32::from(self.returns.is_none())))
     }
@@ -29,11 +29,11 @@ impl Event {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Timeline {
     pub events: BTreeMap<Point, Event>,
-    /// The messages that do not arrive, by their place among the items.
+    /// The fates of undelivered messages, by item index.
     pub losses: BTreeMap<usize, FateKind>,
-    /// By lane: when it crashes and recovers, in order.
+    /// Each lane's crashes and recoveries in order, as `(time, is_up)`.
     changes: Vec<Vec<(Time, bool)>>,
-    /// By lane: when its operations so far are called and return.
+    /// Each lane's operations so far, as `(call time, return time)`.
     busy: Vec<Vec<(Time, Option<Time>)>>,
 }
 
@@ -61,7 +61,7 @@ impl Timeline {
         Ok(timeline)
     }
 
-    /// Whether a node can take a step at a point. It cannot while it crashes or recovers.
+    /// Whether a node can act at a point. False from its crash up to and including its recovery.
     pub fn is_up(&self, at: Point) -> bool {
         let last = self.changes[at.lane].iter().rfind(|(time, _)| *time <= at.time);
         last.is_none_or(|&(time, is_up)| is_up && time < at.time)
@@ -89,7 +89,7 @@ impl Timeline {
         Ok(())
     }
 
-    /// The event in which a node takes a step.
+    /// Returns the event at a point, creating it if needed. Fails if the node is down.
     fn step(&mut self, sketch: &Sketch, at: Point) -> Result<&mut Event, String> {
         if !self.is_up(at) {
             let name = &sketch.nodes[at.lane];
@@ -148,7 +148,7 @@ impl Timeline {
             let Item::Partition { sides, from: begin, end } = item else { return false };
             let side = |point: Point| sides.iter().position(|side| side.contains(&point.lane));
             let is_between = side(from).zip(side(to)).is_some_and(|(one, other)| one != other);
-            // The message meets the wall half way.
+            // A partition stops a message if it is active halfway through the flight.
             let twice = from.time.0 + to.time.0;
             is_between && 2 * begin.0 <= twice && end.is_none_or(|end| twice < 2 * end.0)
         };

@@ -5,7 +5,6 @@ use crate::model::{Item, Point, Sketch, Time};
 use crate::parse::{KEYWORDS, is_in_name};
 
 impl Sketch {
-    /// The whole sketch as text.
     pub fn to_text(&self) -> String {
         let mut lines = vec![format!("sketch {VERSION}")];
         lines.extend((!self.title.is_empty()).then(|| format!("title: {}", self.title)));

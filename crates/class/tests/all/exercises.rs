@@ -78,7 +78,7 @@ fn a_cut_is_consistent_unless_it_holds_a_receive_without_its_send() {
     assert!((18..=42).contains(&yes), "{yes} of 60");
 }
 
-/// Tries every order of operations: begin, end, whether it writes, and its value.
+/// Tries every order of the operations, each given as `(begin, end, is_write, value)`.
 fn is_linearizable(left: &[(usize, usize, bool, &str)], value: &str) -> bool {
     left.is_empty()
         || left.iter().any(|next| {

@@ -115,7 +115,7 @@ fn the_solutions_of_a_chapter_survive_the_file() {
     }
 }
 
-/// If this fails, files that students have handed in get other marks.
+/// If this fails, existing hand-ins would get different marks.
 #[test]
 fn a_name_keeps_its_exercises() {
     let grader = grader(

@@ -1,4 +1,5 @@
-//! Hand-ins that release `9c1913a` wrote keep their marks. Never renew these files: students have such files too.
+//! Hand-ins written by release `9c1913a` must keep their marks. Never regenerate these fixtures: students have such
+//! files too.
 
 use std::rc::Rc;
 
@@ -6,7 +7,6 @@ use lightcone_class::{Assignment, Grader, HandIn, Mark};
 use lightcone_labs::{course, find, read};
 use lightcone_protocols::all;
 
-/// The mark of each item in an assignment with these lines.
 fn marks(work: &HandIn, lines: &str) -> Vec<(String, Mark)> {
     let assignment = Assignment::read(&format!("assignment 1\ntitle {}\n{lines}", work.assignment)).unwrap();
     let lab = |id: &str| (id.to_owned(), Rc::new(read(id, find(id).unwrap(), all()).unwrap()));

@@ -1,17 +1,16 @@
-//! A run as Chrome's trace-event JSON, which Perfetto and `chrome://tracing` open.
+//! Exports a run as Chrome's trace-event JSON, which Perfetto and `chrome://tracing` open.
 //!
-//! Lanes are threads, events are slices, messages are flows from slice to slice, clients' operations and lost messages are
-//! asynchronous slices and instants of their own. Times are in µs.
+//! Lanes become threads, events become slices, and messages become flows. Client operations become asynchronous slices,
+//! and lost messages become instants. Times are in µs.
 //!
-//! A flow has a number of its own: viewers take numbers and hex digits for flows, and draw nothing for other names. Which message it
-//! is stands among its arguments.
-//!
-//! A handler takes no time in a run, but a flow can only be tied to a slice that takes some. So slices are drawn up to
-//! [`LONGEST`] long, and what happens to one node at one instant stands [`APART`] apart; the exact time is among a slice's
+//! Flows are numbered, because viewers draw only flows with numeric or hex ids. The message id is in the flow's
 //! arguments.
 //!
-//! A span of an imported trace keeps its length and its attributes. The slices of a thread must nest: a span that outlasts the one
-//! around it is a short slice, with an asynchronous slice of its whole length.
+//! Handlers take no simulated time, but a flow can only bind to a slice with a duration. So slices last up to
+//! [`LONGEST`], and a node's simultaneous events are spaced by [`APART`]. The exact time is in the slice's arguments.
+//!
+//! An imported span keeps its duration and attributes. A thread's slices must nest, so a span that outlasts the
+//! enclosing one becomes a short slice plus an asynchronous slice of its full duration.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
@@ -23,11 +22,12 @@ use super::{events, heading, service_names, summary};
 use crate::lines::{Line, Lines};
 use crate::spans;
 
-/// How long a slice is at most, in ns.
+/// The maximum slice duration for an instantaneous event, in ns.
 const LONGEST: u64 = 100_000;
-/// How far slices of one instant stand apart, in ns: more than a reader's rounding can take away.
+/// The spacing of simultaneous slices, in ns. Large enough to survive a viewer's rounding.
 const APART: u64 = 10;
-/// A span that outlasts the one around it by no more than this, in ns, is cut to fit: starts were moved [`APART`].
+/// A span that overruns the enclosing one by at most this many ns is trimmed to fit, since [`APART`] may have delayed
+/// its start.
 const SLACK: u64 = 1_000;
 
 /// The trace events written so far, a line each. As text they take a tenth of the memory that JSON values do.
@@ -49,7 +49,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
         lane.get(id.index as usize - 1).copied()
     };
     let (mut out, mut flow) = (Entries("{\"displayTimeUnit\": \"ns\", \"traceEvents\": [".to_owned()), 0u32);
-    // For each lane, where its open slices end.
+    // The end times of each lane's open slices.
     let mut open = vec![Vec::new(); starts.len()];
     out.push(json!({"ph": "M", "name": "process_name", "pid": 1, "args": {"name": heading(session, until)}}));
     for (name, tid) in service_names(session).into_iter().zip(1..) {
@@ -85,10 +85,11 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     out.0 + "\n]}\n"
 }
 
-/// The length of a slice that begins `at`, and whether that is all that its span lasted. `open` has the ends of the open slices.
+/// Fits a slice inside the open slices, whose end times are in `open`. Returns its length, and whether the span's
+/// duration `lasted` fits.
 fn nest(open: &mut Vec<u64>, at: u64, lasted: Option<u64>, short: u64) -> (u64, bool) {
     while open.pop_if(|end| *end <= at).is_some() {}
-    // A part ends a little before the whole, whatever a reader's rounding does.
+    // End slightly before the enclosing slice, so that a viewer's rounding cannot break the nesting.
     let room = open.last().map_or(u64::MAX, |end| (end - at).saturating_sub(2));
     let whole = lasted.filter(|&lasted| lasted <= room.saturating_add(SLACK));
     let length = whole.unwrap_or(short).min(room);
@@ -96,7 +97,8 @@ fn nest(open: &mut Vec<u64>, at: u64, lasted: Option<u64>, short: u64) -> (u64, 
     (length, whole.is_some())
 }
 
-/// Where each event's slice begins, in ns, by lane: never before the end of the one before it, nor before what it heard of.
+/// Returns the start of each event's slice in ns, by lane. A slice starts after the lane's previous slice and after the
+/// sends of its messages.
 fn starts(session: &dyn Session, until: Ns) -> Vec<Vec<u64>> {
     let trace = session.trace();
     let mut starts: Vec<Vec<u64>> = trace.lanes().map(|_| Vec::new()).collect();
@@ -113,7 +115,6 @@ fn starts(session: &dyn Session, until: Ns) -> Vec<Vec<u64>> {
     starts
 }
 
-/// One event. What it knows of the others is among its arguments, for those who query traces.
 fn slice(
     session: &dyn Session,
     (id, event): (EventId, &EventRecord),
@@ -137,7 +138,7 @@ fn slice(
     json!({"ph": "X", "cat": kind, "name": name, "pid": 1, "tid": thread, "ts": us(at), "dur": us(length), "args": args})
 }
 
-/// Messages that were lost, as instants on the line that they were to reach.
+/// Writes lost messages as instants on the receiver's thread.
 fn losses(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, out: &mut Entries) {
     for line in Lines::new(session.trace(), until) {
         let Line::Fate(id, message, Some(at)) = line else { continue };
@@ -151,7 +152,7 @@ fn losses(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, ou
     }
 }
 
-/// Clients' operations, from call to return. One that has not returned has no end.
+/// Writes client operations as asynchronous slices. A pending operation has no end.
 fn ops(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, out: &mut Entries) {
     let trace = session.trace();
     for op in trace.ops() {

@@ -1,7 +1,7 @@
-//! A run as a sequence diagram of Mermaid.
+//! Exports a run as a Mermaid sequence diagram.
 //!
-//! What it cannot show, its head says in comments ([`LACKS`]). Mermaid draws no text of more than 50,000 characters unless
-//! its page allows more (`maxTextSize`): of a long run, write the part that matters.
+//! Comments at the top of the output list its limitations ([`LACKS`]). Mermaid rejects more than 50,000 characters
+//! unless `maxTextSize` is raised, so export only part of a long run.
 
 use std::fmt::Write;
 
@@ -40,13 +40,13 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     out
 }
 
-/// A node's name in the source. Some in two letters and more are words of Mermaid's (`AS`, `OR`, `END`).
+/// A node's identifier. Longer server names get a `_`, since they could be Mermaid keywords (`AS`, `OR`, `END`).
 fn name(node: NodeId) -> String {
     let name = node.to_string();
     if node.is_client() || name.len() == 1 { name } else { format!("{name}_") }
 }
 
-/// Text as Mermaid reads it: what could mean anything to it, as the number of the character.
+/// Replaces characters that could be Mermaid syntax with numeric entities.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 16);
     for c in text.trim().chars() {
@@ -59,7 +59,7 @@ fn escaped(text: &str) -> String {
     if out.is_empty() { "…".to_owned() } else { out }
 }
 
-/// Text that ends no comment and begins no directive.
+/// Blanks out characters that could turn a comment into a Mermaid directive.
 fn comment(text: &str) -> String {
     text.replace(['%', '{', '}'], " ")
 }

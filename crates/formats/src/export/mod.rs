@@ -1,12 +1,10 @@
-//! A run in the languages of other tools, as text: pure functions of a run and of how much of it is wanted, the same bytes
-//! from the page and from the command line.
+//! Exports a run in other tools' text formats. Exports are pure functions of the run and an end time, so the page and
+//! the command line produce the same bytes.
 //!
-//! | format | for | what happened before what |
-//! |---|---|---|
-//! | [`Format::Mermaid`], [`Format::PlantUml`] | slides and READMEs | what one sees |
-//! | [`Format::Tikz`] | papers | what one sees |
-//! | [`Format::ShiViz`], [`Format::Otlp`], [`Format::Chrome`], [`Format::Jsonl`] | ShiViz, trace viewers, Perfetto, programs | all of it: [`import`](crate::import) reads it back |
-//! | [`Format::RustTest`] | this repository | the run itself |
+//! - Mermaid and PlantUML are for slides and READMEs, and TikZ is for papers. They only draw the run.
+//! - ShiViz, OTLP, Chrome (Perfetto) and JSON lines keep the full happens-before relation. [`import`](crate::import)
+//!   reads them back.
+//! - [`Format::RustTest`] writes a regression test for this repository.
 
 mod chrome;
 mod mermaid;
@@ -29,29 +27,23 @@ pub use self::otlp::EPOCH;
 pub use self::shiviz::PARSER;
 pub use self::tikz::tikz;
 
-/// A language that a run can be written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// A sequence diagram of Mermaid.
     Mermaid,
-    /// A sequence diagram of PlantUML.
     PlantUml,
     /// The space-time diagram as a stand-alone LaTeX document.
     Tikz,
-    /// A log with vector clocks that ShiViz opens.
     ShiViz,
-    /// OpenTelemetry spans, as OTLP has them in JSON.
     Otlp,
-    /// Chrome's trace-event JSON, which Perfetto opens.
     Chrome,
-    /// One JSON object a line, as of `lightcone run --format json`.
+    /// One JSON object per line, as `lightcone run --format json` prints.
     Jsonl,
-    /// A Rust test that runs the scenario again and holds the run to what it was.
+    /// A Rust test that reruns the scenario and asserts the same result.
     RustTest,
 }
 
 impl Format {
-    /// All of them, in the order in which they are offered.
+    /// In the order shown to the user.
     pub const ALL: [Format; 8] = [
         Format::Mermaid,
         Format::PlantUml,
@@ -63,7 +55,7 @@ impl Format {
         Format::RustTest,
     ];
 
-    /// Its name on the command line.
+    /// The name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Format::Mermaid => "mermaid",
@@ -77,7 +69,7 @@ impl Format {
         }
     }
 
-    /// Its name for people.
+    /// The display name.
     pub const fn title(self) -> &'static str {
         match self {
             Format::Mermaid => "Mermaid",
@@ -91,7 +83,7 @@ impl Format {
         }
     }
 
-    /// What it is for, and what it cannot show.
+    /// Help text on the format's purpose and limits.
     pub const fn about(self) -> &'static str {
         match self {
             Format::Mermaid => {
@@ -117,7 +109,7 @@ impl Format {
         }
     }
 
-    /// Why its tool will refuse this text, if it will.
+    /// Returns a warning if the target tool will reject the exported text.
     pub fn warning(self, text: &str) -> Option<String> {
         // JavaScript counts in UTF-16.
         let length = (self == Format::Mermaid).then(|| text.encode_utf16().count())?;
@@ -128,7 +120,6 @@ impl Format {
         })
     }
 
-    /// What a file of it is called after the last dot.
     pub const fn extension(self) -> &'static str {
         match self {
             Format::Mermaid => "mmd",
@@ -142,12 +133,12 @@ impl Format {
     }
 }
 
-/// A run up to a time, as text in a format.
+/// Exports a run up to the time `until`.
 pub fn export(session: &dyn Session, format: Format, until: Ns) -> String {
     export_with_state(session, format, until, None)
 }
 
-/// The same with these [pictures of state](lightcone_diagram::View::state), in the format that draws them: [`Format::Tikz`].
+/// Like `export`, with a choice of [state pictures](lightcone_diagram::View::state). Only [`Format::Tikz`] draws them.
 pub fn export_with_state(
     session: &dyn Session,
     format: Format,
@@ -168,7 +159,7 @@ pub fn export_with_state(
 
 fn jsonl(session: &dyn Session, until: Ns) -> String {
     let mut out = Vec::new();
-    // Memory takes all that is written to it, and JSON is UTF-8.
+    // Writing to a `Vec` cannot fail, and JSON is UTF-8.
     let _ = crate::lines::write_json(session, until, &mut out);
     String::from_utf8(out).unwrap_or_default()
 }
@@ -180,7 +171,7 @@ fn events(session: &dyn Session, until: Ns) -> impl Iterator<Item = (EventId, &E
     events.take_while(move |(_, event)| event.at() <= until)
 }
 
-/// What a node is called where people read it; never the same for two.
+/// A unique display name for a node.
 fn lane_name(session: &dyn Session, node: NodeId) -> String {
     match session.scenario().names.get(&node) {
         Some(name) => format!("{} ({node})", plain(name)),
@@ -188,7 +179,7 @@ fn lane_name(session: &dyn Session, node: NodeId) -> String {
     }
 }
 
-/// What each lane is called in a trace viewer. The hosts of a log keep their own names.
+/// The lane names for trace viewers. The hosts of an imported log keep their own names.
 fn service_names(session: &dyn Session) -> Vec<String> {
     match is_recorded(session.scenario()) {
         true => Hosts::of(session, " ").names().to_vec(),
@@ -196,7 +187,7 @@ fn service_names(session: &dyn Session) -> Vec<String> {
     }
 }
 
-/// What happened, in a few words on one line: `got vote? 2`, `crash`.
+/// A one-line description of an event: `got vote? 2`, `crash`.
 fn summary(session: &dyn Session, id: EventId, event: &EventRecord) -> String {
     use lightcone_sim::trace::EventKind;
     let label = plain(&crate::lines::label(session, id, event));
@@ -208,12 +199,11 @@ fn summary(session: &dyn Session, id: EventId, event: &EventRecord) -> String {
     }
 }
 
-/// Text on one line.
 fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() || "\u{2028}\u{2029}".contains(c) { ' ' } else { c }).collect()
 }
 
-/// What a run is, in a few words: `Raft, 5 servers, seed 7, until 2 s`.
+/// For example `raft, 5 servers, seed 7, until 2 s`.
 fn heading(session: &dyn Session, until: Ns) -> String {
     let scenario = session.scenario();
     let servers = if scenario.nodes == 1 { "server" } else { "servers" };

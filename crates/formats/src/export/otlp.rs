@@ -1,16 +1,17 @@
-//! A run as OpenTelemetry spans, in OTLP's JSON (a `TracesData` message), which trace viewers open.
+//! Exports a run as OpenTelemetry spans in OTLP JSON (a `TracesData` message).
 //!
-//! Each node is a service, each event a span:
+//! Each node is a service, and each event a span:
 //!
-//! - a client's operation is the root of a trace, from its call to its return;
-//! - a handled message is a child of the event that sent it, and so belongs to the trace of the operation that it serves;
-//! - a timer, a start, a crash is the root of a trace of its own; a timer links to the event that set it;
-//! - a message that was lost is an event inside the span that sent it.
+//! - A client operation is a root span, from its call to its return.
+//! - A handled message is a child of the event that sent it, and so belongs to the trace of the operation that it
+//!   serves.
+//! - A timer, a start or a crash begins a trace of its own. A timer links to the event that set it.
+//! - A lost message is an event inside the span that sent it.
 //!
-//! Identities follow from causal ones: the same event has the same span in every export of the scenario. A run begins at
-//! [`EPOCH`], since viewers take a time of 0 for none. Spans of a service stand in the order in which they happened.
+//! Span ids derive from event ids, so they are the same in every export of a scenario. A run begins at [`EPOCH`], since
+//! viewers treat a time of 0 as missing. Each service's spans are in chronological order.
 //!
-//! The spans of an imported trace keep what they had: see [`imported`].
+//! [`imported`] handles the spans of an imported trace.
 
 mod imported;
 
@@ -30,10 +31,10 @@ use super::{events, heading, service_names, summary};
 use crate::lines::{Line, Lines};
 use crate::text::to_hex;
 
-/// When a run begins, in ns of Unix time: the first moment of the year 2000.
+/// The start time of an exported run, in Unix ns: 2000-01-01 00:00 UTC.
 pub const EPOCH: u64 = 946_684_800_000_000_000;
 
-/// `SpanKind`, as the protocol numbers it.
+/// Values of OTLP's `SpanKind`.
 const INTERNAL: u8 = 1;
 const CLIENT: u8 = 3;
 const CONSUMER: u8 = 5;
@@ -73,7 +74,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     out + "]}\n"
 }
 
-/// For each event the one at which its trace begins.
+/// Maps each event to the root event of its trace.
 fn roots(session: &dyn Session, until: Ns) -> BTreeMap<EventId, EventId> {
     let mut roots = BTreeMap::new();
     for (id, event) in events(session, until) {
@@ -84,7 +85,7 @@ fn roots(session: &dyn Session, until: Ns) -> BTreeMap<EventId, EventId> {
     roots
 }
 
-/// The event whose span holds this one's: that which sent the message.
+/// The parent of a receive event is the send event. Other events have none.
 fn parent(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<EventId> {
     if matches!(event.cause, Cause::Message(_)) { session.trace().cause(id) } else { None }
 }
@@ -136,7 +137,7 @@ fn span(
     span
 }
 
-/// When an operation returned that was called at this event.
+/// The return time of the operation invoked at this event.
 fn returned(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<Ns> {
     let Cause::Op(place) = event.cause else { return None };
     let trace = session.trace();
@@ -171,9 +172,9 @@ fn unix(at: Ns) -> String {
     EPOCH.saturating_add(at.0).to_string()
 }
 
-/// Makes ids that follow from the run and the event's identity. They are never all zero, which would be none.
+/// Derives span and trace ids from the run and the event id. They are never all zero, which is invalid in OTLP.
 struct Ids {
-    /// The seed and the protocol; of a log, a hash of what happened.
+    /// The seed and the protocol, or the hash of an imported log.
     run: String,
 }
 

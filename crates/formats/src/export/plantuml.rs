@@ -1,6 +1,4 @@
-//! A run as a sequence diagram of PlantUML.
-//!
-//! What it cannot show, its head says in comments ([`LACKS`]).
+//! Exports a run as a PlantUML sequence diagram. Comments at the top of the output list its limitations ([`LACKS`]).
 
 use std::fmt::Write;
 
@@ -36,8 +34,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     out
 }
 
-/// Text as PlantUML reads it: what begins a tag, an escape, a variable, a link or a style of its markup, as the character's
-/// code.
+/// Replaces characters that could start PlantUML markup with `<U+XXXX>` codes.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 16);
     let mut before = ' ';

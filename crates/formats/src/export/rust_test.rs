@@ -1,8 +1,7 @@
-//! A run as a test in Rust, to be put into this repository: a file among those of `crates/formats/tests` or of `tests`, or a
-//! module of one.
+//! Exports a run as a Rust test, for `crates/formats/tests` or `tests` in this repository.
 //!
-//! It runs the scenario again, and asserts that the invariants break which broke, at the same event; where none did, that
-//! none does and that the run is the same to the last byte.
+//! The test reruns the scenario. If an invariant was violated, it expects the same first violation at the same event.
+//! Otherwise it expects no violation and the same run hash.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -14,7 +13,7 @@ use crate::text::to_hex;
 pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     let mut scenario = session.scenario().clone();
     scenario.until = until.min(scenario.until);
-    // A scenario is plain data: nothing in it can fail to be written.
+    // A scenario is plain data, so serializing it cannot fail.
     let json = serde_json::to_string_pretty(&scenario).unwrap_or_default();
     let fence = fence(&json);
     let broken = session.trace().violations().iter().find(|violation| {
@@ -58,17 +57,16 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     )
 }
 
-/// As many signs as a raw string needs to hold this text.
+/// Returns enough `#` signs to delimit `text` as a raw string.
 fn fence(text: &str) -> String {
     let longest =
         text.split('"').skip(1).map(|after| after.len() - after.trim_start_matches('#').len()).max();
     "#".repeat(longest.unwrap_or(0) + 1)
 }
 
-/// A name as a piece of an identifier: `election_safety`.
+/// Converts a name to an identifier such as `election_safety`.
 fn word(name: &str) -> String {
     let word: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '_' }).collect();
-    // No identifier begins with a digit.
     if word.starts_with(|c: char| c.is_ascii_digit()) { format!("run_{word}") } else { word }
 }

@@ -1,7 +1,7 @@
 //! Shared by the Mermaid and PlantUML exports: a run as a sequence of arrows and notes.
 //!
-//! A sequence diagram has one arrow a row. An arrow stands where its message arrived or was lost, so one cannot see when it
-//! was sent, which others it crossed, or how long anything took.
+//! A sequence diagram has one arrow per row, placed where the message arrived or was lost. So it shows no send times,
+//! crossing messages or durations.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
@@ -11,22 +11,18 @@ use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
 use super::{plain, summary};
 use crate::lines::{Line, Lines};
 
-/// The omissions that such a diagram lists for its readers.
+/// The limitations listed at the top of each exported diagram.
 pub(super) const LACKS: [&str; 3] = [
     "An arrow stands where its message arrived or was lost: when it was sent, and which others it crossed, is not shown.",
     "Nor are true time, the nodes' clocks and what happened before what.",
     "A lost message ends in a cross; one that is still under way is dashed.",
 ];
 
-/// One row.
 pub(super) enum Row {
-    /// A message.
     Arrow { from: NodeId, to: NodeId, how: Arrow, text: String },
-    /// Something that happened on one line.
     Note { over: NodeId, text: String },
 }
 
-/// How a message ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Arrow {
     Handled,
@@ -34,17 +30,17 @@ pub(super) enum Arrow {
     UnderWay,
 }
 
-/// The rows of a run up to a time. Servers that merely start are left out.
+/// Returns the rows up to `until`. Plain boot events are omitted.
 pub(super) fn rows<'a>(session: &'a dyn Session, until: Ns) -> impl Iterator<Item = Row> + 'a {
     Lines::new(session.trace(), until).filter_map(move |line| match line {
         Line::Fate(id, message, at) => Some(arrow(session, id, message, at)),
-        // What a handler does, its arrow says; a log has words for it.
+        // Boots and receives need no note, unless an imported log has text for them.
         Line::Event(id, event)
             if matches!(event.kind, EventKind::Message | EventKind::Boot) && session.words(id).is_none() =>
         {
             None
         }
-        // The same holds for an event of a sketch that has no label.
+        // In a sketch, the arrow alone shows an unlabelled send or receive.
         Line::Event(id, event)
             if session.trace().is_sketch()
                 && session.caption(id).is_none()

@@ -1,9 +1,10 @@
-//! A run as a log with vector clocks that ShiViz opens, and whatever else reads such logs.
+//! Exports a run as a ShiViz log with vector clocks.
 //!
-//! A file that ShiViz is given begins with the regular expression that takes it apart, and a line for the expression that
-//! parts several executions, here empty. Each event is two lines: `host {clock}`, and what happened. ShiViz wants every
-//! event of a host to tick its clock by one, so these clocks count all events of a line, crashes and cuts included, where
-//! the run's own count activations alone. What happened before what is the same.
+//! The first line is the regular expression that parses the log. The second is the delimiter between executions, here
+//! empty. Each event then takes two lines: `host {clock}`, and a description.
+//!
+//! ShiViz requires every event to increment its host's clock. So these clocks count all events, including crashes and
+//! cuts, while the run's own clocks count only activations. Happens-before is the same.
 
 use std::fmt::Write;
 
@@ -14,12 +15,12 @@ use serde_json::json;
 use super::{events, summary};
 use crate::hosts::Hosts;
 
-/// The expression at the head of the log.
+/// The regular expression on the log's first line.
 pub const PARSER: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
 pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     let trace = session.trace();
-    // Where its expression finds a host, that has no space.
+    // `PARSER` allows no spaces in a host name.
     let hosts = Hosts::of(session, "_");
     let names: Vec<String> = hosts.names().iter().map(|name| json!(name).to_string()).collect();
     let mut out = format!("{PARSER}\n\n");

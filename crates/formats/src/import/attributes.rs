@@ -2,10 +2,9 @@
 
 use serde_json::Value;
 
-/// So many bytes of a value are kept.
+/// Values are truncated to this many bytes.
 const LONGEST: usize = 2_000;
 
-/// Adds a line.
 pub(super) fn push(lines: &mut String, key: &str, value: &str) {
     let (key, value) = (key.trim(), value.trim());
     if key.is_empty() || value.is_empty() {
@@ -24,7 +23,7 @@ pub(super) fn push(lines: &mut String, key: &str, value: &str) {
     }
 }
 
-/// Adds a value of any type under its key; parts of objects under keys of their own.
+/// Appends a JSON value. Objects are flattened into dotted keys.
 pub(super) fn push_value(lines: &mut String, key: &str, value: &Value) {
     match value {
         Value::Null => {}
@@ -38,7 +37,6 @@ pub(super) fn push_value(lines: &mut String, key: &str, value: &Value) {
     }
 }
 
-/// Whether a value says yes, as programs write that.
 pub(super) fn is_true(value: &str) -> bool {
     !value.is_empty() && !value.eq_ignore_ascii_case("false") && value != "0"
 }

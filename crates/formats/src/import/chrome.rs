@@ -1,12 +1,12 @@
-//! Chrome's trace-event JSON: a list of events, or an object with one. Who writes a trace may be stopped, so that a list need
-//! not end.
+//! Imports Chrome's trace-event JSON: a list of events, or an object that holds one. The list may be truncated, since
+//! the traced program may have been killed.
 //!
-//! A thread is a lane. Slices, instants and asynchronous operations (`b` to `e`) are events, at their start. Of those that begin
-//! together on one thread, the longest comes first. Flows are messages: each ties the slices in which it begins, goes on and ends,
-//! or those that name it (`bind_id`). One that comes into the middle of a slice changes nothing of its start, so it is counted and
-//! left out. Counters and samples are left out too.
+//! Each thread becomes a lane. Slices, instants and asynchronous operations (`b` to `e`) become events at their start
+//! time, the longest first on a tie. Flows become messages between the slices that they bind to, by time or by
+//! `bind_id`. A flow into a slice that had already begun cannot have caused it, so it is dropped with a warning.
+//! Counters and samples are ignored.
 //!
-//! Numbers may be written as text, as viewers take them.
+//! Numbers may be written as strings, which trace viewers also accept.
 
 mod ends;
 mod flows;
@@ -56,46 +56,43 @@ struct Entry {
     args: Value,
 }
 
-/// A slice: its lane, its start and end in ns, what it is called, and its line.
+/// `from` and `to` are in ns, and `line` is the line in the file.
 struct Slice {
     lane: u32,
     from: i64,
     to: i64,
     name: String,
     line: u32,
-    /// An instant or an asynchronous operation: flows are tied to it only where there is no slice.
+    /// True for instants and asynchronous operations. Flows bind to these only if no ordinary slice matches.
     is_point: bool,
-    /// The category and id of an asynchronous operation. Those that share them nest.
+    /// The category and id of an asynchronous operation. Operations with the same value nest.
     operation: Option<String>,
-    /// The flow that it names, and whether that comes in and goes out.
+    /// `(bind_id, flow_in, flow_out)`.
     flow: Option<(String, bool, bool)>,
-    /// Its arguments, a line of `key=value` each.
+    /// The slice's `args`, one `key=value` per line.
     attributes: String,
     /// The length of a span that Lightcone exported. Its slice may be shorter, so that it nests.
     exact_ns: Option<u64>,
 }
 
-/// What was read so far.
 #[derive(Default)]
 struct Entries {
-    /// By their processes and numbers.
+    /// Keyed by `pid/tid`.
     threads: Lanes,
     /// The process of each thread.
     processes: Vec<String>,
-    /// What threads and processes are called.
     thread_names: BTreeMap<String, String>,
     process_names: BTreeMap<String, String>,
     slices: Vec<Slice>,
     /// Beginnings and ends that are still to be paired.
     bounds: Vec<Bound>,
     points: Vec<Point>,
-    /// This was exported from here: what is no slice tells of events that have one.
+    /// Whether Lightcone exported this trace. If so, instants and asynchronous slices are not separate events.
     is_ours: bool,
-    /// Entries of no interest here, by phase.
+    /// The number of ignored entries, by phase.
     others: BTreeMap<String, u32>,
 }
 
-/// Reads a trace.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut entries) = (Json::new(text).allow_truncation(), Entries::default());
     let mut each = |json: &mut Json<'_>| {
@@ -128,7 +125,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     pause().await;
     let flows = flows::connect(&entries.slices, &mut entries.points, &entries.processes);
     pause().await;
-    // Most clocks count from 0, or from 1970. Others may have begun in the middle.
+    // If there are negative timestamps, shift all times to start at 0.
     let first = entries.slices.iter().map(|slice| slice.from).min().unwrap_or(0).min(0);
     let event = |slice: &mut Slice| {
         let at = Some(slice.from.abs_diff(first));
@@ -147,7 +144,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     Ok(json.cuts.noted(trace))
 }
 
-/// The trace of events and flows. Flows that lead back in time count unless they close a cycle.
+/// Builds the trace. Flows that go back in time are kept unless they create a cycle.
 async fn with_flows(
     names: Vec<String>,
     events: Vec<Event>,
@@ -171,8 +168,8 @@ async fn with_flows(
     Ok(trace)
 }
 
-/// The slice that waits for each: the one around it on its thread; else, of those that sent it a flow, one that is still under
-/// way when it ends. Slices stand by thread and by when they begin.
+/// Returns each slice's parent: the enclosing slice on its thread, or else a slice that sent it a flow and ends no
+/// earlier. `slices` must be sorted by thread and start time.
 fn parents(slices: &[Slice], messages: &[(u32, u32)]) -> Vec<Option<u32>> {
     let mut parents = vec![None; slices.len()];
     // The open slices of the thread, and those of each operation.
@@ -208,7 +205,7 @@ impl Entries {
         lane
     }
 
-    /// An entry as a slice without a length.
+    /// Converts an entry to a slice of length zero.
     fn slice(&mut self, entry: Entry, line: u32) -> Slice {
         let from = ns(&entry.ts);
         let is_async = matches!(entry.ph.as_str(), "b" | "n" | "e" | "S" | "T" | "p" | "F");
@@ -268,7 +265,7 @@ impl Entries {
         }
     }
 
-    /// What lanes are called: as their threads, or as their processes where that tells them apart better.
+    /// Names each lane after its thread, its process or both, so that the names are unique.
     fn names(&self) -> Vec<String> {
         let count = |names: &[Option<String>]| {
             let mut counts: BTreeMap<String, u32> = BTreeMap::new();
@@ -282,7 +279,7 @@ impl Entries {
             .iter()
             .zip(&process)
             .map(|(own, process)| Some(format!("{} {}", process.as_ref()?, own.as_ref()?)));
-        // Where each node is a process of its own, that says more than `main`.
+        // With one process per node, the process name is more useful than a thread name such as `main`.
         let counts = count(&process);
         let both: Vec<_> = both.collect();
         let as_node = |(process, both): (&Option<String>, &Option<String>)| {
@@ -317,7 +314,6 @@ impl Entries {
         self.names()
     }
 
-    /// Why a trace shows nothing.
     fn why_empty(&self) -> String {
         match self.others.iter().max_by_key(|&(_, count)| count) {
             Some((phase, count)) => format!(
@@ -334,12 +330,11 @@ fn thread(entry: &Entry) -> String {
     match (part(&entry.pid), part(&entry.tid)) {
         (Some(process), Some(thread)) => format!("{process}/{thread}"),
         (Some(one), None) | (None, Some(one)) => one,
-        // An instant may belong to all of it.
+        // A global instant has neither process nor thread.
         (None, None) => "trace".to_owned(),
     }
 }
 
-/// What a slice was called with.
 fn arguments(args: &Value) -> String {
     let mut lines = String::new();
     for (key, value) in args.as_object().into_iter().flatten() {
@@ -352,7 +347,7 @@ fn is_set(flag: &Value) -> bool {
     flag.as_bool().unwrap_or_else(|| flag.as_str() == Some("true") || flag.as_i64() == Some(1))
 }
 
-/// What tells a flow from others of its name: a number or a text for the whole trace, or for its process.
+/// Returns a flow's id. A process-local id is prefixed with the pid.
 fn flow_id(entry: &Entry) -> Option<String> {
     let own = [&entry.id, &entry.id2["global"]].into_iter().find_map(id);
     own.or_else(|| Some(format!("{}/{}", id(&entry.pid)?, id(&entry.id2["local"])?)))

@@ -1,8 +1,8 @@
 //! Derives happens-before from vector clocks.
 //!
-//! An event happens before another if the other's clock has heard of it: `V(b)[lane of a] ≥ V(a)[lane of a]` (Mattern,
-//! *Virtual Time and Global States of Distributed Systems*, 1989). A clock may tick as it likes, as long as no two events of
-//! a line show the same; and it may have heard of lines, and of events, that the file does not have.
+//! Event `a` happens before `b` if `V(b)[lane of a] ≥ V(a)[lane of a]` (Mattern, *Virtual Time and Global States of
+//! Distributed Systems*, 1989). Clocks may skip values, but a lane's own entry must differ between its events. Clocks
+//! may refer to lanes and events that are missing from the file.
 
 use std::cmp::Reverse;
 
@@ -10,34 +10,32 @@ use lightcone_sim::pauses;
 
 use super::{BadTrace, Event, ExternalTrace, Lanes};
 
-/// A vector clock as a file has it: lanes and their numbers.
+/// A vector clock from the file, as `(lane, counter)` pairs.
 pub(super) type Clock = Vec<(u32, u64)>;
 
-/// How many events of each lane have happened before an event, itself included: lanes in order, those with none left out.
+/// An event's causal past, including itself, as `(lane, event count)` pairs. Sorted by lane, without zero counts.
 type Past = Box<[(u32, u32)]>;
 
 fn count(past: &[(u32, u32)], lane: u32) -> u32 {
     past.binary_search_by_key(&lane, |&(lane, _)| lane).map_or(0, |place| past[place].1)
 }
 
-/// Events whose clocks cannot all be right, and why not.
+/// A contradiction between vector clocks.
 pub(super) struct Conflict {
     pub bad: BadTrace,
-    /// As places in the file's order: two, or one twice.
+    /// Event indices in file order. Both are equal if only one event is at fault.
     pub events: [u32; 2],
 }
 
-/// What is found out of clocks that contradict each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Search {
-    /// The first conflict.
     First,
-    /// All of them, as far as one look shows them.
+    /// Collect all the conflicts that one pass finds.
     All,
 }
 
 impl ExternalTrace {
-    /// A trace of events, each with its clock. Their order in the file means nothing.
+    /// Builds a trace from events with vector clocks. The events may be in any order.
     pub(super) async fn of_clocks(
         lanes: Lanes,
         events: Vec<(Event, Clock)>,
@@ -47,7 +45,7 @@ impl ExternalTrace {
         built.map_err(|mut conflicts| conflicts.swap_remove(0).bad)
     }
 
-    /// The same, or the events that contradict each other: at least one pair.
+    /// Builds a trace from vector clocks, or returns at least one conflict.
     pub(super) async fn build(
         names: Vec<String>,
         events: Vec<(Event, Clock)>,
@@ -82,7 +80,7 @@ impl ExternalTrace {
                     twice[0].0
                 );
                 let bad = BadTrace::between(one.line, other.line, text);
-                // The first of them stays.
+                // Blame only the second event, so that the first is kept.
                 conflicts.push(Conflict { bad, events: [twice[1].1; 2] });
                 if search == Search::First {
                     return Err(conflicts);
@@ -116,12 +114,12 @@ impl ExternalTrace {
         let mut trace = ExternalTrace { lanes: names, events, lines, places, ..ExternalTrace::default() };
         trace.messages = trace.explain(&pasts, search, pause).await?;
         drop(pasts);
-        // Clocks that agree have no circle.
+        // Consistent clocks cannot form a cycle.
         trace.pasts = trace.follow(pause).await.map_err(|bad| vec![Conflict { bad, events: [0; 2] }])?;
         Ok(trace)
     }
 
-    /// The fewest messages that explain the clocks, or two events whose clocks contradict each other.
+    /// Returns the fewest messages that explain the clocks, or the conflicts between clocks.
     async fn explain(
         &self,
         pasts: &[Past],
@@ -161,7 +159,7 @@ impl ExternalTrace {
         if conflicts.is_empty() { Ok(messages) } else { Err(conflicts) }
     }
 
-    /// Whether an event knows all that one knew of which it has heard, and that one had not heard of it.
+    /// Checks that the clock of `event` dominates that of `sender`, and that `sender`'s clock does not include `event`.
     fn agree(&self, pasts: &[Past], sender: u32, event: u32) -> Result<(), BadTrace> {
         let [first, then] = [sender, event].map(|event| &self.events[event as usize]);
         let (known, past) = (&pasts[sender as usize], &pasts[event as usize]);

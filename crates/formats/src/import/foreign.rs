@@ -1,11 +1,11 @@
-//! Recognises files that are no traces, so that a refusal can say what they are.
+//! Recognises files that are not traces, for better error messages.
 
 use super::kind::{has_key, head};
 use crate::text::{excerpt, one_line};
 
-/// What a file is that holds no trace, and what to open instead; `None`: it is of no kind that is known here.
+/// Explains what kind of non-trace file this is, and what to open instead.
 ///
-/// A scenario is `None` too, with or without comments: most commands open it.
+/// Returns `None` for unknown files, and for scenarios (with or without comments), which most commands can open.
 pub fn foreign(text: &str) -> Option<String> {
     let text = text.trim_start_matches('\u{feff}').trim_start();
     let head = head(text);
@@ -72,7 +72,7 @@ pub fn foreign(text: &str) -> Option<String> {
     Some(what.to_owned())
 }
 
-/// Whether a text is a scenario, perhaps behind a comment or in a Markdown fence.
+/// Whether the text is a scenario, possibly after a comment or inside a Markdown fence.
 pub(super) fn is_scenario(head: &str) -> bool {
     let json = head.match_indices('{').map(|(at, _)| at).find(|&at| at == 0 || head[..at].ends_with('\n'));
     json.is_some_and(|at| {
@@ -86,7 +86,7 @@ pub(super) fn is_scenario(head: &str) -> bool {
     })
 }
 
-/// Why TLC's output has no states.
+/// Explains why TLC's output contains no trace.
 fn tlc(text: &str) -> String {
     let error = text.lines().find_map(|line| line.strip_prefix("Error: "));
     match error {

@@ -1,5 +1,5 @@
-//! Traces of Apalache and Quint in the informal trace format: JSON with a list of states. TLC's JSON is read here too:
-//! what `-dumpTrace json` writes, and a bare list of states.
+//! Imports Apalache and Quint traces in the Informal Trace Format (ITF): JSON with a list of states. Also reads TLC's
+//! `-dumpTrace json` output, and a bare list of states.
 //!
 //! Source: <https://apalache-mc.org/docs/adr/015adr-trace.html>.
 
@@ -15,12 +15,12 @@ use super::lenient::Contradictions;
 use super::states::{Behaviour, State, trace};
 use super::{BadTrace, ExternalTrace, tla};
 
-/// What a trace has beside its states.
+/// The top-level fields other than `states`.
 #[derive(Default, Deserialize)]
 struct Whole {
     #[serde(rename = "#meta")]
     meta: Option<Meta>,
-    /// The index of the state that follows the last one.
+    /// For a looping trace, the index of the state that follows the last one.
     #[serde(default, rename = "loop", alias = "loop_index")]
     back_to: Value,
 }
@@ -33,7 +33,6 @@ struct Meta {
     description: Option<Value>,
 }
 
-/// Reads a trace.
 pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
@@ -115,7 +114,7 @@ fn dumped(text: &str) -> Option<Behaviour> {
     let whole: Value = serde_json::from_str(text).ok()?;
     let list = |name: &str| whole.get("counterexample").unwrap_or(&whole)[name].as_array();
     let actions = list("action").into_iter().flatten();
-    // The action that closes a loop leads to a state that has its own action already.
+    // Separate the action that closes a loop, so that it does not rename the step into its target state.
     let (forward, backward): (Vec<_>, Vec<_>) =
         actions.partition(|action| action[0][0].as_u64() < action[2][0].as_u64());
     let names: BTreeMap<_, _> =
@@ -137,7 +136,7 @@ fn dumped(text: &str) -> Option<Behaviour> {
     Some(Behaviour { states: states.into_iter().map(state).collect::<Option<_>>()?, about, back_to })
 }
 
-/// What the file says of how the check ended.
+/// Describes the failure that the metadata reports, if any.
 fn about(meta: Meta) -> Option<String> {
     let text = |value: Option<Value>| value?.as_str().map(str::to_owned);
     match text(meta.status).as_deref() {

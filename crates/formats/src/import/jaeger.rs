@@ -1,7 +1,7 @@
-//! Traces as the page of Jaeger saves them: `{"data": [{"spans": […], "processes": {…}}]}`, or one such trace alone.
-//! Several of either may follow each other.
+//! Imports traces saved from the Jaeger UI: `{"data": [{"spans": […], "processes": {…}}]}`, or a single trace. A file
+//! may concatenate several of either.
 //!
-//! Times are in µs. A span names its process, and refers to those from which it follows (`CHILD_OF`, `FOLLOWS_FROM`).
+//! Times are in µs. A span names its process, and refers to its causes with `CHILD_OF` and `FOLLOWS_FROM`.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ struct JaegerSpan {
     trace: String,
     #[serde(deserialize_with = "text", rename = "spanID", alias = "spanId")]
     span: String,
-    /// Older versions had it in the place of a reference.
+    /// Older Jaeger versions use this instead of a reference.
     #[serde(default, deserialize_with = "text", rename = "parentSpanID", alias = "parentSpanId")]
     parent: String,
     #[serde(default, deserialize_with = "text")]
@@ -49,7 +49,6 @@ struct JaegerSpan {
     logs: Vec<Log>,
 }
 
-/// Something that happened during a span.
 #[derive(Deserialize)]
 struct Log {
     #[serde(default, deserialize_with = "or_default")]
@@ -95,7 +94,7 @@ impl JaegerSpan {
         self.tags.iter().find(|tag| tag.key == key).map_or("", |tag| tag.value.as_str())
     }
 
-    /// Its tags, then the fields of its logs. Stack traces are left out: they are longer than all else.
+    /// The span's tags, then its log fields. Stack traces are omitted as too long.
     fn attributes(&self) -> String {
         let mut lines = String::new();
         let logged = self.logs.iter().flat_map(|log| &log.fields);
@@ -132,7 +131,6 @@ impl JaegerSpan {
     }
 }
 
-/// Reads traces.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut processes, mut spans) = (Json::new(text), Processes::default(), Vec::new());
     let unknown = processes.of_resource(UNKNOWN, |_| None);

@@ -1,22 +1,21 @@
-//! Long JSON, an element at a time: a trace may have a million events, and the line of each is to be known.
+//! Parses large JSON one element at a time, tracking line numbers. A trace may have a million events.
 
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::{BadTrace, ExternalTrace, not_json};
 
-/// So many bytes are read between two pauses.
+/// The number of bytes to parse between pauses.
 const PORTION: usize = 1 << 16;
 
-/// A file may have so many records that are cut off. Finding each may take a pass over the rest of the file.
+/// The maximum number of truncated records, since finding each may scan the rest of the file.
 const MAX_CUTS: u32 = 100;
 
-/// The note on a record whose writer was interrupted.
 pub(super) fn cut_off(line: u32) -> String {
     format!("the record on line {line} is cut off: its incomplete part was left out")
 }
 
-/// The records of a file that are cut off. Several files in a row may each end in one.
+/// Counts truncated records. Concatenated files may each end in one.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Cuts {
     count: u32,
@@ -29,7 +28,7 @@ impl Cuts {
         self.count += 1;
     }
 
-    /// Reads the record on one line; `None`: it is cut off.
+    /// Parses a one-line record. Returns `None` if it is truncated.
     pub fn line<T: DeserializeOwned>(&mut self, line: u32, text: &str) -> Result<Option<T>, BadTrace> {
         match serde_json::from_str(text) {
             Ok(record) => Ok(Some(record)),
@@ -51,7 +50,7 @@ impl Cuts {
         }
     }
 
-    /// The trace with a note on the cuts.
+    /// Adds a warning about truncated records to the trace.
     pub fn noted(self, mut trace: ExternalTrace) -> ExternalTrace {
         match self.count {
             0 => {}
@@ -62,28 +61,27 @@ impl Cuts {
     }
 }
 
-/// Whether a text is JSON that ends too early.
+/// Whether the text is truncated JSON.
 fn is_cut(text: &str) -> bool {
-    // Skipping a value takes a number that ends early for a wrong one.
+    // Serde would report a truncated number such as `1.` as a syntax error, not as EOF.
     let text = text.trim_end().trim_end_matches(['-', '+', '.', 'e', 'E']);
     IgnoredAny::deserialize(&mut serde_json::Deserializer::from_str(text)).is_err_and(|error| error.is_eof())
 }
 
-/// JSON text, read up to a place.
+/// A cursor over JSON text.
 #[derive(Clone)]
 pub(super) struct Json<'a> {
     text: &'a str,
     at: usize,
-    /// Up to where line breaks were counted, and the line there.
+    /// The byte offset up to which lines have been counted, and its line number.
     counted: (usize, u32),
-    /// Where the last pause was.
+    /// The byte offset of the last pause.
     paused: usize,
     may_stop: bool,
     pub cuts: Cuts,
 }
 
 impl<'a> Json<'a> {
-    /// The whole of a text.
     pub fn new(text: &'a str) -> Json<'a> {
         Json {
             text: text.trim_end(),
@@ -95,16 +93,16 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The same, but the input may end inside a list because its writer was interrupted.
+    /// Allows the input to end inside a list or object, as when its writer was interrupted.
     pub fn allow_truncation(self) -> Json<'a> {
         Json { may_stop: true, ..self }
     }
 
-    /// Goes on behind the record at `start`, if `error` arose because that record is cut off. Otherwise returns the error.
+    /// Skips the record at `start` if it is truncated. Otherwise returns `error`.
     pub fn recover(&mut self, mut start: Json<'a>, error: BadTrace) -> Result<(), BadTrace> {
         let rest = start.rest();
         let (line, later) = rest.split_once('\n').unwrap_or((rest, ""));
-        // The records of a file begin alike.
+        // A file's records start with the same bytes, which shows whether the next line starts a record.
         let is_followed = line.get(..8).is_some_and(|begin| later.starts_with(begin));
         let length = match () {
             () if start.cuts.count >= MAX_CUTS => return Err(error),
@@ -119,36 +117,34 @@ impl<'a> Json<'a> {
         Ok(())
     }
 
-    /// What comes next but for white space, which is passed.
+    /// Skips whitespace and peeks at the next byte.
     fn next(&mut self) -> Option<u8> {
         let rest = &self.text[self.at..];
         self.at += rest.len() - rest.trim_ascii_start().len();
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// Whether nothing comes any more.
     pub fn is_over(&mut self) -> bool {
         self.next().is_none()
     }
 
-    /// Whether a mark comes next.
     pub fn begins(&mut self, mark: u8) -> bool {
         self.next() == Some(mark)
     }
 
-    /// Passes a mark, if that comes next.
+    /// Consumes `mark` if it is next.
     pub fn takes(&mut self, mark: u8) -> bool {
         let is_next = self.next() == Some(mark);
         self.at += usize::from(is_next);
         is_next
     }
 
-    /// Whether a list or an object ends here, with this mark or where the text may stop; it is passed.
+    /// Consumes a closing bracket. The end of input also counts if truncation is allowed.
     fn ends(&mut self, mark: u8) -> bool {
         self.takes(mark) || self.may_stop && self.is_over()
     }
 
-    /// The line of what comes next, counted from 1.
+    /// The line of the next token, counted from 1.
     pub fn line(&mut self) -> u32 {
         self.next();
         self.line_here()
@@ -161,19 +157,16 @@ impl<'a> Json<'a> {
         self.counted.1
     }
 
-    /// Passes the rest of the line.
     pub fn skip_line(&mut self) {
         self.next();
         self.at += self.text[self.at..].find('\n').unwrap_or(self.text.len() - self.at);
     }
 
-    /// The text that is not read yet.
     pub fn rest(&mut self) -> &'a str {
         self.next();
         &self.text[self.at..]
     }
 
-    /// Another thing was expected here.
     pub fn expected(&mut self, what: &str) -> BadTrace {
         let line = self.line();
         match self.is_over() {
@@ -182,7 +175,6 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Reads a value.
     pub fn value<T: DeserializeOwned>(&mut self) -> Result<T, BadTrace> {
         let line = self.line();
         let mut values = serde_json::Deserializer::from_str(&self.text[self.at..]).into_iter::<T>();
@@ -196,7 +188,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Goes through a list and has each element read. `false`: none begins here.
+    /// Calls `each` to parse every element of a list. Returns `false` if no list starts here.
     pub async fn list(
         &mut self,
         pause: &impl AsyncFn(),
@@ -218,8 +210,8 @@ impl<'a> Json<'a> {
         Ok(true)
     }
 
-    /// Goes through an object for the list that it has under a name, and passes over all else. `false`: it has none, or no
-    /// object begins here.
+    /// Parses an object, calling `each` on the elements of its list `name`. Returns `false` if the object or the list
+    /// is missing.
     pub async fn list_named(
         &mut self,
         name: &str,
@@ -229,7 +221,7 @@ impl<'a> Json<'a> {
         self.list_under(&[name], &[], pause, each).await
     }
 
-    /// The same for a list that may have several names, or stand in an object within the object.
+    /// Like `list_named`, but accepts any of `names`, and also searches nested objects under the keys in `within`.
     pub async fn list_under(
         &mut self,
         names: &[&str],

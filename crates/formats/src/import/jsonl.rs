@@ -1,4 +1,4 @@
-//! Runs as `lightcone run --format json` writes them.
+//! Imports the output of `lightcone run --format json`.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +35,6 @@ enum Object {
     Violation {},
 }
 
-/// What an event of a recorded trace has beside its label.
 #[derive(Deserialize)]
 struct Span {
     service: String,
@@ -46,7 +45,7 @@ struct Span {
 }
 
 impl Span {
-    /// `places` has the number of each earlier event.
+    /// `places` maps the ids of earlier events to their indices.
     fn detail(&self, event: u32, places: &BTreeMap<String, u32>) -> Detail {
         let mut attributes = String::new();
         for (key, value) in &self.attributes {
@@ -58,11 +57,11 @@ impl Span {
     }
 }
 
-/// Reads JSON lines.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut lanes, mut events, mut messages) = (Lanes::default(), Vec::new(), Vec::new());
     let mut places: BTreeMap<String, u32> = BTreeMap::new();
-    // Messages by the events that sent them, and those that have come to a node since its last event.
+    // `senders` maps a message id to its send event. `come` holds, per node, the send events of the messages delivered
+    // since its last event.
     let (mut senders, mut come) = (BTreeMap::<String, u32>::new(), BTreeMap::<String, Vec<u32>>::new());
     let (mut cuts, mut details, mut services) = (Cuts::default(), Vec::new(), BTreeMap::new());
     for (line, object) in numbered(text) {
@@ -77,7 +76,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
                 (id, node, true_ns, label, message, cause, sends)
             }
             Object::Fate { message, to, fate } => {
-                // A copy says what its message said.
+                // A duplicate has the same send event as its original.
                 let original = message.split('/').next().unwrap_or_default();
                 let sender = senders.get(original).filter(|_| fate == "delivered");
                 sender.into_iter().for_each(|&sender| come.entry(to.clone()).or_default().push(sender));
@@ -97,7 +96,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
                 );
                 return Err(BadTrace::new(line, text));
             };
-            // A log may tell of several that came at once.
+            // An event of an imported log may receive several messages at once.
             messages.extend(received.into_iter().filter(|&other| other != from).map(|other| (other, place)));
             messages.push((from, place));
         }

@@ -1,45 +1,36 @@
-//! Which kind of trace a file holds, seen from its content.
+//! Detects a trace's format from its content.
 
 use super::{foreign, itf, maelstrom, otlp, pattern, tlc};
 
-/// What kind of trace a file holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A log with vector clocks, found by a regular expression.
     ShiViz,
-    /// What the P checker did.
     P,
-    /// What systems did that PGo compiled.
     Pgo,
-    /// OpenTelemetry spans.
     Otlp,
-    /// Chrome's trace events.
     Chrome,
     /// A run as `lightcone run --format json` writes it.
     Jsonl,
-    /// Spans as Jaeger's page saves them.
     Jaeger,
-    /// Spans as Zipkin's page saves them.
     Zipkin,
-    /// The states that TLC prints where it finds an error.
+    /// An error trace printed by TLC.
     Tlc,
-    /// The states that Apalache and Quint write.
+    /// The Informal Trace Format of Apalache and Quint.
     Itf,
-    /// The `Sent` and `Received` lines of Maelstrom's nodes.
     Maelstrom,
 }
 
-/// So many bytes at the head of a file tell its kind, in most files.
+/// The number of leading bytes searched first. Enough to identify most files.
 const HEAD: usize = 1 << 16;
 
-/// The beginning of a text, which tells its kind.
 pub(super) fn head(text: &str) -> &str {
     let end = (0..=HEAD.min(text.len())).rev().find(|&end| text.is_char_boundary(end));
     &text[..end.unwrap_or(0)]
 }
 
 impl Kind {
-    /// The kind of a file that begins so; `None`: it is no trace, but may be something else that we know.
+    /// Detects the format. `None` if the text is not a recognised trace.
     pub fn of(text: &str) -> Option<Kind> {
         if crate::link::is_commented_scenario(text) {
             return None;
@@ -50,7 +41,6 @@ impl Kind {
         let in_list = head.strip_prefix('[').map(str::trim_start);
         let is_list = in_list.is_some_and(|list| list.is_empty() || list.starts_with(['{', '[', '"', ']']));
         if head.starts_with('{') || is_list {
-            // What comes first may be long: metrics before spans, or what a program tells of itself.
             if is_history(head) {
                 return None;
             }
@@ -67,16 +57,16 @@ impl Kind {
             () if maelstrom::has_message(head) => Some(Kind::Maelstrom),
             () if tlc::has_state(head) => Some(Kind::Tlc),
             () if has_spans(head) => Some(Kind::Otlp),
-            // Its latencies look like clocks.
+            // A scenario's latency settings look like vector clocks.
             () if foreign::is_scenario(head) => None,
             () if has_clock() => Some(Kind::ShiViz),
-            // TLC may tell much of itself before.
+            // TLC may print a long preamble, so search the whole text.
             () if tlc::has_state(text) => Some(Kind::Tlc),
             () => has_spans(text).then_some(Kind::Otlp),
         }
     }
 
-    /// What it is called in a sentence.
+    /// A description for use in messages.
     pub const fn name(self) -> &'static str {
         match self {
             Kind::ShiViz => "a log with vector clocks",
@@ -94,7 +84,7 @@ impl Kind {
     }
 }
 
-/// Whether an object, behind its brace, has numbers: `"A": 1`. In a text its quotes may be escaped.
+/// Whether the text after a `{` starts like a vector clock: `"A": 1`. The quotes may be escaped.
 fn is_clock(object: &str) -> bool {
     let object = object.trim_start();
     let Some(rest) = object.strip_prefix('"').or_else(|| object.strip_prefix("\\\"")) else { return false };
@@ -102,7 +92,6 @@ fn is_clock(object: &str) -> bool {
     number.is_some_and(|number| number.trim_start().starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// Whether a key stands in a text, with its colon.
 pub(super) fn has_key(text: &str, key: &str) -> bool {
     values(text, key).next().is_some()
 }
@@ -115,7 +104,7 @@ fn values<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
     })
 }
 
-/// Whether JSON is a history of clients. Its values and errors may have any keys.
+/// Whether the JSON is a history of client operations. Checked first, since its values and errors may contain any key.
 fn is_history(head: &str) -> bool {
     has_key(head, "process") && values(head, "type").any(|value| value.starts_with("\"invoke\""))
 }
@@ -147,7 +136,7 @@ fn json(head: &str) -> Option<Kind> {
         () if is_dump || has("counterexample") && has("vars") => Some(Kind::Itf),
         () if has_spans(head) || begins_with("batches") => Some(Kind::Otlp),
         () if has("traceId") && has("id") && is_zipkin => Some(Kind::Zipkin),
-        // The collector writes all that it gets into one file, and spans may come late.
+        // The collector writes metrics, logs and spans to one file, so spans may still follow.
         () if has("resourceMetrics") || has("resourceLogs") => Some(Kind::Otlp),
         () if has("traceEvents") || has("ph") => Some(Kind::Chrome),
         () if has("archetypeName") => Some(Kind::Pgo),
@@ -161,7 +150,7 @@ fn json(head: &str) -> Option<Kind> {
     }
 }
 
-/// The kind of a file whose head tells nothing, by what comes later.
+/// Detects the format from the rest of the file, since long metrics or metadata may come first.
 fn later(text: &str) -> Option<Kind> {
     match () {
         () if text.is_empty() => None,

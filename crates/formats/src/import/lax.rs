@@ -1,16 +1,16 @@
-//! JSON as programs write it: null for what is missing, numbers as text, and text as numbers.
+//! Lenient JSON parsing: accepts null for missing values, strings for numbers, and numbers for strings.
 
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
-/// What is null counts as missing.
+/// Deserializes null as the default value.
 pub(super) fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(
     from: D,
 ) -> Result<T, D::Error> {
     Ok(Option::deserialize(from)?.unwrap_or_default())
 }
 
-/// A text, which may have been written as a number.
+/// Deserializes any value as a string. Null becomes empty.
 pub(super) fn text<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     Ok(match Value::deserialize(from)? {
         Value::Null => String::new(),
@@ -19,7 +19,7 @@ pub(super) fn text<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Erro
     })
 }
 
-/// An identifier: the same one whether it is a number, its digits, or those of base 16 with `0x` before them.
+/// Normalizes an id, so that `16`, `"16"` and `"0x10"` are equal.
 pub(super) fn id(value: &Value) -> Option<String> {
     match value {
         Value::Null => None,
@@ -43,14 +43,14 @@ pub(super) fn number(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.trim().parse().ok()).filter(|number: &f64| number.is_finite())
 }
 
-/// A whole number, which may have been written as text or with a point.
+/// Parses an unsigned integer written as `5`, `"5"` or `5.0`.
 pub(super) fn whole(value: &Value) -> Option<u64> {
     let text = || value.as_str()?.trim().parse().ok();
     let float = || number(value).filter(|number| *number >= 0.0 && number.fract() == 0.0);
     value.as_u64().or_else(text).or_else(|| float().map(|number| number as u64))
 }
 
-/// Microseconds as nanoseconds, exactly where they are whole: those since 1970 have more digits than a float keeps.
+/// Converts µs to ns. Integers bypass `f64`, which is too imprecise for Unix time in ns.
 pub(super) fn us_as_ns(value: &Value) -> Option<i64> {
     let whole = value.as_i64().or_else(|| value.as_str()?.trim().parse().ok());
     let float = || {

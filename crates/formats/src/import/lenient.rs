@@ -5,23 +5,22 @@ use std::collections::BTreeSet;
 use super::clocks::{Clock, Conflict, Search};
 use super::{BadTrace, Event, ExternalTrace, Lanes};
 
-/// What becomes of events whose clocks contradict each other.
+/// The policy for events with contradictory clocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Contradictions {
-    /// The file is refused, with the lines.
+    /// Reject the file, naming the lines.
     #[default]
     Refused,
-    /// As few of them as can be are left out.
+    /// Drop events until the rest agree.
     LeftOut,
 }
 
-/// After so many rounds, in each of which events were left out, a log is no log with clocks.
+/// The number of rounds of dropping events before giving up.
 const ROUNDS: usize = 50;
-/// So many of the lines that were left out are named.
+/// The maximum number of dropped lines listed in the warning.
 const NAMED: usize = 10;
 
 impl Contradictions {
-    /// The trace of events with clocks.
     pub async fn trace(
         self,
         lanes: Lanes,
@@ -53,7 +52,8 @@ impl Contradictions {
     }
 }
 
-/// So few events that each conflict loses one: those first that are in most conflicts, and of two the later one.
+/// Greedily picks events to drop until every conflict is covered. Prefers the event in more conflicts, and on a tie the
+/// later one.
 fn worst(conflicts: &[Conflict], events: usize) -> BTreeSet<u32> {
     let mut count = vec![0u32; events];
     conflicts.iter().flat_map(|conflict| conflict.events).for_each(|event| count[event as usize] += 1);

@@ -6,7 +6,7 @@ use lightcone_sim::vectors::Pasts;
 use super::{BadTrace, Event, ExternalTrace, Lanes};
 
 impl ExternalTrace {
-    /// A trace of events, each lane's in order, and of messages from event to event.
+    /// Builds a trace from events and `(send, receive)` index pairs. Each lane's events must be in order.
     pub(super) async fn of_messages(
         lanes: Lanes,
         events: Vec<Event>,
@@ -27,7 +27,7 @@ impl ExternalTrace {
         Ok(trace)
     }
 
-    /// The past of every event: goes along all lines at once, each as far as it has heard of nothing that is still to come.
+    /// Computes every event's causal past, in topological order. Fails on a cycle.
     pub(super) async fn follow(&self, pause: &impl AsyncFn()) -> Result<Pasts, BadTrace> {
         let mut causes: Vec<Vec<u32>> = vec![Vec::new(); self.events.len()];
         let mut effects = causes.clone();
@@ -66,7 +66,7 @@ impl ExternalTrace {
         }
     }
 
-    /// Two events on a causal cycle, found by walking backwards from one waiting event to the next.
+    /// Reports two events on a causal cycle, found by walking back through unprocessed causes.
     fn circle(&self, event: usize, is_over: &[bool], causes: &[Vec<u32>]) -> BadTrace {
         let back = |event: usize| {
             let line = &self.lines[self.events[event].lane as usize];

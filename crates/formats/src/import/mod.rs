@@ -1,7 +1,7 @@
-//! Imports logs of real systems and exported runs as worldlines, events and a happens-before relation.
+//! Imports logs of real systems and exported runs as lanes, events and a happens-before relation.
 //!
-//! Whatever a file has, vector clocks, messages or states, becomes an [`ExternalTrace`]. A file that cannot be read, in which nothing
-//! is found, or that contradicts itself, is refused with the line.
+//! Every format becomes an `ExternalTrace`, whether it records vector clocks, messages or states. Malformed, empty or
+//! contradictory files are rejected, with a line number where possible.
 
 mod attributes;
 mod chrome;
@@ -44,14 +44,12 @@ pub use self::shiviz::{Parser, Recorded, unread};
 #[doc(hidden)]
 pub use crate::compat::import::*;
 
-/// Why a trace could not be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadTrace {
-    /// The line of the file, counted from 1; `None`: it is the whole.
+    /// Counted from 1. `None` if the error concerns the whole file.
     pub line: Option<u32>,
     /// The other line, where two contradict each other.
     pub other: Option<u32>,
-    /// What is wrong, and what would be right.
     pub text: String,
 }
 
@@ -77,45 +75,41 @@ impl fmt::Display for BadTrace {
 
 impl std::error::Error for BadTrace {}
 
-/// What happened on one line, as a file has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// On whose line: a place in [`ExternalTrace::lanes`].
+    /// An index into `ExternalTrace::lanes`.
     pub lane: u32,
-    /// What happened.
     pub label: String,
-    /// When, in ns from whenever the file counts; `None`: the file does not say.
+    /// The time in ns since the file's own epoch, if the file gives one.
     pub at: Option<u64>,
-    /// The line of the file on which it begins, counted from 1.
+    /// The event's first line in the file, counted from 1.
     pub line: u32,
 }
 
-/// What is known of an event beside its label.
+/// The span data of an event.
 #[derive(Clone, Debug, Default)]
 struct Detail {
-    /// Its number.
     event: u32,
-    /// How many ns it lasted.
+    /// The duration in ns.
     lasted: Option<u64>,
-    /// The event of which it is a part.
+    /// The event index of the parent span.
     parent: Option<u32>,
     failed: bool,
-    /// A line of `key=value` each.
+    /// One `key=value` per line.
     attributes: String,
 }
 
-/// A trace from outside.
+/// An imported trace, independent of its file format.
 #[derive(Clone, Debug, Default)]
 pub struct ExternalTrace {
     lanes: Vec<String>,
     events: Vec<Event>,
     /// The events of each lane in order.
     lines: Vec<Vec<u32>>,
-    /// Of each event its place on its line, counted from 1.
+    /// Each event's position in its lane, counted from 1.
     places: Vec<u32>,
-    /// What is known of events beside their labels: the spans of a trace.
     details: Vec<Detail>,
-    /// What each event has heard of.
+    /// The causal past of each event.
     pasts: Pasts,
     messages: Vec<(u32, u32)>,
     about: Option<String>,
@@ -125,27 +119,27 @@ pub struct ExternalTrace {
 }
 
 impl ExternalTrace {
-    /// What the trace is about, where it says so: the assertion that failed, or the property that is violated at its end.
+    /// The failed assertion or violated property, if the trace reports one.
     pub fn about(&self) -> Option<&str> {
         self.about.as_deref()
     }
 
-    /// What was left out or guessed, one sentence each without a full stop.
+    /// Warnings about skipped or guessed input: one sentence each, without a full stop.
     pub fn notes(&self) -> &[String] {
         &self.notes
     }
 
-    /// Names of the worldlines, each once, in the order in which the file mentions them.
+    /// The unique lane names, in order of first mention in the file.
     pub fn lanes(&self) -> &[String] {
         &self.lanes
     }
 
-    /// Adds what its reader is to know, such as how its file was read.
     pub fn note(&mut self, note: String) {
         self.notes.push(note);
     }
 
-    /// Takes the colours of a terminal out of names and of what happened: in JSON they are escaped, so that no decoder sees them.
+    /// Strips terminal colour codes from lane names and labels. The decoder misses them in JSON, where they are
+    /// escaped.
     fn uncolour(&mut self) {
         let texts = self.events.iter_mut().map(|event| &mut event.label).chain(&mut self.lanes);
         for text in texts.filter(|text| text.contains('\u{1b}')) {
@@ -153,28 +147,27 @@ impl ExternalTrace {
         }
     }
 
-    /// All events, as they stand in the file.
+    /// All events, in file order.
     pub fn events(&self) -> &[Event] {
         &self.events
     }
 
-    /// The events of a lane in order, as places in [`ExternalTrace::events`].
+    /// A lane's events in order, as indices into `events`.
     pub fn lane(&self, lane: u32) -> &[u32] {
         self.lines.get(lane as usize).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether the file says of every event when it happened.
     pub fn is_timed(&self) -> bool {
         self.events.iter().all(|event| event.at.is_some())
     }
 
-    /// From which event to which a line heard of another. Where the file has clocks alone, these are the fewest that explain
-    /// them.
+    /// The messages, as `(send, receive)` event indices. If the file has only vector clocks, these are the fewest
+    /// messages that explain them.
     pub fn messages(&self) -> &[(u32, u32)] {
         &self.messages
     }
 
-    /// How many events of a lane happened before an event, or are that event.
+    /// The entry for `lane` in the event's vector clock. The clock counts the event itself.
     pub fn vector_entry(&self, event: u32, lane: u32) -> u32 {
         let (Some(at), Some(&place)) = (self.events.get(event as usize), self.places.get(event as usize))
         else {
@@ -193,7 +186,7 @@ impl ExternalTrace {
     }
 }
 
-/// Names of lanes while a file is read.
+/// Interns lane names during parsing.
 #[derive(Debug, Default)]
 struct Lanes {
     names: Vec<String>,
@@ -201,7 +194,7 @@ struct Lanes {
 }
 
 impl Lanes {
-    /// The place of a lane, which is new if nobody has mentioned it.
+    /// Returns the lane's index, adding the lane if needed.
     fn place(&mut self, name: &str) -> u32 {
         if let Some(&place) = self.places.get(name) {
             return place;
@@ -212,7 +205,7 @@ impl Lanes {
         place
     }
 
-    /// Lanes by other names; those that would have the same one keep their own.
+    /// Renames lanes. Lanes whose new names would collide keep their old ones.
     fn named(mut self, names: &BTreeMap<String, String>) -> Lanes {
         let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
         names.values().for_each(|name| *counts.entry(name).or_default() += 1);
@@ -225,17 +218,17 @@ impl Lanes {
     }
 }
 
-/// `a span has`, `2 spans have`.
+/// Formats a count: `a span has`, `2 spans have`.
 fn counted(count: usize, one: &str, many: &str) -> String {
     if count == 1 { format!("a {one}") } else { format!("{count} {many}") }
 }
 
-/// The lines of a text with their numbers.
+/// The non-blank lines, numbered from 1.
 fn numbered(text: &str) -> impl Iterator<Item = (u32, &str)> {
     (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty())
 }
 
-/// Why a value on a line cannot be read. Where in the value that is, the parser tells by a line and a column of its own.
+/// Converts a JSON error. Drops serde's position, which is relative to the value and not to the file.
 fn not_json(line: u32, error: &serde_json::Error) -> BadTrace {
     let text = crate::text::one_line(&error.to_string());
     let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);

@@ -8,10 +8,10 @@ use super::{
     BadTrace, Kind, Parser, Recorded, chrome, itf, jaeger, jsonl, maelstrom, otlp, p, pgo, tlc, zipkin,
 };
 
-/// The most text of a log that is read, in bytes. A page has 4 GiB of memory in all, so it reads less.
+/// The maximum log size in bytes. Lower in the browser, where wasm32 has only 4 GiB of memory.
 pub const MAX_LOG: u64 = if cfg!(target_arch = "wasm32") { 512 << 20 } else { 2 << 30 };
 
-/// Reads a file of this kind: one trace, or several where a log has several executions. The parser is for logs alone.
+/// Parses a file into one trace per execution. `parser` applies only to ShiViz logs.
 pub fn open(kind: Kind, text: &str, parser: Option<&Parser>) -> Result<Vec<Recorded>, BadTrace> {
     let mut reading = Reading::new(kind, parser.cloned());
     reading.push(text)?;
@@ -23,11 +23,11 @@ pub fn open(kind: Kind, text: &str, parser: Option<&Parser>) -> Result<Vec<Recor
 pub struct Reading {
     how: Mode,
     contradictions: Contradictions,
-    /// How many bytes have come.
+    /// The number of bytes pushed so far.
     size: u64,
 }
 
-/// A log is read as it comes, all else when it is all there.
+/// ShiViz logs are parsed incrementally. Other formats are buffered until `finish`.
 #[derive(Debug)]
 enum Mode {
     Log(Box<Pieces>),
@@ -35,7 +35,6 @@ enum Mode {
 }
 
 impl Reading {
-    /// Nothing of it has come yet.
     pub fn new(kind: Kind, parser: Option<Parser>) -> Reading {
         let how = match kind {
             Kind::ShiViz => Mode::Log(Box::new(Pieces::new(parser))),
@@ -44,15 +43,12 @@ impl Reading {
         Reading { how, contradictions: Contradictions::Refused, size: 0 }
     }
 
-    /// The same, which leaves out events whose clocks contradict others, where it would refuse the file. [`ExternalTrace::notes`] names
-    /// their lines.
-    ///
-    /// [`ExternalTrace::notes`]: super::ExternalTrace::notes
+    /// Drops events with contradictory clocks instead of rejecting the file. The trace's notes list their lines.
     pub fn without_contradictions(self) -> Reading {
         Reading { contradictions: Contradictions::LeftOut, ..self }
     }
 
-    /// Takes the next piece, which may end anywhere. That costs no more than its length.
+    /// Adds the next chunk, which may end anywhere. Takes time linear in its length.
     pub fn push(&mut self, piece: &str) -> Result<(), BadTrace> {
         self.size += piece.len() as u64;
         if self.size > MAX_LOG {
@@ -69,7 +65,7 @@ impl Reading {
         Ok(())
     }
 
-    /// What the file holds, as [`open`] reads it. That may take long: it pauses now and then.
+    /// Returns the same traces as [`open`]. This may be slow, so it calls `pause` periodically.
     pub async fn finish(self, pause: &impl AsyncFn()) -> Result<Vec<Recorded>, BadTrace> {
         let contradictions = self.contradictions;
         let (kind, text) = match self.how {

@@ -1,10 +1,9 @@
-//! OpenTelemetry spans in OTLP's JSON: one `TracesData`, one a line, as the collector's file exporter writes them, or several in a
-//! list. Grafana Tempo answers with the same under other names (`batches`, or all of it in `trace`).
+//! Imports OpenTelemetry spans in OTLP JSON: a single `TracesData`, one per line (from the collector's file exporter),
+//! or a list. Also accepts the variants of Grafana Tempo (`batches`, `trace`) and of Jaeger's API v3 (`result`).
 //!
-//! Metrics and logs, which the exporter writes into the same file, are left out. Fields have the names that they have or had in
-//! JSON, or those of the protocol (`span_id`); identifiers are written in base 16 or, as protobuf's own JSON has them, in base 64.
+//! Fields may have their current or former JSON names, or their protobuf names (`span_id`). Ids may be hex or base64.
 //!
-//! Jaeger's API v3 has the same in `result`. A program may print spans between its other lines: those are counted and left out.
+//! Metrics and logs in the same file are ignored. Lines that are not JSON are skipped with a warning.
 
 pub(super) mod console;
 pub(super) mod node;
@@ -78,7 +77,6 @@ struct OtlpSpan {
     status: Status,
     #[serde(default, deserialize_with = "or_default")]
     attributes: Vec<Attribute>,
-    /// What happened during it, such as an exception.
     #[serde(default, deserialize_with = "or_default")]
     events: Vec<SpanEvent>,
 }
@@ -100,7 +98,7 @@ struct SpanEvent {
 }
 
 impl OtlpSpan {
-    /// By number or by name, as protobuf's own JSON has it.
+    /// The kind may be a number or, in protobuf's JSON mapping, a name.
     fn is_of_kind(&self, number: &str, name: &str) -> bool {
         self.kind == number || self.kind.ends_with(name)
     }
@@ -109,7 +107,7 @@ impl OtlpSpan {
         self.status.code == "2" || self.status.code.ends_with("ERROR")
     }
 
-    /// All that is told of it beside its name and its times.
+    /// The span's kind, status, attributes and events, as `key=value` lines.
     fn details(&self) -> String {
         let mut lines = String::new();
         let kinds = [("2", "SERVER"), ("3", "CLIENT"), ("4", "PRODUCER"), ("5", "CONSUMER")];
@@ -121,7 +119,7 @@ impl OtlpSpan {
         }
         for event in &self.events {
             push(&mut lines, "event", &event.name);
-            // A stack trace is longer than all else, and says where in the program and not in the system.
+            // Omit stack traces: they are long, and say little about the distributed system.
             for attribute in
                 event.attributes.iter().filter(|attribute| attribute.key != "exception.stacktrace")
             {
@@ -133,7 +131,7 @@ impl OtlpSpan {
 }
 
 impl Attribute {
-    /// Its value without the type that stands around it: `{"intValue": "5"}`, `{"arrayValue": {"values": […]}}`.
+    /// Returns the value without its type wrapper, such as `{"intValue": "5"}`.
     fn plain(&self) -> Value {
         unwrapped(&self.value)
     }
@@ -169,10 +167,9 @@ struct Link {
     span_id: String,
 }
 
-/// Under these names a file has its spans.
+/// The keys under which a file may list its spans.
 pub(super) const LISTS: [&str; 3] = ["resourceSpans", "resource_spans", "batches"];
 
-/// Reads spans.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut spans) = (Json::new(text), Spans::default());
     let has_list = LISTS[..2].iter().any(|list| has_key(text, list));
@@ -226,12 +223,11 @@ struct Spans {
     processes: Processes,
     spans: Vec<Span>,
     has_list: bool,
-    /// The lines that are no JSON.
+    /// The numbers of the lines that are not JSON.
     skipped: Vec<u32>,
 }
 
 impl Spans {
-    /// Reads a list of exports.
     async fn list(
         &mut self,
         json: &mut Json<'_>,

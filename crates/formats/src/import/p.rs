@@ -1,4 +1,4 @@
-//! Traces of the P checker: a JSON list of what it did, each with a vector clock.
+//! Imports traces of the P checker: a JSON list of steps with vector clocks.
 
 use std::collections::BTreeMap;
 
@@ -47,8 +47,8 @@ pub(super) async fn read(
     if json.is_over() { Ok(traces) } else { Err(json.expected("nothing more")) }
 }
 
-/// Reads one list of steps. What the checker says of itself, such as its strategy, has no clock and is no event. An assertion that
-/// failed is what the trace is about.
+/// Reads one list of steps. Steps without a clock, such as the checker's strategy, are skipped. The first failed
+/// assertion becomes the trace's `about`.
 async fn schedule(
     json: &mut Json<'_>,
     contradictions: Contradictions,
@@ -63,13 +63,13 @@ async fn schedule(
             about = details.error.into_iter().chain([log.clone()]).find(|why| !why.is_empty());
         }
         let Some(clock) = details.clock else { return Ok(()) };
-        // As the checker finds out whose clock it is: a monitor that handles an event names its sender too.
+        // Find the clock's owner as the checker does. `monitor` comes before `sender`, since a monitor's step has both.
         let Some(who) = details.id.or(details.monitor).or(details.sender) else {
             let text =
                 format!("`{}` has neither `id` nor `monitor` nor `sender`", crate::text::excerpt(&kind));
             return Err(BadTrace::new(line, text));
         };
-        // Whose it is, its line says.
+        // The lane already shows the machine's name.
         let rest = log.strip_prefix(&who).map_or(log.as_str(), str::trim_start);
         let label = if rest.is_empty() { kind } else { rest.to_owned() };
         let event = Event { lane: lanes.place(&who), label, at: None, line };

@@ -1,11 +1,11 @@
-//! Regular expressions as ShiViz takes them, which are JavaScript's.
+//! Supports ShiViz's regular expressions, which use JavaScript syntax.
 
 use regex::Regex;
 use serde_json::{Map, Value};
 
 use super::BadTrace;
 
-/// Expressions for logs as they are often written, with what they are for.
+/// Common log layouts, as `(description, expression)`.
 pub const KNOWN: [(&str, &str); 8] = [
     ("host and clock, then what happened", crate::export::PARSER),
     ("what happened, then host and clock", r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})"),
@@ -31,7 +31,8 @@ pub const KNOWN: [(&str, &str); 8] = [
 /// The default delimiter between the executions in one log.
 pub const DELIMITER: &str = "^=== (?<trace>.*) ===$";
 
-/// The expression for a log of JSON lines, if one of its first lines has a vector clock, a host of that clock and a text.
+/// Derives an expression for a JSON-lines log. One of its first lines must have a vector clock, a host named in that
+/// clock, and a text field.
 pub(super) fn of_json_line(log: &str) -> Option<String> {
     const EVENTS: [&str; 9] =
         ["event", "msg", "message", "what", "text", "action", "label", "description", "type"];
@@ -66,12 +67,11 @@ pub(super) fn of_json_line(log: &str) -> Option<String> {
     })
 }
 
-/// Reads an expression. `^` and `$` stand for the ends of lines, as they do there.
+/// Compiles a JavaScript regular expression in multi-line mode.
 ///
-/// JavaScript lets a brace stand for itself where it repeats nothing, as in `(?<clock>{.*})`; here it has to be escaped. And
-/// `\w`, `\d`, `\s` and `\b` know ASCII alone there, so that their tables for all of Unicode need not come with the page.
-///
-/// Editors and pages leave spaces at the ends of lines, where nobody sees them: so the end of a line may have some.
+/// - Literal braces, as in `(?<clock>{.*})`, are escaped.
+/// - `\w`, `\d`, `\s` and `\b` match only ASCII, so the page need not ship Unicode tables.
+/// - `\n` and `$` allow trailing spaces, which editors and web pages often leave.
 pub(super) fn regex(pattern: &str) -> Result<Regex, BadTrace> {
     let mut out = String::from("(?m)");
     let (mut rest, mut in_class, mut can_repeat) = (pattern, false, false);
@@ -108,7 +108,7 @@ pub(super) fn regex(pattern: &str) -> Result<Regex, BadTrace> {
         rest = &rest[length..];
     }
     Regex::new(&out).map_err(|error| {
-        // It shows the place in the expression on lines of their own, and says what is wrong on the last.
+        // Keep only the error's last line, which has the message. The earlier lines show its position.
         let error = error.to_string();
         let error = error.lines().last().unwrap_or_default().trim_start_matches("error: ");
         let [pattern, error] = [pattern, error].map(crate::text::one_line);
@@ -116,7 +116,7 @@ pub(super) fn regex(pattern: &str) -> Result<Regex, BadTrace> {
     })
 }
 
-/// What a class of JavaScript's stands for, alone or in another class.
+/// Returns the ASCII-only equivalent of `\w`, `\d`, `\s`, their negations, or `\b`.
 fn ascii(escaped: char, in_class: bool) -> Option<String> {
     let all = match escaped.to_ascii_lowercase() {
         'w' => "0-9A-Za-z_",

@@ -20,7 +20,6 @@ struct Step {
     cs_elements: Vec<Element>,
 }
 
-/// What a critical section read or wrote.
 #[derive(Deserialize)]
 struct Element {
     tag: String,
@@ -34,7 +33,7 @@ struct Name {
     name: String,
 }
 
-/// Reads the files of all processes, one after the other in one text.
+/// Reads the concatenated files of all processes.
 pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
@@ -58,7 +57,7 @@ fn name(archetype: &str, own: &str) -> String {
     format!("{archetype}({own})")
 }
 
-/// The label of the specification at which the process stood, and whether it had to give up there.
+/// The step's label in the specification (`.pc`), marked if the step aborted.
 fn label(step: &Step) -> String {
     let place = step.cs_elements.iter().find(|element| element.name.name == ".pc" && element.tag == "read");
     let place =

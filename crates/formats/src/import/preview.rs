@@ -10,34 +10,29 @@ use super::pattern::regex;
 pub use super::pattern::{DELIMITER, KNOWN};
 use super::shiviz::{Parser, unread};
 
-/// A line of a log, as an expression reads it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// Its number, counted from 1.
+    /// Counted from 1.
     pub number: u32,
-    /// What stands on it.
     pub text: String,
-    /// What the expression's named groups matched on it, as ranges of bytes; in order, and none over another.
+    /// The named groups that matched on this line, with their byte ranges. Sorted and non-overlapping.
     pub groups: Vec<(String, Range<usize>)>,
-    /// What it is taken for.
     pub kind: LineKind,
 }
 
-/// What a line of a log is taken for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LineKind {
     /// An event, or a part of one.
     Event,
-    /// Nothing stands on it.
     Blank,
     /// Another execution begins here.
     Delimiter,
-    /// It is left out, for this reason.
+    /// A skipped line, with the reason.
     Unread(String),
 }
 
-/// Reads a stretch of a log whose first line has this number, with the expression that finds events and the one that parts
-/// executions.
+/// Classifies each line of a log excerpt. `first` is the number of its first line. The expression `event` matches
+/// events, and `delimiter` separates executions.
 pub fn preview(text: &str, first: u32, event: &str, delimiter: Option<&str>) -> Result<Vec<Line>, BadTrace> {
     Parser::new(event, delimiter)?;
     let (event, delimiter) = (regex(event)?, delimiter.map(regex).transpose()?);
@@ -62,7 +57,7 @@ pub fn preview(text: &str, first: u32, event: &str, delimiter: Option<&str>) -> 
     Ok(lines)
 }
 
-/// Notes on the lines of an event what was found there.
+/// Records one match on the lines that it covers.
 fn mark(lines: &mut [Line], starts: &[usize], event: &Regex, found: &Captures<'_>) {
     let Some(whole) = found.get(0).filter(|whole| !whole.is_empty()) else { return };
     let line_of = |at: usize| starts.partition_point(|&start| start <= at).saturating_sub(1);

@@ -1,4 +1,4 @@
-//! From a trace to a scenario that opens as a run.
+//! Converts an imported trace to a scenario.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
@@ -11,26 +11,25 @@ use serde_json::{Map, Value};
 use super::{BadTrace, ExternalTrace};
 use crate::text::exact_time;
 
-/// A trace as a run, and what its reader is to know.
+/// An imported trace as a scenario, with warnings and display hints.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ImportedRun {
-    /// The scenario that opens it.
     pub scenario: Scenario,
-    /// What was guessed, moved or left out, one sentence each without a full stop.
+    /// Warnings about guessed, moved or skipped input: one sentence each, without a full stop.
     pub notes: Vec<String>,
-    /// How it is best looked at, as options of a view: where events have lengths, time is true.
+    /// Suggested view options: the true time scale if events have durations.
     pub view: Map<String, Value>,
-    /// From when to when something happened that is worth seeing first, if it tells of requests.
+    /// The time range to show first, if one stands out.
     pub notable: Option<(Ns, Ns)>,
 }
 
-/// The scenario that opens a trace as a run like any other. `title` is what the trace is called: its file's name.
+/// Converts a trace to a scenario that opens like any other run. `title` is usually the file name.
 pub fn scenario(trace: &ExternalTrace, title: &str) -> Result<Scenario, BadTrace> {
     pauses::at_once(scenario_with_pauses(trace, title, &pauses::none))
 }
 
-/// The same, a portion at a time.
+/// Like `scenario`, but calls `pause` periodically.
 pub async fn scenario_with_pauses(
     trace: &ExternalTrace,
     title: &str,
@@ -39,7 +38,8 @@ pub async fn scenario_with_pauses(
     opened(trace, title, pause).await.map(|opened| opened.scenario)
 }
 
-/// The same, with what its reader is to know. What the trace is about stands at its last event, as a note.
+/// Converts a trace to a scenario, with warnings and display hints. The trace's `about` becomes a note on its last
+/// event.
 pub async fn opened(
     trace: &ExternalTrace,
     title: &str,
@@ -47,7 +47,7 @@ pub async fn opened(
 ) -> Result<ImportedRun, BadTrace> {
     let recording = recording(trace, pause).await.map_err(|bad| BadTrace::new(None, bad.to_string()))?;
     let (recording, moved) = recording;
-    // A violation stands at the last event, where a log opens anyway.
+    // A trace with a violation should open at its last event, which is the default.
     let densest = || recording.densest_exchange().filter(|_| trace.about().is_none());
     let notable = recording.notable().or_else(|| recording.first_error()).or_else(densest);
     let mut notes = trace.notes.clone();
@@ -68,7 +68,7 @@ pub async fn opened(
     Ok(ImportedRun { scenario, notes, view, notable })
 }
 
-/// The note on events whose time is before that of an earlier event of their host. Spans have a note of their own.
+/// Warns about timestamps that go backwards on one host. Spans have a separate warning.
 fn steps_back(trace: &ExternalTrace) -> Option<String> {
     if !trace.details.is_empty() || !trace.is_timed() {
         return None;
@@ -88,9 +88,9 @@ fn steps_back(trace: &ExternalTrace) -> Option<String> {
     ))
 }
 
-/// Which clocks were set forward, so that nothing is heard before it was said.
+/// Warns about clocks that were shifted forward so that no message arrives before it is sent.
 fn clocks(trace: &ExternalTrace, moved: &[Ns]) -> Option<String> {
-    /// So many are named.
+    /// The maximum number of lanes listed.
     const NAMED: usize = 5;
     let all = || trace.lanes.iter().zip(moved).filter(|&(_, &by)| by > Ns::ZERO);
     let name = |(lane, &by): (&String, &Ns)| {
@@ -110,7 +110,7 @@ fn clocks(trace: &ExternalTrace, moved: &[Ns]) -> Option<String> {
     })
 }
 
-/// A time to four digits or more: nobody wants to know how far a clock was behind to the nanosecond.
+/// Rounds a time for display, keeping at least four significant digits.
 fn rounded(time: Ns) -> Ns {
     let step = match time.0 {
         1_000_000_000.. => 1_000_000,
@@ -124,7 +124,7 @@ async fn recording(
     trace: &ExternalTrace,
     pause: &impl AsyncFn(),
 ) -> Result<(Recording, Vec<Ns>), BadScenario> {
-    // As in the file, but each lane in its own order.
+    // Keep the file's interleaving of lanes, but put each lane's events in causal order.
     let mut lines: Vec<_> = trace.lines.iter().map(|line| line.iter()).collect();
     let order: Vec<u32> =
         trace.events.iter().filter_map(|event| lines[event.lane as usize].next().copied()).collect();

@@ -1,7 +1,8 @@
-//! Logs with vector clocks, as ShiViz and TSViz read them: a regular expression with named groups finds the events.
+//! Imports logs with vector clocks, as ShiViz and TSViz do: a regular expression with named groups finds the events.
 //!
-//! `host`, `clock` (a JSON object) and `event` must be among the groups; `timestamp` in ns may be. A second expression can
-//! part a file into several executions, with a group `trace` for their names. A file may begin with both, a line each.
+//! The groups `host`, `clock` (a JSON object) and `event` are required. `timestamp`, in ns, is optional. A second
+//! expression can split the file into executions, named by its group `trace`. The file's first two lines may hold the
+//! two expressions.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -14,22 +15,21 @@ use super::lenient::Contradictions;
 use super::pattern::{DELIMITER, KNOWN, of_json_line, regex};
 use super::{BadTrace, Event, ExternalTrace, Lanes, foreign};
 
-/// How many lines of a log a guess is tried on. (Events take a line or two.)
+/// The number of lines sampled to guess the expression. An event takes one or two.
 const SAMPLE: usize = 400;
 
-/// How to read a log.
 #[derive(Clone, Debug)]
 pub struct Parser {
-    /// The expression that finds events as it was given, and as it is used.
+    /// The source text of `event`.
     text: String,
     event: Regex,
     delimiter: Option<Regex>,
-    /// Whether nobody has said that it suits.
+    /// Whether the expression was guessed, and not given by the user or the file.
     is_guessed: bool,
 }
 
 impl Parser {
-    /// From the expression that finds events, and the one that parts executions if there are several.
+    /// The expression `event` matches events, and `delimiter` separates executions.
     pub fn new(event: &str, delimiter: Option<&str>) -> Result<Parser, BadTrace> {
         let delimiter = delimiter.map(regex).transpose()?;
         let parser = Parser { text: event.to_owned(), event: regex(event)?, delimiter, is_guessed: false };
@@ -42,19 +42,18 @@ impl Parser {
         Ok(parser)
     }
 
-    /// The one with which a log is read that comes without: the one that it begins with, or a guess.
+    /// Uses the expressions at the top of the log, or guesses if there are none.
     pub fn found(text: &str) -> Result<Parser, BadTrace> {
         let (own, log, _) = head(text)?;
         own.map_or_else(|| guess(log), Ok)
     }
 
-    /// The expression that finds events.
     pub fn event(&self) -> &str {
         &self.text
     }
 }
 
-/// Why a line holds no event, in a few words.
+/// Explains briefly why a line was not parsed as an event.
 pub fn unread(line: &str) -> &'static str {
     match clocks(line) {
         1.. => "there is a clock, but the expression does not match here",
@@ -63,7 +62,6 @@ pub fn unread(line: &str) -> &'static str {
     }
 }
 
-/// How many vector clocks stand in a text.
 fn clocks(text: &str) -> usize {
     // A clock has no braces in it, so each ends before the next opening one.
     let objects =
@@ -74,31 +72,29 @@ fn clocks(text: &str) -> usize {
 /// One execution of a log.
 #[derive(Clone, Debug)]
 pub struct Recorded {
-    /// What the log calls it.
     pub name: Option<String>,
-    /// What happened.
     pub trace: ExternalTrace,
-    /// Lines that hold something, but no event, by number.
+    /// The numbers of the non-blank lines that matched no event.
     pub unread: Vec<u32>,
 }
 
-/// A log that is read in pieces, cut anywhere. Each costs no more than its length.
+/// An incremental log parser. Chunks may end anywhere, and each takes time linear in its length.
 #[derive(Debug)]
 pub(super) struct Pieces {
-    /// `None`: it is still to be found.
+    /// `None` until read from the log's header or guessed.
     parser: Option<Parser>,
-    /// What has not been read yet: an event may go on in the next piece.
+    /// Unparsed text. An event may continue in the next chunk.
     rest: String,
-    /// The line on which that begins.
+    /// The line number at which `rest` starts.
     line: u32,
-    /// So many bytes at the beginning of `rest` are known to have no line break.
+    /// The length of the prefix of `rest` that is known to have no line break.
     unbroken: usize,
-    /// What the file is by its beginning, if that is no log.
+    /// The error to report if no event is found and the file looks like another format.
     foreign: Option<String>,
     executions: Vec<Part>,
 }
 
-/// No event is longer than this, in bytes. So much is left for the next piece.
+/// The maximum length of an event in bytes. At least this much text is held back for the next chunk.
 const LONGEST: usize = 1 << 16;
 
 impl Pieces {
@@ -113,10 +109,9 @@ impl Pieces {
         }
     }
 
-    /// Takes the next piece.
     pub fn push(&mut self, piece: &str) -> Result<(), BadTrace> {
         self.rest.push_str(piece);
-        // Small pieces are read together: each time, what was left is looked at again.
+        // Batch small chunks, since each pass rescans the text that was held back.
         let Some(until) = self.rest.len().checked_sub(LONGEST).filter(|&until| until >= LONGEST) else {
             return Ok(());
         };
@@ -125,7 +120,6 @@ impl Pieces {
         end.map_or(Ok(()), |end| self.take(from + end + 1))
     }
 
-    /// What happened in each execution.
     pub async fn finish(
         mut self,
         contradictions: Contradictions,
@@ -157,7 +151,7 @@ impl Pieces {
         Ok(executions)
     }
 
-    /// Reads what begins before a place.
+    /// Parses the events that start before byte `until` of `rest`.
     fn take(&mut self, until: usize) -> Result<(), BadTrace> {
         let text = std::mem::take(&mut self.rest);
         let (mut from, mut parser) = (0, self.parser.take());
@@ -185,7 +179,7 @@ impl Pieces {
     }
 }
 
-/// Where one execution ends and the next, which has this name, begins.
+/// The byte range of a delimiter between executions, and the next execution's name.
 struct Separator {
     from: usize,
     to: usize,
@@ -195,7 +189,7 @@ struct Separator {
 impl Parser {
     fn parting(&self, text: &str, from: usize) -> Option<Separator> {
         let delimiter = self.delimiter.as_ref()?;
-        // To look for a few letters is quick.
+        // A substring search is faster than the regex.
         if self.is_guessed && !text[from..].contains("=== ") {
             return None;
         }
@@ -206,7 +200,7 @@ impl Parser {
     }
 }
 
-/// One execution as far as it has been read.
+/// A partly parsed execution.
 #[derive(Debug, Default)]
 struct Part {
     name: Option<String>,
@@ -218,8 +212,8 @@ struct Part {
 }
 
 impl Part {
-    /// Reads the events that begin between two places, and tells where the last of them ends. `line` is that of the first
-    /// place, and then of where the last event ends.
+    /// Parses the events that start in the byte range `from..until`. Returns the offset at which to resume, and
+    /// advances `line` to it.
     fn take(
         &mut self,
         text: &str,
@@ -231,7 +225,7 @@ impl Part {
         while let Some(found) = (search <= text.len()).then(|| pattern.captures_at(text, search)).flatten() {
             let Some(whole) = found.get(0).filter(|whole| whole.start() < until) else { break };
             search = match whole.is_empty() {
-                // The next character, or beyond the end.
+                // After an empty match, advance by one character.
                 true => whole.end() + text[whole.end()..].chars().next().map_or(1, char::len_utf8),
                 false => whole.end(),
             };
@@ -240,7 +234,7 @@ impl Part {
             else {
                 continue;
             };
-            // What stands before an event on its own line belongs to it.
+            // Text before the match on the same line belongs to the event.
             let begin = text[from..whole.start().max(from)].rfind('\n').map_or(from, |end| from + end + 1);
             self.skip(&text[from..begin], line);
             // The host of an initial state may be a placeholder, which gets no lane.
@@ -268,7 +262,7 @@ impl Part {
         Ok(to)
     }
 
-    /// Passes over lines that hold no event.
+    /// Records the non-blank lines of `text` as unread, and advances `line`.
     fn skip(&mut self, text: &str, line: &mut u32) {
         let last_line = self.last_line;
         let lines = (*line..)
@@ -279,16 +273,16 @@ impl Part {
     }
 }
 
-/// A vector clock, whose lanes become known.
+/// Parses a vector clock, and adds its hosts to `lanes`.
 fn read_clock(text: &str, lanes: &mut Lanes) -> Option<Clock> {
-    // TLC prints a text, and escapes the quotes in it.
+    // TLC prints the clock as a string with escaped quotes.
     let plain = if text.contains("\\\"") { text.replace("\\\"", "\"").into() } else { Cow::Borrowed(text) };
     let mut json = serde_json::Deserializer::from_str(&plain);
     let clock = serde::de::DeserializeSeed::deserialize(Entries(lanes), &mut json).ok()?;
     json.end().is_ok().then_some(clock)
 }
 
-/// Reads an object of numbers without keeping its keys.
+/// Deserializes a clock without allocating a string per key.
 struct Entries<'a>(&'a mut Lanes);
 
 impl<'de> serde::de::DeserializeSeed<'de> for Entries<'_> {
@@ -315,7 +309,7 @@ impl<'de> serde::de::Visitor<'de> for Entries<'_> {
     }
 }
 
-/// The lane of a name.
+/// Deserializes a host name as its lane index.
 struct Place<'a>(&'a mut Lanes);
 
 impl<'de> serde::de::DeserializeSeed<'de> for Place<'_> {
@@ -338,7 +332,7 @@ impl serde::de::Visitor<'_> for Place<'_> {
     }
 }
 
-/// The parser at the head of a log, what follows it, and the number of the line on which that begins.
+/// Splits off the header. Returns its parser if there is one, the remaining log, and that log's first line number.
 fn head(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
     let (event, rest) = text.split_once('\n').unwrap_or((text, ""));
     if !["(?<host>", "(?<clock>", "(?<event>"].iter().all(|group| event.contains(group)) {
@@ -356,11 +350,11 @@ fn head(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
     Ok((Some(parser), log, 3))
 }
 
-/// How many clocks an expression misses, how many lines it leaves unread, and how many groups it has.
+/// An expression's `(missed clocks, unread lines, named groups)`. The smallest rank wins.
 type Rank = (usize, usize, Reverse<usize>);
 
-/// The expression that finds the most of the clocks at the head of a log; of several, one that leaves the fewest lines unread,
-/// and then the one that tells things apart best.
+/// Picks the expression that finds the most clocks at the start of the log. Ties go to fewer unread lines, then to more
+/// named groups.
 fn guess(log: &str) -> Result<Parser, BadTrace> {
     let end = log.match_indices('\n').nth(SAMPLE - 1).map_or(log.len(), |(end, _)| end);
     let sample = &log[..end];

@@ -1,8 +1,7 @@
-//! Derives happens-before from the spans (calls and their parts) of distributed traces in any format.
+//! Derives happens-before from the spans of a distributed trace, in any format.
 //!
-//! An instance of a service is a lane and a span is an event, at its start, with its length. An instance's spans follow each other by time, and
-//! where that is equal as they stand in the file. A span happens after its parent and after those to which it links;
-//! if the times contradict that, the parents and links count.
+//! Each service instance becomes a lane, and each span an event at its start time. A lane's spans are ordered by time,
+//! then by file order. A span happens after its parent and the spans that it links to, even if the timestamps disagree.
 
 mod merge;
 mod order;
@@ -18,37 +17,34 @@ pub(super) use self::processes::Processes;
 use super::attributes::push;
 use super::{BadTrace, Detail, Event, ExternalTrace, counted};
 
-/// The service of a span that names none.
 pub(super) const UNKNOWN: &str = "unknown";
 
-/// A span.
 #[derive(Debug, Default)]
 pub(super) struct Span {
-    /// Its number among the [`Processes`], until [`trace`] gives it a lane.
+    /// An index into [`Processes`], until [`trace`] replaces it with the lane.
     pub lane: u32,
-    /// When it began, in ns.
+    /// The start time in ns.
     pub at: Option<u64>,
-    /// How long it took, in ns.
+    /// The duration in ns.
     pub lasted: Option<u64>,
     pub line: u32,
     pub name: String,
     pub id: Id,
-    /// The span that called it.
     pub parent: Option<Id>,
-    /// Other spans from which it follows.
+    /// Causes other than the parent.
     pub links: Vec<Id>,
-    /// Whether its parent went on without it, as who sends a message into a queue does.
+    /// Whether the parent did not wait for this span, as with a queue's consumer.
     pub is_detached: bool,
     pub failed: bool,
-    /// What else is known of it, a line of `key=value` each.
+    /// One `key=value` per line.
     pub attributes: String,
-    /// It is the server's half of a span whose other half is the client's: Zipkin has both under one number.
+    /// Whether this is the server half of a call. In Zipkin, it shares its id with the client half.
     pub is_shared: bool,
-    /// It only adds to the span of the same id. Zipkin allows such late reports, which have no timestamp.
+    /// Whether this only adds data to the span with the same id. Zipkin allows such late reports, which have no
+    /// timestamp.
     pub is_fragment: bool,
 }
 
-/// What tells a span from all others: its trace and its number there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Id {
     trace: String,
@@ -56,7 +52,7 @@ pub(super) struct Id {
 }
 
 impl Id {
-    /// From texts as files have them; `None`: there is none.
+    /// Normalizes both ids. `None` if the span id is empty or zero.
     pub fn new(trace: &str, span: &str) -> Option<Id> {
         let span = plain(span);
         (!span.is_empty()).then(|| Id { trace: plain(trace), span })
@@ -88,10 +84,10 @@ fn padded(id: &str) -> String {
     }
 }
 
-/// For each id the clients' halves and the servers', sorted by lane and time. After a retry there may be several of each.
+/// Maps an id to `[client halves, server halves]`, each sorted by lane and time. Retries can produce several of each.
 type HalvesById<'a> = BTreeMap<&'a Id, [Vec<u32>; 2]>;
 
-/// Of halves on the lane of `child`, the last that began before it, else the first.
+/// Picks a half on `child`'s lane: the last to start no later than `child`, or else the first.
 fn on_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     let start = |half: u32| (spans[half as usize].lane, spans[half as usize].at);
     let later = halves.partition_point(|&half| start(half) <= (child.lane, child.at));
@@ -99,23 +95,22 @@ fn on_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     near.copied().find(|&half| start(half).0 == child.lane)
 }
 
-/// The same on any lane.
+/// Picks a half on any lane: the last to start no later than `child`, or else the first.
 fn on_any_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
-    /// So many halves are compared.
     const COMPARED: usize = 64;
     let at = |half: &u32| spans[*half as usize].at;
     let halves = || halves.iter().copied().take(COMPARED);
     halves().filter(|half| at(half) <= child.at).max_by_key(at).or_else(|| halves().min_by_key(at))
 }
 
-/// The span of this id to which `child` belongs: a half on its own lane if there is one, and a server's before a client's.
+/// Resolves `child`'s reference to `id`. Prefers a half on the same lane, then a server half over a client half.
 fn half(spans: &[Span], known: &HalvesById<'_>, id: &Id, child: &Span) -> Option<u32> {
     let [clients, servers] = known.get(id)?;
     let own = [servers, clients].into_iter().find_map(|halves| on_lane(spans, halves, child));
     own.or_else(|| [servers, clients].into_iter().find_map(|halves| on_any_lane(spans, halves, child)))
 }
 
-/// The span that called one: the client's half of the same call, else its parent. A parent may be in another file.
+/// Returns a span's caller: the client half of the same call, or else its parent. `None` if the file has neither.
 fn caller(spans: &[Span], known: &HalvesById<'_>, span: &Span) -> Option<u32> {
     let clients = known.get(&span.id).filter(|_| span.is_shared);
     let client = clients.and_then(|[clients, _]| on_any_lane(spans, clients, span));
@@ -124,7 +119,6 @@ fn caller(spans: &[Span], known: &HalvesById<'_>, span: &Span) -> Option<u32> {
 
 /// Pairs of cause and effect, and the parent of each span.
 async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec<Option<u32>>) {
-    // Of a shared span both halves, the client's first.
     let mut known: HalvesById<'_> = BTreeMap::new();
     for (span, place) in spans.iter().zip(0..) {
         pauses::after(place as usize, pause).await;
@@ -146,7 +140,6 @@ async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec
     (causes, parents)
 }
 
-/// The trace of spans.
 pub(super) async fn trace(
     processes: &Processes,
     mut spans: Vec<Span>,
@@ -183,7 +176,7 @@ pub(super) async fn trace(
     pause().await;
     let detail = |((span, parent), event): ((&mut Span, Option<u32>), u32)| {
         let mut attributes = std::mem::take(&mut span.attributes);
-        // The ids lead to the same request in other tools, and exports keep them. Parts have the trace id of their parent.
+        // Keep the ids, for exports and for finding the request in other tools. Children inherit the trace id.
         if parent.is_none() {
             push(&mut attributes, "trace_id", &padded(&span.id.trace));
             span.parent.iter().for_each(|id| push(&mut attributes, "parent_span_id", &padded(&id.span)));

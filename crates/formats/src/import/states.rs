@@ -1,8 +1,8 @@
-//! From the states of a model checker's trace to events.
+//! Converts the states of a model checker's trace to events.
 //!
-//! Such a trace has states, and no hosts. But specifications keep what each node has in functions of the nodes: so the arguments
-//! that most variables share are the lanes, and a step happens where it changes something. A message is known where the states
-//! hold it as a record that names its sender and its receiver, and that is gone once the receiver has it.
+//! Such a trace has no hosts, but specifications keep per-node state in functions indexed by node. So the domain that
+//! most variables share gives the lanes, and a step happens on the nodes whose values it changes. A record that names a
+//! sender and a receiver counts as a message: sent when it appears, and received when it disappears.
 
 mod label;
 
@@ -21,7 +21,6 @@ use super::{BadTrace, Event, ExternalTrace, Lanes, counted};
 /// A state, and the step that led to it.
 #[derive(Default)]
 pub(super) struct State {
-    /// What the step is called.
     pub action: String,
     /// States share the values that TLC did not print again.
     pub variables: BTreeMap<String, Rc<Value>>,
@@ -32,17 +31,16 @@ pub(super) struct State {
 #[derive(Default)]
 pub(super) struct Behaviour {
     pub states: Vec<State>,
-    /// The property that it violates.
+    /// The violated property.
     pub about: Option<String>,
-    /// The place of the state that follows the last one, if the trace loops.
+    /// For a looping trace, the index of the state that follows the last one.
     pub back_to: Option<usize>,
 }
 
-/// How fields are called that name a message's sender and its receiver, in published specifications.
+/// Field names that published specifications use for a message's sender and receiver.
 const SENDERS: [&str; 7] = ["from", "src", "source", "msource", "sender", "frm", "fr"];
 const RECEIVERS: [&str; 7] = ["to", "dst", "dest", "mdest", "receiver", "target", "destination"];
 
-/// The trace of a behaviour.
 pub(super) async fn trace(
     Behaviour { states, about, back_to }: Behaviour,
     contradictions: Contradictions,
@@ -59,13 +57,13 @@ pub(super) async fn trace(
         None => steps(&with_nodes(states), pause).await?,
     };
     trace.notes.extend(notes);
-    // The step out of the state to which the trace returns is the first that repeats.
+    // The loop starts with the step that leaves state `back_to`.
     let repeated = back_to.and_then(|state| firsts.get(state.checked_add(1)?).copied());
     trace.repeats_from = repeated.filter(|&event| (event as usize) < trace.events.len());
     Ok(ExternalTrace { about, ..trace })
 }
 
-/// An event for each node that a step changes. Also returns how many events come before the step to each state.
+/// Creates an event for each node that a step changes. Also returns, per state, the index of its step's first event.
 async fn steps(
     (states, nodes): &(Vec<State>, Vec<String>),
     pause: &impl AsyncFn(),
@@ -86,7 +84,7 @@ async fn steps(
         let first = events.len() as u32;
         firsts.push(first);
         for place in &places {
-            // The only state of a trace shows all its variables.
+            // In a single-state trace, show all variables as changed.
             let before = if states.len() == 1 { &nothing } else { before };
             let label = label(&state.action, changes(before, state, place.as_deref()));
             let lane = lanes.place(place.as_deref().unwrap_or("specification"));
@@ -117,7 +115,7 @@ async fn steps(
 struct ClockedEvents {
     lanes: Lanes,
     events: Vec<(Event, Clock)>,
-    /// How many events come before the step to each state.
+    /// For each state, the index of its step's first event.
     firsts: Vec<u32>,
 }
 
@@ -129,7 +127,7 @@ fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<ClockedEvents> {
         let stamp = stamp(state);
         let has_ticked =
             |(host, clock): &(&str, BTreeMap<String, u64>)| clock.get(*host).is_some_and(|&own| own > 0);
-        // Nothing has happened in the initial state, whatever its action and its host are called.
+        // Skip the initial state unless its clock has ticked.
         if place == 0 && !stamp.as_ref().is_some_and(has_ticked) {
             continue;
         }
@@ -160,7 +158,6 @@ fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<ClockedEvents> {
     (!all.events.is_empty()).then_some(all)
 }
 
-/// The host and the vector clock of a state.
 fn stamp(state: &State) -> Option<(&str, BTreeMap<String, u64>)> {
     let variable = |name: &str| {
         state.variables.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| &**value)
@@ -175,7 +172,7 @@ fn stamp(state: &State) -> Option<(&str, BTreeMap<String, u64>)> {
     Some((variable("host")?.name()?, clock))
 }
 
-/// The states with their nodes. If a specification keeps its maps inside a record, the fields become variables.
+/// Infers the nodes. If none are found, retries with record fields flattened into variables.
 fn with_nodes(states: Vec<State>) -> (Vec<State>, Vec<String>) {
     let found = nodes(&states);
     if !found.is_empty() {
@@ -186,7 +183,7 @@ fn with_nodes(states: Vec<State>) -> (Vec<State>, Vec<String>) {
     (if found.is_empty() { states } else { unpacked }, found)
 }
 
-/// A state with a variable `s.field` for each field of a record `s`.
+/// Flattens each record variable `s` into variables `s.field`.
 fn unpacked(state: &State) -> State {
     let mut variables = BTreeMap::new();
     for (name, value) in &state.variables {
@@ -203,7 +200,7 @@ fn unpacked(state: &State) -> State {
     State { action: state.action.clone(), variables, line: state.line }
 }
 
-/// The arguments that the most variables share.
+/// Infers the node names: the constant domain that the most variables share.
 fn nodes(states: &[State]) -> Vec<String> {
     let mut domains: BTreeMap<Vec<String>, (usize, bool)> = BTreeMap::new();
     for (name, value) in states[0].variables.iter().filter(|(_, value)| value.variant().is_none()) {
@@ -213,7 +210,7 @@ fn nodes(states: &[State]) -> Vec<String> {
             state.variables.get(name).and_then(|value| value.domain()).as_ref() == Some(&domain)
         };
         if states.iter().all(same) {
-            // PlusCal keeps in `pc` where each process stands. Records have names of fields, and not of nodes.
+            // Functions and PlusCal's `pc` are strong evidence. A record's keys are usually field names, not nodes.
             let is_sure = name == "pc" || matches!(**value, Value::Function(_));
             let known = domains.entry(domain).or_default();
             (known.0, known.1) = (known.0 + 1, known.1 || is_sure);
@@ -225,7 +222,8 @@ fn nodes(states: &[State]) -> Vec<String> {
         .map_or(Vec::new(), |(domain, _)| domain)
 }
 
-/// Where a step happens: at the nodes of which it changes something, or at the one that it names.
+/// Returns the nodes that a step changes, or else the node in its action's arguments. `None` stands for the shared lane
+/// `specification`.
 fn places(before: &State, state: &State, nodes: &[String]) -> Vec<Option<String>> {
     let changed = nodes.iter().filter(|node| changes(before, state, Some(node)).next().is_some());
     let mut places: Vec<Option<String>> = changed.cloned().map(Some).collect();
@@ -237,7 +235,7 @@ fn places(before: &State, state: &State, nodes: &[String]) -> Vec<Option<String>
     places
 }
 
-/// The variables that a step changes, of a node or of all, with their old and new values.
+/// Returns `(name, old, new)` for each changed variable. With `node`, compares only that node's entries.
 fn changes<'a>(
     before: &'a State,
     state: &'a State,
@@ -253,7 +251,7 @@ fn changes<'a>(
     })
 }
 
-/// Records in sets and bags, with their numbers: what may be messages.
+/// Counts the records in sets, sequences and bags. These are the candidate messages.
 fn records(state: &State) -> BTreeMap<&Value, u32> {
     let mut records: BTreeMap<&Value, u32> = BTreeMap::new();
     let is_record = |value: &Value| value.pairs().is_some_and(|pairs| pairs.len() > 1);

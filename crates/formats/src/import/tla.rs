@@ -4,19 +4,18 @@ use std::fmt;
 
 use serde_json::Value as Json;
 
-/// A value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Value {
-    /// A number, a truth value, a model value, as it is written.
+    /// A number, boolean or model value, verbatim.
     Atom(String),
     Text(String),
-    /// Its elements are sorted, so that equal sets compare equal.
+    /// Sorted, so that equal sets compare equal.
     Set(Vec<Value>),
     /// A sequence, or a function of 1 to n.
     Sequence(Vec<Value>),
     /// A function or map, sorted by argument.
     Function(Vec<(Value, Value)>),
-    /// A record, sorted by field. TLC writes a function of texts like this too, and in JSON every function.
+    /// A record, sorted by field. TLC also uses this form for functions over strings, and in JSON for all functions.
     Record(Vec<(Value, Value)>),
 }
 
@@ -54,7 +53,7 @@ impl Value {
         self.at("tag").and_then(Value::name).zip(self.at("value")).filter(|_| is_pair)
     }
 
-    /// Its name, where it can stand for somebody: a model value, a text or a number.
+    /// The text of an atom or string, which could name a node.
     pub fn name(&self) -> Option<&str> {
         match self {
             Value::Atom(name) | Value::Text(name) => Some(name),
@@ -62,7 +61,7 @@ impl Value {
         }
     }
 
-    /// The value of a function for an argument of this name.
+    /// Looks up a function argument, a record field or a 1-based sequence index.
     pub fn at(&self, name: &str) -> Option<&Value> {
         match self {
             Value::Function(pairs) | Value::Record(pairs) => {
@@ -75,7 +74,7 @@ impl Value {
         }
     }
 
-    /// The names of a function's arguments; `None`: it is no function of things that have names.
+    /// The keys of a function, record or sequence. `None` for other values, or if a key is compound.
     pub fn domain(&self) -> Option<Vec<String>> {
         match self {
             Value::Function(pairs) | Value::Record(pairs) => {
@@ -123,7 +122,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// The value in JSON of the informal trace format (<https://apalache-mc.org/docs/adr/015adr-trace.html>).
+/// Converts a value from ITF JSON (<https://apalache-mc.org/docs/adr/015adr-trace.html>).
 pub(super) fn of_json(json: Json) -> Value {
     let all = |values: Vec<Json>| values.into_iter().map(of_json).collect();
     match json {
@@ -155,15 +154,14 @@ pub(super) fn of_json(json: Json) -> Value {
     }
 }
 
-/// How deep values may stand in one another.
 const MAX_DEPTH: u32 = 100;
 
-/// The value that TLC printed; what cannot be read as one stands for itself.
+/// Parses a value printed by TLC. Unparsable text becomes an atom.
 pub(super) fn of_text(text: &str) -> Value {
     parse(text).unwrap_or_else(|| Value::Atom(text.split_whitespace().collect::<Vec<_>>().join(" ")))
 }
 
-/// The value that TLC printed, if the text is one whole value.
+/// Parses a value printed by TLC. `None` unless the text is exactly one value.
 pub(super) fn parse(text: &str) -> Option<Value> {
     let mut reader = Reader { rest: text.trim() };
     reader.value(0).filter(|_| reader.rest.trim().is_empty())
@@ -227,10 +225,10 @@ impl Reader<'_> {
             }
             let key = self.value(depth + 1)?;
             if !self.takes(to) {
-                // Brackets around a value alone.
+                // A single value in parentheses.
                 return self.takes(end).then_some(key);
             }
-            // Names of fields are texts, as TLC has them elsewhere.
+            // Field names are strings in TLA+.
             let key = match key {
                 Value::Atom(name) if to == "|->" => Value::Text(name),
                 other => other,

@@ -1,7 +1,8 @@
 //! Imports TLC error traces: the states that lead to the error.
 //!
-//! `State 2: <Next line 5, col 9 to line 7, col 20 of module M>`, and then its variables, each as `/\ name = value`. The Toolbox
-//! has TLC print the same between lines that begin with `@!@!@`. With `-difftrace` a state has only the variables that changed.
+//! A state has a header such as `State 2: <Next line 5, col 9 to line 7, col 20 of module M>`, followed by its
+//! variables as `/\ name = value`. Under the Toolbox, TLC wraps this in lines that begin with `@!@!@`. With
+//! `-difftrace`, a state lists only the variables that changed.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -13,16 +14,16 @@ use super::lenient::Contradictions;
 use super::states::{Behaviour, State, trace};
 use super::{BadTrace, Recorded, tla};
 
-/// TLC prints this before an initial state that violates a property. That state has no head.
+/// TLC prints this before an initial state that violates a property. That state has no header line.
 const INITIAL: &str = " is violated by the initial state:";
 
-/// Whether a line is the head of a state, and what its step is called.
+/// Returns the action name if the line is a state header.
 pub(super) fn head(line: &str) -> Option<&str> {
     let line = line.trim();
     let (number, rest) = line.strip_prefix("State ").unwrap_or(line).split_once(':')?;
     let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
     let step = rest.trim().strip_prefix('<').filter(|_| is_number)?.trim_end_matches('>');
-    // Where the action is written, nobody looks for here.
+    // Drop the action's source location.
     Some(step.find(" line ").map_or(step, |end| &step[..end]).trim())
 }
 
@@ -33,27 +34,25 @@ pub(super) fn has_state(text: &str) -> bool {
     states.any(is_head) || text.contains("@!@!@STARTMSG 2217:") || text.contains(INITIAL)
 }
 
-/// One error trace.
 #[derive(Default)]
 struct ErrorTrace {
     name: Option<String>,
     behaviour: Behaviour,
 }
 
-/// Values that states keep from earlier ones may take so many bytes, and [`KEPT_PER_BYTE`] more for each byte of the file.
+/// The byte limit for values that states inherit from earlier states. Each byte of the file adds [`KEPT_PER_BYTE`].
 const MAX_KEPT: usize = 64 << 20;
 const KEPT_PER_BYTE: usize = 100;
 
-/// TLC's output, read line by line.
 #[derive(Default)]
 struct Output {
-    /// With `-continue` or `-simulate`, TLC prints several.
+    /// With `-continue` or `-simulate`, TLC prints several error traces.
     behaviours: Vec<ErrorTrace>,
     /// The name and the error of the behaviour whose first state is still to come.
     next: ErrorTrace,
     /// The variable that is being read: its name and its lines so far.
     variable: Option<(String, String)>,
-    /// About how many bytes each variable of the behaviour takes, their sum, and that sum over all states.
+    /// Each variable's approximate size in bytes. `state_size` is their sum, and `kept` is the total over all states.
     sizes: BTreeMap<String, usize>,
     state_size: usize,
     kept: usize,
@@ -72,7 +71,7 @@ impl Output {
         } else if line.trim().is_empty() || line.starts_with("@!@!@") || name.is_some() {
             self.end_state();
             self.next.name = name.map(str::to_owned).or(self.next.name.take());
-            // `@!@!@STARTMSG 2110:1 @!@!@`: the number behind the colon says that it is an error.
+            // In `@!@!@STARTMSG 2110:1 @!@!@`, the `:1` marks an error.
             self.is_error = line.starts_with("@!@!@STARTMSG") && line.contains(":1 ");
         } else if let Some(error) = line.strip_prefix("Error: ").or(self.is_error.then_some(line)) {
             self.end_state();
@@ -159,7 +158,7 @@ pub(super) async fn read(
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
 ) -> Result<Vec<Recorded>, BadTrace> {
-    // Pages have spaces of their own kind, which come along with a copy.
+    // Text copied from a web page may contain non-breaking spaces.
     let text = &text.replace('\u{a0}', " ");
     let mut output = Output::default();
     for (number, line) in (1u32..).zip(text.lines()) {

@@ -1,9 +1,9 @@
-//! Traces as Zipkin's page and its interface give them: a list of spans, or of lists of spans. Several lists, or single
-//! spans, may follow each other.
+//! Imports traces from Zipkin's UI and API: a list of spans, or a list of such lists. A file may concatenate several
+//! lists or single spans.
 //!
-//! Times are in µs. A call is one span of two halves, which share its number: the client's, and the server's, which says so
-//! (`shared`). In the first version of the format both halves are one entry, and annotations say who did what.
-//! An entry without a timestamp adds to the span of the same id. Endpoints that differ in their address are different hosts.
+//! Times are in µs. A call has a client half and a server half with the same span id, and the server half sets
+//! `shared`. In the v1 format, one entry holds both halves, and annotations tell them apart. An entry without a
+//! timestamp adds to the span with the same id. Endpoints with different addresses are different hosts.
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -39,7 +39,7 @@ struct ZipkinSpan {
     kind: String,
     #[serde(default, deserialize_with = "or_default")]
     tags: Map<String, Value>,
-    /// The tags of the first version.
+    /// Tags in the v1 format.
     #[serde(default, deserialize_with = "or_default")]
     binary_annotations: Vec<Annotation>,
 }
@@ -57,7 +57,7 @@ struct Endpoint {
     port: String,
 }
 
-/// From this port on, a client's port is one that its system chose for a single connection.
+/// Client ports from this number up are chosen per connection, so they do not identify a process.
 const EPHEMERAL: u16 = 32_768;
 
 impl Endpoint {
@@ -65,7 +65,6 @@ impl Endpoint {
         [self.service_name.as_str(), &self.ipv4, &self.ipv6].into_iter().find(|name| !name.is_empty())
     }
 
-    /// Itself, if it says who it is.
     fn named(&self) -> Option<&Endpoint> {
         self.name().map(|_| self)
     }
@@ -79,7 +78,7 @@ impl Endpoint {
     }
 }
 
-/// Something that happened during a span. In the first version it names the service, and with a key it is a tag.
+/// An event within a span. In the v1 format it also names the service, and is a tag if it has a key.
 #[derive(Deserialize)]
 struct Annotation {
     #[serde(default, deserialize_with = "text")]
@@ -99,7 +98,6 @@ enum Entry {
     Span(Box<ZipkinSpan>),
 }
 
-/// Reads spans.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut processes, mut spans) = (Json::new(text), Processes::with_gaps(), Vec::new());
     let mut each = |json: &mut Json<'_>| {
@@ -143,13 +141,13 @@ struct SpanHalf<'a> {
 }
 
 impl ZipkinSpan {
-    /// When an annotation of this value was made.
     fn time_of(&self, value: &str) -> Option<u64> {
         ns(&self.annotations.iter().find(|annotation| annotation.value == value)?.timestamp)
     }
 
     fn halves(&self) -> Vec<SpanHalf<'_>> {
-        // The first version: the client sends and receives, the server receives and sends.
+        // In the v1 format, `cs` and `cr` (client send, receive) bound the client half, and `sr` and `ss` the server
+        // half.
         let side = |begin: &str, end: &str| {
             let annotation = self.annotations.iter().find(|annotation| annotation.value == begin)?;
             let at = ns(&annotation.timestamp);
@@ -164,7 +162,7 @@ impl ZipkinSpan {
         };
         let mut halves: Vec<SpanHalf<'_>> = side("cs", "cr").into_iter().chain(side("sr", "ss")).collect();
         if halves.is_empty() {
-            // The tags `ca`, `sa` and `ma` name the other side.
+            // The tags `ca`, `sa` and `ma` name the remote endpoint.
             let tags = self.binary_annotations.iter().filter(|tag| !matches!(&*tag.key, "ca" | "sa" | "ma"));
             let annotated =
                 || self.annotations.iter().chain(tags).find_map(|annotation| annotation.endpoint.named());
@@ -174,7 +172,7 @@ impl ZipkinSpan {
                 is_fragment: ns(&self.timestamp).is_none_or(|ns| ns == 0),
                 at: ns(&self.timestamp).or_else(first),
                 lasted: None,
-                // Not every library says `shared`.
+                // Not every library sets `shared`.
                 is_server: self.shared || self.kind.eq_ignore_ascii_case("server"),
             });
         }
@@ -195,7 +193,7 @@ impl ZipkinSpan {
 }
 
 fn take(span: &ZipkinSpan, line: u32, processes: &mut Processes, spans: &mut Vec<Span>) {
-    // The tag `error` is there only where something went wrong, whatever it says.
+    // An `error` tag means failure, whatever its value.
     let failed =
         span.tags.contains_key("error") || span.binary_annotations.iter().any(|tag| tag.key == "error");
     for SpanHalf { endpoint, at, lasted, is_server, is_fragment } in span.halves() {

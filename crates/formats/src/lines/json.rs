@@ -37,7 +37,6 @@ struct Event {
     span: Option<Box<Span>>,
 }
 
-/// What an event of an imported trace has beside its label.
 #[derive(Serialize)]
 struct Span {
     service: String,
@@ -58,7 +57,7 @@ struct Fate {
     copy_of: Option<MsgId>,
 }
 
-/// A vector clock as an object: nodes that it has heard of, with their numbers.
+/// Serializes a vector clock as an object keyed by node, without zero entries.
 struct Vector(Nodes, Vec<u32>);
 
 impl Serialize for Vector {
@@ -67,7 +66,6 @@ impl Serialize for Vector {
     }
 }
 
-/// What an event sent.
 struct Sends(NodeId, std::ops::Range<u32>);
 
 impl Serialize for Sends {

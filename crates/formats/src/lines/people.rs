@@ -11,9 +11,9 @@ use lightcone_sim::trace::{Cause, EventRecord, FateKind};
 use super::{Line, label};
 use crate::hosts::Hosts;
 
-/// Widths of the columns before what happened.
+/// The layout of the time and node columns.
 pub(super) struct Columns {
-    /// Digits of the last whole second, or of the last event's number where there are no times.
+    /// The number of digits for whole seconds, or for step numbers in an untimed run.
     seconds: usize,
     node: usize,
     hosts: Hosts,
@@ -21,7 +21,7 @@ pub(super) struct Columns {
     is_sketch: bool,
 }
 
-/// The width of what happened; beyond it a line is as long as it is.
+/// The width of the description column. Longer text overflows.
 const WHAT: usize = 44;
 
 impl Columns {
@@ -96,7 +96,6 @@ impl Columns {
     }
 }
 
-/// What happened, and what brought it about.
 fn event_and_cause(
     session: &dyn Session,
     record: &EventRecord,

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-/// The length of the comment with which a text begins, if it does.
+/// Returns the length of the comment at the start of `text`, if any.
 fn comment(text: &str) -> Option<usize> {
     match text.as_bytes() {
         [b'/', b'/', ..] | [b'#', ..] => Some(text.find(['\n', '\r']).unwrap_or(text.len())),
@@ -11,7 +11,7 @@ fn comment(text: &str) -> Option<usize> {
     }
 }
 
-/// The text with spaces in the place of its comments, so that errors keep their lines and columns.
+/// Replaces comments with spaces, so that errors keep their lines and columns.
 pub(super) fn blanked(text: &str) -> Cow<'_, str> {
     let (mut plain, mut copied, mut at, mut is_quoted) = (String::new(), 0, 0, false);
     while let Some(&byte) = text.as_bytes().get(at) {
@@ -33,7 +33,7 @@ pub(super) fn blanked(text: &str) -> Cow<'_, str> {
     if copied == 0 { text.into() } else { (plain + &text[copied..]).into() }
 }
 
-/// Whether a text begins with comments, and goes on as a scenario or a saved file does.
+/// Whether the text looks like a scenario or saved file with leading comments.
 pub fn is_commented_scenario(text: &str) -> bool {
     let start = text.trim_start_matches('\u{feff}').trim_start();
     let mut rest = start;

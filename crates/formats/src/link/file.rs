@@ -12,7 +12,7 @@ use super::{BadLink, Document, MAX_FILE, VERSION, comments};
 use crate::checksum::Seal;
 use crate::text::one_line;
 
-/// What a saved file holds. Its `scenario` tells it from a scenario alone.
+/// A saved file. The `scenario` key distinguishes it from a bare scenario.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct File<S> {
@@ -28,7 +28,7 @@ struct File<S> {
     quiz: bool,
 }
 
-/// As much as tells what kind of file it is, and whether this release can read it.
+/// Just enough fields to detect the file's kind and version.
 #[derive(Deserialize)]
 struct Head {
     version: Option<Value>,
@@ -45,7 +45,7 @@ pub(super) fn write(document: &Document, pretty: bool) -> String {
         quiz: document.quiz,
     };
     let mut text = Vec::new();
-    // Every part of a document is plain data with text for keys: it has a JSON form, which is UTF-8.
+    // Cannot fail: a document is plain data with string keys, and JSON is UTF-8.
     match file.serialize(&mut Serializer::with_formatter(&mut text, Form::new(pretty))) {
         Ok(()) => String::from_utf8(text).unwrap_or_default(),
         Err(_) => String::new(),
@@ -57,7 +57,6 @@ pub(super) fn read(text: &str) -> Result<Document, BadLink> {
     read_with(text, with_ids).map(|(document, _)| document)
 }
 
-/// Reads the scenario in a file.
 type ReadScenario = fn(Value) -> Result<(Scenario, NamedEntries), BadScenario>;
 
 pub(super) fn read_with(text: &str, read: ReadScenario) -> Result<(Document, NamedEntries), BadLink> {

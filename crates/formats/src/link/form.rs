@@ -1,13 +1,11 @@
-//! How a file is laid out: in one line, or spread for people. One formatter for both, so that what is written is compiled
-//! once.
+//! A JSON formatter for both compact and pretty output, so that the serialization code is compiled only once.
 
 use std::io::{Result, Write};
 
 use serde_json::ser::Formatter;
 
-/// A layout of JSON.
 pub(super) struct Form {
-    /// Whether each value has a line of its own; else there is but one line.
+    /// Whether to pretty-print.
     is_spread: bool,
     depth: usize,
     has_value: bool,

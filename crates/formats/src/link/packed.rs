@@ -7,7 +7,7 @@ use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 
 use super::{BadLink, Document, MAX_UNPACKED, VERSION, file};
 
-/// How hard to compress, of 10.
+/// The compression level, from 0 to 10.
 const EFFORT: u8 = 9;
 
 pub(super) fn write(document: &Document) -> String {
@@ -15,7 +15,7 @@ pub(super) fn write(document: &Document) -> String {
     format!("{VERSION}~{}", URL_SAFE_NO_PAD.encode(compress_to_vec(file.as_bytes(), EFFORT)))
 }
 
-/// Version and content, if this is a packed link: it begins with a number and `~`.
+/// Splits a packed link into version and content. `None` unless it starts with a number and `~`.
 pub(super) fn split(fragment: &str) -> Option<(u64, &str)> {
     let (version, content) = fragment.split_once('~')?;
     let is_number = !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit());

@@ -1,4 +1,4 @@
-//! The readable form of a link: a name, and what differs from the scenario that the name opens.
+//! The readable form of a link: a protocol name, and the differences from its default scenario.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -12,7 +12,8 @@ use crate::text::{decode, exact_time, excerpt, push_encoded};
 const PARAM: &str = "p.";
 const VIEW: &str = "view.";
 
-/// The link, if the scenario differs from the one that its protocol's name opens only in what a link can say.
+/// Writes a readable link, or `None` for an unknown protocol. Differences that a link cannot express are lost, so the
+/// caller must check the round trip.
 pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
     let scenario = &document.scenario;
     let usual_nodes = names.scenario(&scenario.protocol, None)?.nodes;
@@ -45,7 +46,6 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
     Some(link.link)
 }
 
-/// A link as it grows.
 struct Writer {
     link: String,
     sign: char,
@@ -77,11 +77,10 @@ impl Writer {
     }
 }
 
-/// What the link opens.
 pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLink> {
     let (name, query) = fragment.split_once('?').unwrap_or((fragment, ""));
     let pairs = pairs(query)?;
-    // First of all the version: what a newer format means by its other keys is unknown.
+    // Check the version first, since a newer format may give the other keys different meanings.
     value_of(&pairs, "v").map_or(Ok(()), check_version)?;
     if name.is_empty() {
         return Err(BadLink::NotALink("this link names nothing to open; `#raft` would open Raft".to_owned()));
@@ -137,7 +136,6 @@ fn check_version(text: &str) -> Result<(), BadLink> {
     }
 }
 
-/// The parts of a seal, until all have been read.
 #[derive(Default)]
 struct SealParts {
     hash: Option<String>,
@@ -175,7 +173,7 @@ fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) 
         "t" => document.playhead = Some(moment(key, &value)?),
         "quiz" if value.is_empty() => document.quiz = true,
         "quiz" => return Err(bad(key, &value, "allowed: write `quiz` without a value")),
-        // Read before all others.
+        // Already handled in `read`.
         "v" | "nodes" => {}
         "h" => seal.hash = Some(value),
         "trail" => seal.trail = Some(value),
@@ -191,7 +189,7 @@ fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) 
     Ok(())
 }
 
-/// The playhead: a time, or all parts of a key.
+/// Parses a time or a full `Key`.
 fn moment(key: &str, value: &str) -> Result<Key, BadLink> {
     value
         .parse::<Key>()
@@ -203,7 +201,7 @@ fn moment_text(key: Key) -> String {
     if key == Key::end_of(key.at) { exact_time(key.at) } else { key.to_string() }
 }
 
-/// A parameter as text. Whole milliseconds are written as such: most parameters are times.
+/// Formats a parameter. Multiples of 1,000,000 are written as durations, since most parameters are times in ns.
 fn param_text(value: &Value) -> String {
     match value.as_u64() {
         Some(ns) if ns > 0 && ns.is_multiple_of(1_000_000) => exact_time(Ns(ns)),
@@ -215,12 +213,12 @@ fn param_value(text: String) -> Value {
     time(&text).map_or_else(|| json_value(text), |ns| Value::from(ns.0))
 }
 
-/// A time that says its unit.
+/// Parses a time with an explicit unit.
 fn time(text: &str) -> Option<Ns> {
     text.ends_with('s').then(|| text.parse().ok()).flatten()
 }
 
-/// A value as text: JSON, but plain text as it is, unless that reads as something else.
+/// Formats a value as JSON. Strings are left unquoted unless they would parse as another type.
 fn json_text(value: &Value, reads_otherwise: fn(&str) -> bool) -> String {
     match value {
         Value::String(text) if !reads_otherwise(text) => text.clone(),

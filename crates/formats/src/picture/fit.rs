@@ -4,25 +4,25 @@ use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// The room across the lanes, in px: lanes stand farther apart than they must if it is there.
+/// The default size across the lanes. Lanes spread out to use it.
 const ACROSS_PX: f64 = 560.0;
-/// The room along the time axis that a picture is made for if nobody says. A run with much in it gets more.
+/// The default length of the time axis. A busy run gets more.
 pub(super) const ALONG_PX: f64 = 1_600.0;
-/// The same for a picture with a focus.
+/// The default length of the time axis for a picture with a focus.
 const FRAMED_PX: f64 = 1_200.0;
 /// The length up to which a picture whose time runs down is stretched.
 const DOWN_PX: f64 = 800.0;
-/// How much nearer than they like marks may stand for a picture to become shorter: so that labels can still be read.
+/// The maximum factor by which the natural zoom is reduced, so that labels stay legible.
 const NEARER: f64 = 6.0;
-/// How much smaller than natural a picture may become to fit into its room.
+/// The maximum factor by which a picture is shrunk to fit.
 const SMALLER: f64 = 12.0;
-/// What is seen before the first moment of a span and after its last, in px.
+/// The margin at both ends of the selected time range.
 const MARGIN_PX: f64 = 14.0;
 
-/// From when to when a picture goes; `None`: from the beginning, to the end.
+/// A picture's time range. `None` means the start or the end of the run.
 pub(super) type Span = (Option<Ns>, Option<Ns>);
 
-/// As large as the run wants it, or as nearly so wide as marks let it.
+/// Lays out a run at its natural size, or as close to `width` as the spacing of marks allows.
 pub(super) fn natural(session: &dyn Session, mut view: View, width: Option<f64>) -> Layout {
     let along_px = width.unwrap_or(ALONG_PX);
     let natural = Layout::natural_zoom(session);
@@ -34,14 +34,14 @@ pub(super) fn natural(session: &dyn Session, mut view: View, width: Option<f64>)
         None => Layout::fitted_zoom(session, &view, space).max(natural / NEARER),
     };
     if !view.overview {
-        // What runs down is read from top to bottom, and need not fill a page.
+        // A vertical diagram need not fill a page, so stretch it less.
         let most = if view.flow == Flow::TopToBottom { DOWN_PX } else { ALONG_PX };
         view.stretch = Layout::stretch(session, &view, Space { along_px: width.unwrap_or(most), ..space });
     }
     Layout::new(session, &view, space)
 }
 
-/// The view's focus in a room, or in a width, or in the usual size.
+/// Lays out the view's focus to fit `room`, or else `width`, or else the default size.
 pub(super) fn framed(
     session: &dyn Session,
     view: &View,
@@ -56,8 +56,8 @@ pub(super) fn framed(
     Layout::framed(session, view, Space { along_px, across_px, px_per_s: Layout::natural_zoom(session) })
 }
 
-/// Fits a span into a room of this width and height with text as large as can be. Where the room need not be filled, the
-/// picture is no higher than its lanes want it.
+/// Fits `span` into the width and height of `room`, keeping the text as large as possible. Unless `fills` is set, the
+/// picture is only as tall as its lanes need.
 pub(super) fn within(
     session: &dyn Session,
     view: &View,
@@ -83,7 +83,7 @@ pub(super) fn within(
     let known = Layout::new(session, view, space(1.0, natural));
     let fits = |scale: f64, px_per_s: f64| {
         let layout = known.again(session, view, space(scale, px_per_s));
-        // What fills the room exactly fits, whatever became of the last digit.
+        // Allow for rounding error in an exact fit.
         self::scale(extent(&layout, part(&layout, span)), room) <= scale * 1.000_1
     };
     let nearest = natural / NEARER;
@@ -95,7 +95,7 @@ pub(super) fn within(
     known.again(session, &View { stretch, ..view.clone() }, space)
 }
 
-/// By halves of their ratio: what is nearest to the second and still fits, as the first does.
+/// Bisects geometrically between `good` and `bad`. Returns the value closest to `bad` that fits.
 fn between((mut good, mut bad): (f64, f64), fits: impl Fn(f64) -> bool) -> f64 {
     for _ in 0..7 {
         let middle = (good * bad).sqrt();
@@ -108,7 +108,7 @@ fn is_down(view: &View) -> bool {
     view.flow == Flow::TopToBottom
 }
 
-/// What is seen of the time axis, in px of the body.
+/// The visible range of the time axis, in px.
 pub(super) fn part(layout: &Layout, (from, to): Span) -> (f64, f64) {
     if let Some(window) = layout.window() {
         return window;
@@ -118,18 +118,18 @@ pub(super) fn part(layout: &Layout, (from, to): Span) -> (f64, f64) {
     (from, to.map_or(layout.length(), |to| to.min(layout.length()).max(from + 1.0)))
 }
 
-/// Width and height of a picture with this part of the body, in px.
+/// The picture's width and height in px when it shows this range of the time axis.
 pub(super) fn extent(layout: &Layout, (from, to): (f64, f64)) -> (f64, f64) {
     let (along, across) = (to - from + layout.gutter() + layout.tail(), layout.across());
     if is_down(layout.view()) { (across, along) } else { (along, across) }
 }
 
-/// How much smaller than it is something becomes on a sheet.
+/// The factor by which a picture must shrink to fit the sheet.
 pub(super) fn scale((width, height): (f64, f64), sheet: (f64, f64)) -> f64 {
     (width / sheet.0).max(height / sheet.1)
 }
 
-/// The sheet for a picture: all of the room, or only as high as the picture then is, which never becomes larger.
+/// The output size: all of `room` if `fills` is set. Otherwise the height is the picture's, after any shrinking.
 pub(super) fn sheet(layout: &Layout, span: Span, room: (f64, f64), fills: bool) -> (f64, f64) {
     let size = extent(layout, part(layout, span));
     if fills { room } else { (room.0, size.1 / scale(size, room).max(1.0)) }

@@ -1,5 +1,5 @@
-//! A run as a picture: the diagram as SVG with real text and no scripts, sized for where it goes. The page and the command
-//! line both draw by this, so that their files are the same bytes.
+//! Renders a run as an SVG diagram of a given size, with real text and no scripts. The page and the command line both
+//! use this module, so they produce identical files.
 
 mod fit;
 
@@ -18,32 +18,30 @@ use serde_json::{Map, Value};
 #[doc(hidden)]
 pub use crate::compat::picture::*;
 
-/// The least distance between lanes, in px, so that words lie over nothing else.
+/// The minimum distance between lanes, so that labels do not overlap.
 const LANE_GAP_PX: f64 = 76.0;
-/// The same on paper, where room is scarce.
+/// The minimum distance between lanes in print, where space is scarce.
 const PAPER_GAP_PX: f64 = 52.0;
-/// The frames of an animation in a second.
 pub const FRAMES_PER_S: u32 = 12;
-/// How far the playhead goes in a second of an animation, in px.
+/// The playhead's speed in an animation.
 const PX_PER_S: f64 = 110.0;
-/// An animation is never longer, in seconds: the playhead then goes faster.
+/// The maximum length of an animation, in seconds. Longer runs play faster.
 const MOST_S: f64 = 25.0;
 
-/// Where a picture goes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Size {
-    /// As large as the run wants it.
+    /// As large as the run needs.
     #[default]
     Natural,
-    /// So many px wide, as nearly as marks that keep apart let it; as high as it wants.
+    /// As close to this width in px as the spacing of marks allows, and as tall as needed.
     Wide(u32),
     /// A slide: 1280 px by 720, with text for an audience.
     Slide,
-    /// A column of a paper with two: 3.5 inches wide. Time runs down.
+    /// One column of a two-column paper: 3.5 inches wide. Time runs down.
     Column,
     /// A paper's page: 6.5 inches wide.
     Page,
-    /// Exactly so many px wide and high.
+    /// An exact width and height in px.
     Box(u32, u32),
 }
 
@@ -68,7 +66,7 @@ impl FromStr for Size {
 }
 
 impl Size {
-    /// The room that there is, in px, if it is limited; and whether all of it is filled.
+    /// Returns the maximum width and height in px, and whether the picture must fill them. `None` if unlimited.
     fn room(self) -> Option<((f64, f64), bool)> {
         match self {
             Size::Natural | Size::Wide(_) => None,
@@ -80,22 +78,18 @@ impl Size {
     }
 }
 
-/// What to draw of a run, and how.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Picture {
-    /// How the run is looked at.
     pub view: View,
-    /// Where the picture goes.
     pub size: Size,
-    /// For a light or a dark ground.
     pub theme: Theme,
-    /// Where it begins; `None`: at the beginning of the run. A view with a focus shows the frame of that instead.
+    /// The start time. `None` means the start of the run. A focus in the view overrides the time range.
     pub from: Option<Ns>,
-    /// Where it ends; `None`: at the end of the run.
+    /// The end time. `None` means the end of the run.
     pub to: Option<Ns>,
 }
 
-/// The view that a document was saved with is none.
+/// A document's saved view options are invalid.
 #[derive(Debug)]
 pub struct BadView(serde_json::Error);
 
@@ -108,17 +102,17 @@ impl fmt::Display for BadView {
 impl std::error::Error for BadView {}
 
 impl Picture {
-    /// All of a run, looked at as a document's options say; as a quiz, it shows nothing of what is still to come.
+    /// Creates a picture of the whole run from a document's view options. `quiz` hides events after the playhead.
     ///
     /// # Errors
-    /// If the options are none of a view.
+    /// If the options are not a valid `View`.
     pub fn of(options: &Map<String, Value>, quiz: bool) -> Result<Picture, BadView> {
         let mut view: View = serde_json::from_value(Value::Object(options.clone())).map_err(BadView)?;
         view.hide_future |= quiz;
         Ok(Picture { view, size: Size::Natural, theme: Theme::Light, from: None, to: None })
     }
 
-    /// Gives everything its place, once for all moments.
+    /// Computes the layout, which is the same for every playhead position.
     pub fn lay(&self, session: &dyn Session) -> PictureLayout {
         let mut view = self.view.clone();
         let gap = if matches!(self.size, Size::Column | Size::Page) { PAPER_GAP_PX } else { LANE_GAP_PX };
@@ -154,30 +148,30 @@ impl Picture {
     }
 }
 
-/// A picture of one run in which everything has its place. It can be drawn at any moment of that run, always of one size.
+/// A laid-out picture. It can be drawn at any moment of its run, always at the same size.
 #[derive(Debug)]
 pub struct PictureLayout {
     layout: Layout,
-    /// What is seen of the time axis, in px of the body.
+    /// The visible range of the time axis, in px.
     part: (f64, f64),
     sheet: Option<(f64, f64)>,
     theme: Theme,
-    /// The first and the last moment that are seen.
+    /// The first and last visible moments.
     ends: (Key, Key),
 }
 
 impl PictureLayout {
-    /// The picture at a moment: what comes later is faint. It is a complete SVG document.
+    /// Renders a complete SVG document with the playhead at `now`. Later events are faded.
     pub fn svg(&self, session: &dyn Session, now: Key) -> String {
         svg_on(&self.scene(session, now), self.theme, self.part, self.sheet)
     }
 
-    /// The same for a page, which gives it room: light or dark as its reader has it, and with a caption.
+    /// Renders a captioned SVG for embedding in a web page. It follows the reader's light or dark theme.
     pub fn figure(&self, session: &dyn Session, now: Key, caption: Caption<'_>) -> String {
         svg_with_caption(&self.scene(session, now), self.part, caption)
     }
 
-    /// The same as shapes, and where they stand in the picture.
+    /// Returns the scene at `now` and its placement in the picture.
     pub fn shapes(&self, session: &dyn Session, now: Key) -> (Scene, Sheet) {
         let scene = self.scene(session, now);
         let sheet = Sheet::of(&scene, self.part, self.sheet);
@@ -192,7 +186,7 @@ impl PictureLayout {
         } else {
             self.layout.scene(session, &frame)
         };
-        // A file has the state of all lanes, however many they are.
+        // An exported picture shows the state of every lane.
         if let Some(tail) = self.layout.state(session, now, (0.0, f64::INFINITY)) {
             scene.heads.pop();
             scene.heads.push(tail);
@@ -202,7 +196,7 @@ impl PictureLayout {
         scene
     }
 
-    /// How long the whole run is in the picture, or the frame of its focus, in px.
+    /// The length in px of the whole run, or of the focused window if there is one.
     pub fn length(&self) -> f64 {
         self.layout.window().map_or(self.layout.length(), |(from, to)| to - from)
     }
@@ -212,23 +206,24 @@ impl PictureLayout {
         self.sheet.unwrap_or_else(|| fit::extent(&self.layout, self.part))
     }
 
-    /// How large the smallest text is, in px of the picture.
+    /// The size of the smallest text after scaling.
     pub fn text_px(&self) -> f64 {
         self.layout.view().text_px / self.scale()
     }
 
-    /// How much smaller than natural the picture is.
+    /// The factor by which the picture is shrunk to fit.
     fn scale(&self) -> f64 {
         self.sheet.map_or(1.0, |sheet| fit::scale(fit::extent(&self.layout, self.part), sheet))
     }
 
-    /// The moments between steps, from before the first that is seen to after the last.
+    /// The playhead positions for stepping through the visible part of the run.
     pub fn steps(&self, session: &dyn Session) -> Vec<Key> {
         let next = |now: &Key| session.trace().step(*now).filter(|next| *next <= self.ends.1);
         std::iter::successors(Some(self.ends.0), next).collect()
     }
 
-    /// The moments of an animation in which the playhead goes across the picture at one pace, [`FRAMES_PER_S`] a second.
+    /// The playhead position for each frame of an animation, at [`FRAMES_PER_S`]. The playhead crosses the picture at
+    /// constant speed.
     pub fn film(&self) -> Vec<Key> {
         let from = self.part.0;
         let way = (self.layout.x_of(self.ends.1.instant()).min(self.part.1) - from).max(0.0);

@@ -1,4 +1,4 @@
-//! Tests of runs that leave for other tools and come back, and of logs of real systems.
+//! Tests of export and import round trips, and of logs from real systems.
 
 #[path = "exports/breaks.rs"]
 mod copied_broken;
@@ -25,17 +25,15 @@ use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_tests::random::Random;
 
-/// How many random runs are exported.
 const RUNS: u64 = 200;
-/// Up to which event of each.
+/// The maximum number of events per random run.
 const EVENTS: u64 = 150;
 
-/// What a file of one execution holds.
 fn trace(kind: Kind, text: &str) -> Result<ExternalTrace, BadTrace> {
     import::open(kind, text, None).map(|mut executions| executions.remove(0).trace)
 }
 
-/// Reads a text as what it is; `None`: the format says too little.
+/// Imports exported text. `None` if the format has no importer.
 fn read_back(format: Format, text: &str) -> Option<Result<ExternalTrace, BadTrace>> {
     match format {
         Format::ShiViz => Some(trace(Kind::ShiViz, text)),
@@ -46,11 +44,11 @@ fn read_back(format: Format, text: &str) -> Option<Result<ExternalTrace, BadTrac
     }
 }
 
-/// What differs between the past of every event here and in the run, if anything does.
+/// Describes the first difference in happens-before between a run and its imported copy.
 fn difference(session: &dyn Session, until: Ns, outside: &ExternalTrace) -> Option<String> {
     let trace = session.trace();
     let names = outside.lanes().iter().zip(0..);
-    // `Ada (A)` is A.
+    // Take the node id `A` from a lane name such as `Ada (A)`.
     let id = |name: &str| name.rsplit('(').next().unwrap_or(name).trim_end_matches(')').parse::<NodeId>();
     let lanes: BTreeMap<NodeId, u32> = names.map(|(name, lane)| (id(name).expect("a node"), lane)).collect();
     let mut count = 0;
@@ -71,7 +69,7 @@ fn difference(session: &dyn Session, until: Ns, outside: &ExternalTrace) -> Opti
     (outside.events().len() != count).then(|| format!("{} events instead of {count}", outside.events().len()))
 }
 
-/// A small random run with faults, of one protocol after another, up to its 150th event.
+/// A small random run with faults. The seed also selects the protocol.
 fn random_run(seed: u64) -> (Box<dyn Session>, Ns) {
     let protocols = lightcone_protocols::all();
     let entry = &protocols[seed as usize % protocols.len()];
@@ -114,7 +112,7 @@ fn two_hundred_random_runs_come_back_with_the_same_happens_before() {
     assert!(events > 10_000 && lost > 100, "{events} events, {lost} messages lost");
 }
 
-/// What the browser tests hand to Mermaid's own parser, and open as pictures (`tests/browser/exports.test.mjs`).
+/// Also writes the files that `tests/browser/exports.test.mjs` parses with Mermaid and opens as images.
 #[test]
 fn two_hundred_random_runs_are_pictures_without_scripts() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("exports");
@@ -219,7 +217,7 @@ fn spans_have_identities_of_their_own_and_parents_that_exist() {
             .map(|time| span[time].as_str().and_then(|time| time.parse::<u64>().ok()).expect("a time"));
         assert!(start <= end, "{span}");
     }
-    // A client's operation is a root that lasts, and others serve it.
+    // A client operation is a root span with a duration and child spans.
     let op =
         spans.iter().find(|span| span["kind"] == 3 && span["startTimeUnixNano"] != span["endTimeUnixNano"]);
     let op = op.expect("an operation that returned");
@@ -236,8 +234,8 @@ fn broken_run() -> Box<dyn Session> {
 
 #[test]
 fn a_run_copied_as_a_test_compiles_and_passes_here() {
-    // Both files are modules of this program, so their tests run with it. To write them anew:
-    // `LIGHTCONE_BLESS=1 cargo test -p lightcone-formats --test exports copied`.
+    // Both files are modules of this test binary, so their tests run too. To regenerate them:
+    // `LIGHTCONE_BLESS=1 cargo test -p lightcone-formats --test all copied`.
     let fine = run(&default("2pc").expect("2PC"));
     for (session, file, golden) in [
         (fine, "runs.rs", include_str!("exports/runs.rs")),
@@ -270,7 +268,6 @@ fn a_latex_picture_has_the_texts_of_the_diagram_and_closes_what_it_opens() {
     assert_eq!(open.matches('{').count(), open.matches('}').count());
 }
 
-/// A run that has not been computed to its end is exported as far as it goes.
 #[test]
 fn a_run_that_is_not_finished_is_exported_as_far_as_it_goes() {
     let scenario = default("raft").expect("Raft");

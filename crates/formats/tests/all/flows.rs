@@ -1,13 +1,13 @@
-//! The rules of flows in Chrome's trace-event format, held against a text without our own reader.
+//! Validates flows in Chrome's trace-event format, independently of our importer.
 //!
-//! Source: *Trace Event Format*, sections on complete and flow events, and what Perfetto takes for the identifier of a flow: a whole
-//! number, or a text of hex digits (`json_trace_parser_impl.cc`).
+//! Sources: *Trace Event Format*, sections on complete and flow events, and Perfetto's `json_trace_parser_impl.cc`,
+//! which accepts an integer or a hex string as a flow id.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-/// How many flows there are, if each is one arrow from slice to slice that viewers draw.
+/// Counts the flows. Fails unless each is a single arrow between slices that viewers can draw.
 pub fn flows(text: &str) -> Result<usize, String> {
     let trace: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let events = trace["traceEvents"].as_array().ok_or("no list")?;
@@ -25,7 +25,7 @@ pub fn flows(text: &str) -> Result<usize, String> {
     {
         return Err(format!("these slices touch: {pair:?}"));
     }
-    // By what tells flows apart, its points.
+    // Each flow's points, keyed by category, name and id.
     let mut flows: BTreeMap<(String, String, u64), Vec<&Value>> = BTreeMap::new();
     for point in events.iter().filter(|event| ["s", "t", "f"].iter().any(|phase| event["ph"] == *phase)) {
         let id = match &point["id"] {

@@ -1,8 +1,7 @@
-//! Links and files from strangers: a hundred thousand of them, made from good ones by every kind of damage, with a
-//! generator that makes the same ones each time.
+//! Fuzzes the parsers with about 100,000 deterministic mutations of valid links and files.
 //!
-//! Nothing panics; what is refused is refused in one short line; what is accepted opens again from its own link and
-//! runs, or is refused in one short line by the protocol.
+//! No input may cause a panic. A rejected input must give a short one-line error. An accepted input must round-trip
+//! through its link, and then run or be rejected by the protocol in one line.
 
 use crate::common::{at, defaults, everything, names, run};
 use base64::Engine;
@@ -23,12 +22,11 @@ use serde_json::{Value, json};
 
 /// Inputs for each of the four tests.
 const INPUTS: u32 = 27_000;
-/// Of those that are accepted, one in so many runs for longer, is written and compared.
+/// Every n-th accepted input runs for longer, and is also exported and checksummed.
 const LONG_EVERY: u32 = 16;
 const LONG_EVENTS: u64 = 5_000;
 const SHORT_EVENTS: u64 = 500;
 
-/// What a test has seen.
 #[derive(Debug, Default)]
 struct Tally {
     accepted: u32,
@@ -56,7 +54,7 @@ fn assert_sentence(input: &str, sentence: &str) {
     assert!(!sentence.contains(char::is_control), "{sentence:?} for {input:?}");
 }
 
-/// What was accepted can be saved, opened and run.
+/// Checks that an accepted document can be saved, reopened and run. Returns whether its run started.
 fn lives(input: &str, document: &Document, number: u32) -> bool {
     if number.is_multiple_of(8) {
         assert_eq!(
@@ -93,7 +91,7 @@ fn look(session: &dyn Session, document: &Document) {
     Seal::of(session, playhead).compare(session);
 }
 
-/// Good documents, of every protocol, edited and not, sealed and not.
+/// Valid documents for every protocol, with and without edits and checksums.
 fn documents() -> Vec<Document> {
     let mut documents = Vec::new();
     for scenario in defaults().into_iter().chain([everything()]) {
@@ -113,7 +111,7 @@ fn documents() -> Vec<Document> {
     documents
 }
 
-/// Absurd things to find in place of a good one.
+/// Extreme values to substitute for valid ones.
 const ABSURD: &[&str] = &[
     "0",
     "-1",
@@ -180,7 +178,7 @@ impl Mutator {
         &list[self.below(list.len())]
     }
 
-    /// One to four kinds of damage to a text, rather one than four; another good text lends parts.
+    /// Applies one to four mutations, usually few. Some splice in parts of `other`.
     fn damage(&mut self, text: &str, other: &str) -> String {
         let mut bytes = text.as_bytes().to_vec();
         let most = self.below(4);
@@ -212,7 +210,6 @@ impl Mutator {
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// Puts something absurd in place of a number.
     fn replace_number(&mut self, bytes: &mut Vec<u8>) {
         let starts: Vec<usize> = (0..bytes.len())
             .filter(|&i| bytes[i].is_ascii_digit() && (i == 0 || !bytes[i - 1].is_ascii_digit()))
@@ -271,7 +268,7 @@ impl Mutator {
         self.place(&mut copy).clone()
     }
 
-    /// A number a little off, or a name's last letter changed.
+    /// Changes a number by a power of two, or replaces a string's last character.
     fn nudge(&mut self, value: &mut Value) {
         if let Some(number) = value.as_u64() {
             let shift = self.below(64) as u32;
@@ -388,7 +385,7 @@ fn heavy_well_packed_links_that_make_little_sense() {
     assert!(tally.started > INPUTS / 20 && tally.refused > INPUTS / 10, "{tally:?}");
 }
 
-/// A log that was accepted opens as a run, and says the same when it comes in pieces.
+/// Checks that an accepted log opens as a run, and parses the same when split at `cut`.
 fn opens(input: &str, cut: usize) -> Result<(), String> {
     let kind = import::Kind::of(input).ok_or("this is no log")?;
     let whole = import::open(kind, input, None).map_err(|bad| bad.to_string())?;

@@ -1,8 +1,8 @@
-//! Links of this and of every earlier release open: to the same run, or with a line that says from where it differs.
+//! Links from every release must open the same run, or report where the run diverges.
 //!
-//! `golden_links.txt` has a link a line: the release that made it, the short hash of its run up to its playhead (or
-//! its end), and the link. A release's lines are written once, by
-//! `cargo test -p lightcone-formats --test golden_links -- --ignored`, and stay as they are for ever.
+//! Each line of `golden_links.txt` has a release, the short hash of the run up to its playhead (or end), and the link.
+//! A release's lines are written once and never changed:
+//! `cargo test -p lightcone-formats --test all golden_links -- --ignored`.
 
 use crate::common::{at, everything, names, run};
 use lightcone_formats::checksum::{Seal, SealVerdict};
@@ -12,7 +12,7 @@ use serde_json::json;
 
 const GOLDEN: &str = include_str!("golden_links.txt");
 
-/// The release at work, `0.1` of `0.1.0`.
+/// The current release without its patch number: `0.1` for `0.1.0`.
 fn release() -> &'static str {
     env!("CARGO_PKG_VERSION").rsplit_once('.').expect("major.minor.patch").0
 }
@@ -25,7 +25,6 @@ fn golden(text: &str) -> impl Iterator<Item = (&str, &str, &str)> {
     })
 }
 
-/// The moment that a document's hash is for.
 fn moment(document: &Document) -> Key {
     document.playhead.unwrap_or(Key::end_of(document.scenario.until))
 }
@@ -61,7 +60,6 @@ fn what_this_release_writes_for_a_golden_link_is_that_link() {
     }
 }
 
-/// What a release's golden links are made of: each protocol as it opens, readable links, packed links.
 fn documents() -> Vec<Document> {
     let mut documents: Vec<Document> = crate::common::defaults().into_iter().map(Document::from).collect();
     let sealed_at = |document: &mut Document, time: &str| {

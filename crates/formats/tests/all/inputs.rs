@@ -1,4 +1,4 @@
-//! Files as people bring them, each kind with the result that is right.
+//! Tests the importers on realistic input files.
 
 mod chrome;
 mod cut;
@@ -16,7 +16,6 @@ use lightcone_sim::session::Session;
 
 use crate::flows::flows;
 
-/// Opens a file of any kind, and returns its contents.
 fn read(text: &str) -> Result<ExternalTrace, String> {
     let text = lightcone_decode::text(text.as_bytes()).map_err(|why| why.to_string())?.text;
     let kind = Kind::of(&text).ok_or("of no kind")?;
@@ -32,7 +31,6 @@ fn opened(trace: &ExternalTrace) -> ImportedRun {
     pauses::at_once(import::opened(trace, "a file", &pauses::none)).expect("a run")
 }
 
-/// The run of a trace, to its end.
 fn run(trace: &ExternalTrace) -> Box<dyn Session> {
     let scenario = opened(trace).scenario;
     let until = scenario.until;
@@ -41,7 +39,7 @@ fn run(trace: &ExternalTrace) -> Box<dyn Session> {
     run
 }
 
-/// Events, hosts and messages.
+/// The numbers of events, hosts and messages.
 fn extent(trace: &ExternalTrace) -> (usize, usize, usize) {
     (trace.events().len(), trace.lanes().len(), trace.messages().len())
 }
@@ -153,7 +151,7 @@ State 3: <Receive(n2) line 50, col 5 to line 54, col 20 of module Vote>
 
 12 states generated, 7 distinct states found.
 "#;
-    // The Toolbox has TLC put each message between two lines.
+    // Under the Toolbox, TLC wraps each message in `@!@!@` lines.
     let tool = printed
         .replace(
             "Error: Invariant OneLeader is violated.",

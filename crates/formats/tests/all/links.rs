@@ -189,7 +189,7 @@ fn a_run_that_differs_is_told_with_the_event_from_which_on() {
     let after = run(&edited);
     let verdict = seal.compare(after.as_ref());
     let SealVerdict::DiffersFrom(event, time) = verdict else { panic!("{verdict}") };
-    // The trail cannot tell the event itself, but it never points behind it, and not far before it.
+    // The checksum is approximate: it points at or shortly before the first difference.
     assert!(time <= Ns::s(4) && time > Ns::s(3), "{verdict}");
     assert!(after.trace().event(event).is_some_and(|record| record.at() == time));
     assert!(verdict.to_string().starts_with(&format!("At or after event {event} (3.")), "{verdict}");

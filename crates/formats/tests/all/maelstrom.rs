@@ -9,7 +9,7 @@ fn open(text: &str) -> ExternalTrace {
     trace
 }
 
-/// Each arrow as `sender > the receiver's words`.
+/// Formats each message as `sender > receiver: label`.
 fn arrows(trace: &ExternalTrace) -> Vec<String> {
     let arrow = |&(from, to): &(u32, u32)| {
         let [from, to] = [from, to].map(|event| &trace.events()[event as usize]);

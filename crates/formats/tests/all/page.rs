@@ -1,4 +1,4 @@
-//! The page with a run in it.
+//! Tests of the self-contained HTML export.
 
 use lightcone_formats::page::{BadPage, MAX_FRAGMENT, html};
 

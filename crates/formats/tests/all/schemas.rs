@@ -20,7 +20,6 @@ fn assert_valid(validator: &Validator, value: &Value) {
     assert!(errors.is_empty(), "{errors:?} in {value}");
 }
 
-/// The value with one place changed.
 fn with(value: &Value, pointer: &str, change: Value) -> Value {
     let mut value = value.clone();
     let (parent, name) = pointer.rsplit_once('/').expect("a pointer");
@@ -47,7 +46,7 @@ fn real_scenarios_are_valid() {
     for scenario in defaults().into_iter().chain(examples).chain([everything()]) {
         assert_valid(&validator, &serde_json::to_value(&scenario).expect("JSON"));
     }
-    // As a person writes it, with a name for late delivery that is read but never written.
+    // Also check the hand-written file, which uses an input-only alias for late delivery.
     let written: Value = serde_json::from_str(include_str!("common/everything.json")).expect("JSON");
     assert_valid(&validator, &written);
 }
@@ -137,7 +136,8 @@ fn broken_scenarios_are_refused_by_schema_and_program_alike() {
     }
 }
 
-/// The file is published, so it is kept whole. Its last list comes from the declarations of the kinds.
+/// The schema file is published, so it is checked in complete. Its last `oneOf` list is generated from the declared
+/// entry kinds.
 #[test]
 fn the_schema_has_every_kind_of_entry_as_it_is_declared() {
     let text = Schema::Scenario.text();

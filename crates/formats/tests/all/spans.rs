@@ -1,4 +1,4 @@
-//! Recordings of which some things lasted: calls of clients, and faults.
+//! Tests of recordings with durations, such as client calls and faults.
 
 use lightcone_diagram::{Frame, Geometry, Layout, Shape, Space, View};
 use lightcone_formats::import::{self, Kind};
@@ -33,7 +33,7 @@ fn what_lasted_is_an_operation_of_its_lane_and_travels_as_text() {
     let told: Vec<_> = run.trace().ops().filter_map(|op| run.op(op.id)).collect();
     let expected = [("write 1", Some("ok")), ("read", None), ("cut", Some("cut is over"))];
     assert_eq!(told, expected.map(|(asked, told)| (asked.to_owned(), told.map(str::to_owned))));
-    // No more than a damaged link may say.
+    // Invalid spans, as in a damaged link, are rejected.
     for damaged in ["0+0|1 a", "0+0 a\n1+1|1 b", "0+0 a\n0+1|x b"] {
         assert!(Recording::from_text(&format!("time\n=A\n=B\n{damaged}\n")).is_err(), "{damaged}");
     }
@@ -106,7 +106,7 @@ fn a_span_has_its_length_in_the_run_its_text_and_the_diagram() {
     );
 }
 
-/// The same call three times: the shop asks the store, which fails.
+/// One call in three formats: the shop calls the store, which fails.
 const CALLS: [(&str, &str); 3] = [
     (
         "OpenTelemetry",

@@ -22,7 +22,6 @@ fn run(lab: &Lab) -> Box<dyn Session> {
     run
 }
 
-/// A predicate as it is written in a lab.
 fn predicate(text: &str) -> Predicate {
     #[derive(Deserialize)]
     struct Block {
@@ -57,7 +56,6 @@ fn predicates_about_causality_say_what_the_run_says() {
     }
 }
 
-/// What has not happened can neither be said to be so nor not to be so.
 #[test]
 fn nothing_holds_of_events_that_have_not_happened() {
     let run = run(&lab());
@@ -79,7 +77,6 @@ fn nothing_holds_of_events_that_have_not_happened() {
     }
 }
 
-/// For every two events of the lab's run the judge and plain reachability agree.
 #[test]
 fn the_judge_agrees_with_reachability_for_every_pair() {
     let run = run(&lab());

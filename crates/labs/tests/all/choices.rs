@@ -1,4 +1,4 @@
-//! The place of a choice does not tell whether it is right.
+//! A choice's position must not reveal whether it is correct.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ fn readers_get_every_order_unless_the_choices_form_a_scale() {
 
 #[test]
 fn always_taking_the_same_place_is_no_better_than_guessing() {
-    // The recorded answers spare this test the runs.
+    // Use recorded answers to avoid running every lab.
     let recorded = include_str!("../../../class/tests/all/released/course.hand-in.json");
     let recorded: serde_json::Value = serde_json::from_str(recorded).unwrap();
     let (mut shuffled, mut scales) = ([0; 9], [0; 9]);

@@ -1,4 +1,4 @@
-//! Some sentences of the labs say what happens under other conditions. `conditions.md` quotes them, and has their runs.
+//! Checks the labs' statements about alternative conditions. `conditions.md` quotes each one and provides a run for it.
 
 use lightcone_labs::{check, find, read};
 use lightcone_protocols::all;

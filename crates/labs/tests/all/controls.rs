@@ -5,7 +5,7 @@ use lightcone_protocols::{all, find};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 
-/// A lab whose one step has these controls. Semicolons part their keys.
+/// A one-step lab with these controls. Semicolons separate their keys.
 fn lab(protocol: &str, controls: &[&str]) -> Result<Lab, BadLab> {
     let head = "format = 1\ntitle = 'T'\nchapter = 'Consensus'\nclaim = 'C'";
     let blocks: String =

@@ -1,4 +1,4 @@
-//! The labs of the course tell the truth, start to finish.
+//! Verifies the claims of all labs in the course.
 
 use lightcone_labs::{
     CHAPTERS, Judge, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read, summed_up,
@@ -33,7 +33,7 @@ fn every_claim_of_every_lab_holds_and_every_step_is_a_scene() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// Whatever was agreed on, there is a messenger whose loss parts the generals; and it is the last one, always.
+/// For 1 to 5 messengers, the generals disagree exactly when only the last messenger is lost.
 #[test]
 fn the_loss_of_the_last_messenger_parts_the_generals_and_no_other_single_loss_does() {
     let lab =
@@ -44,7 +44,7 @@ fn the_loss_of_the_last_messenger_parts_the_generals_and_no_other_single_loss_do
             let mut scenario = lab.scenario.clone();
             scenario.params.insert("messengers".to_owned(), messengers.into());
             for number in (0..messengers).filter(|number| lost >> number & 1 == 1) {
-                // A sends the first, the third and the fifth; B the others. Each is caught as it sets out.
+                // A and B take turns, starting with A. Drop each message just after it is sent.
                 let sender = lightcone_sim::ids::NodeId::server((number % 2) as u16);
                 let id = MsgId::new(sender, number / 2 + 1);
                 let sent = run(scenario.clone()).trace().message(id).map(|message| message.sent.0);
@@ -61,8 +61,8 @@ fn the_loss_of_the_last_messenger_parts_the_generals_and_no_other_single_loss_do
     }
 }
 
-/// Wherever the coordinator crashes, before or after any effect of any of its activations, the transaction happens
-/// everywhere or nowhere; and only where it crashes after the votes are others blocked.
+/// Crashes the coordinator before and after each of its effects. The transaction always stays atomic, and participants
+/// block only if the crash follows the votes.
 #[test]
 fn every_crash_point_of_the_coordinator() {
     let lab = read("txn/2pc", find("txn/2pc").expect("it is there"), all()).expect("it reads");
@@ -139,7 +139,7 @@ const PUBLISHED: &[(&str, &str)] = &[
     ("Linearizability, and any bound on age", "unavailable"),
 ];
 
-/// That each cell is what its run says is checked with all other claims of the labs.
+/// Compares only the claimed values. The test of all labs' claims checks them against their runs.
 #[test]
 fn what_can_be_had_in_a_partition_is_what_was_published() {
     let lab = read("cap/hat", find("cap/hat").expect("it is there"), all()).expect("it reads");
@@ -152,7 +152,6 @@ fn what_can_be_had_in_a_partition_is_what_was_published() {
     }
 }
 
-/// In the order of the course, each lab comes after those that it needs.
 #[test]
 fn what_a_lab_needs_comes_before_it() {
     let place = |id: &str| course().iter().position(|lab| lab.id == id);

@@ -6,7 +6,6 @@ use lightcone_labs::{
 use lightcone_protocols::all;
 use lightcone_sim::time::Ns;
 
-/// The template with one piece of text in place of another.
 fn with(old: &str, new: &str) -> String {
     assert!(TEMPLATE.contains(old), "{old}");
     TEMPLATE.replacen(old, new, 1)
@@ -19,7 +18,6 @@ fn refused(text: &str) -> String {
     }
 }
 
-/// The line that a text stands in.
 fn line(text: &str) -> usize {
     TEMPLATE.lines().position(|line| line.contains(text)).expect("it stands there") + 1
 }
@@ -37,7 +35,7 @@ fn a_lab_opens_without_its_answer_and_closes_with_it() {
     let lab = read("my.md", TEMPLATE, all()).unwrap_or_else(|bad| panic!("{bad}"));
     assert!(lab.lead().ends_with("crashes?"), "{}", lab.lead());
     assert_eq!(lab.recap(), Some(lab.claim.as_str()));
-    // A lab without an opening is introduced by what it shows, and does not repeat it.
+    // Without an opening, the claim introduces the lab and is not repeated as a recap.
     let opening = TEMPLATE.lines().find(|line| line.starts_with("opening")).expect("it has one");
     let lab = read("my.md", &with(opening, ""), all()).unwrap_or_else(|bad| panic!("{bad}"));
     assert_eq!((lab.lead(), lab.recap()), (lab.claim.as_str(), None));
@@ -238,7 +236,7 @@ fn a_step_may_be_of_another_protocol_and_the_next_is_of_the_heads_again() {
     assert_eq!((lab.scenario_of(3).protocol.as_str(), lab.scenario_of(3).nodes), ("generals", 2));
     assert_eq!((lab.scenario_of(4).protocol.as_str(), lab.scenario_of(4).seed), ("raft", 7));
     assert!(check(&lab, all()).holds());
-    // Its own invariants can be asked for, and no others.
+    // A step may name only its own protocol's invariants.
     let shows = |name: &str| format!("\n```shows\nthat = {{ not = {{ violated = \"{name}\" }} }}\n```\n");
     let asked = |name: &str| [TEMPLATE.to_owned(), step(other), shows(name)].concat();
     assert!(read("my.md", &asked("agreement"), all()).is_ok());

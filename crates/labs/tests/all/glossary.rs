@@ -1,4 +1,4 @@
-//! Terms are explained where they first stand in a lab, and nowhere else.
+//! A lab explains each term only at its first use.
 
 use lightcone_labs::{TEMPLATE, Term, explained, glossary, read};
 use lightcone_protocols::all;

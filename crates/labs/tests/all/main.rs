@@ -1,4 +1,4 @@
-//! All stories of this crate in one program: linking each by itself took longer than running them.
+//! All integration tests share one binary, since linking them separately takes longer than running them.
 
 #![allow(clippy::unwrap_used)]
 

@@ -1,4 +1,4 @@
-//! A task that is not done says what is missing.
+//! An unfinished task reports its unmet conditions.
 
 use lightcone_labs::{Judge, catalog, end, find, read};
 use lightcone_protocols::all;

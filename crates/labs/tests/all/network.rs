@@ -27,7 +27,7 @@ fn run(scenario: Scenario) -> Box<dyn Session> {
     session
 }
 
-/// A's events up to a moment, each with all that it was and the state after it.
+/// A's events before `until`, each with its hash and the resulting state.
 fn seen_by_a(session: &dyn Session, until: Ns) -> Vec<(EventId, [u8; 32], String)> {
     let lane = session.trace().lane(A).expect("A is there");
     let events = (1..).map(|index| EventId { node: A, index }).zip(&lane.events);
@@ -43,13 +43,13 @@ fn until_it_comes_a_late_message_is_a_lost_one() {
     let seen = seen_by_a(&*never, arrival);
     assert!(seen.len() >= 6, "it starts, asks three times and gets two echoes");
     assert_eq!(seen, seen_by_a(&*late, arrival));
-    // And only that parts them.
+    // The late arrival is the only difference between the two runs.
     let end = lab.scenario.until;
     assert_eq!(seen_by_a(&*never, end), seen);
     assert_eq!(seen_by_a(&*late, end).len(), seen.len() + 1);
 }
 
-/// A field's value, and the numbers of milliseconds in it after `p50` and `p99`.
+/// Returns A's latency report for `node`, with its p50 and p99 in ms.
 fn measured(session: &dyn Session, node: &str) -> (String, f64, f64) {
     let view =
         session.node(A, Key::end_of(session.scenario().until)).and_then(|node| node.view).expect("it is up");
@@ -63,8 +63,9 @@ fn measured(session: &dyn Session, node: &str) -> (String, f64, f64) {
     (text, p50, p99)
 }
 
-/// Of n draws the share below the p-quantile has a standard deviation of √(p(1−p)/n): at n = 3,000 and five of them, the
-/// measured p50 lies between the 45.4 % and the 54.6 % quantile, the measured p99 above the 98.0 % and below the 99.9 %.
+/// The share of n samples below the p-quantile has a standard deviation of √(p(1−p)/n). With n = 3,000 and a margin of
+/// five standard deviations, the measured p50 lies between the 45.4 % and 54.6 % quantiles, and the p99 between 98.0 %
+/// and 99.9 %.
 #[test]
 fn what_the_lab_measures_is_what_its_model_says() {
     let session = run(step(&lab("net/latency"), "Against the model"));

@@ -17,7 +17,6 @@ fn run(scenario: Scenario) -> Box<dyn Session> {
     session
 }
 
-/// The scenario of a lab's step of this title.
 fn step(lab: &str, title: &str) -> Scenario {
     let text = find(lab).expect("it is there");
     let lab = read(lab, text, all()).unwrap_or_else(|error| panic!("{error}"));
@@ -25,7 +24,7 @@ fn step(lab: &str, title: &str) -> Scenario {
     lab.steps[..=place].iter().rev().find_map(|step| step.scenario.clone()).unwrap_or(lab.scenario)
 }
 
-/// When a process first entered.
+/// The time at which a node first entered the critical section.
 fn entered(session: &dyn Session, node: NodeId) -> Option<Ns> {
     let lane = session.trace().lane(node)?;
     let inside =
@@ -33,7 +32,7 @@ fn entered(session: &dyn Session, node: NodeId) -> Option<Ns> {
     inside.and_then(|(index, _)| lane.events.get(*index as usize - 1)).map(|event| event.at())
 }
 
-/// A run for every message that sets out before `until`, and every whole step at which it might arrive soon.
+/// For each message sent before `until`, returns one run per delay from 0 to 400 ms, in steps of `every`.
 fn every_single_move(scenario: &Scenario, until: Ns, every: Ns) -> Vec<(MsgId, Box<dyn Session>)> {
     let calm = run(scenario.clone());
     let mut runs = Vec::new();
@@ -101,8 +100,8 @@ fn both_orders_of_two_additions_can_be_had_and_nothing_else() {
     assert_eq!(told, [["3", "5"], ["5", "2"]]);
 }
 
-/// The order of clocks is that of the requests' times, whatever real time says; with numbers on the messages nothing
-/// breaks it, and without them a single message does.
+/// With sequence numbers, delaying one message may change who enters first, but never breaks mutual exclusion. Without
+/// them, it can.
 #[test]
 fn only_without_numbers_can_a_single_move_let_two_in() {
     let correct = step("clocks/total-order", "Two ask");

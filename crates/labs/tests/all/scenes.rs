@@ -1,4 +1,4 @@
-//! Each step is a scene. A strict check tells the author where it is not, and a reader learns why an attempt failed.
+//! Tests of scenes, the strict check, and feedback on failed attempts.
 
 use lightcone_diagram::focus;
 use lightcone_labs::{
@@ -51,7 +51,7 @@ fn lab(scenario: &str, steps: &[String]) -> Lab {
     read("my.md", &text, all()).unwrap_or_else(|bad| panic!("{bad}"))
 }
 
-/// A step with the keys of its `look`, parted by semicolons, and what follows that.
+/// Builds a step from semicolon-separated `look` keys and the text after them.
 fn step(look: &str, rest: &str) -> String {
     format!("\n## A step\n\n```look\n{}\n```\n\n{rest}\n", look.replace("; ", "\n"))
 }
@@ -69,7 +69,7 @@ fn failures(checked: CheckReport) -> String {
     checked.claims.into_iter().filter(|claim| !claim.holds).map(|claim| claim.text + "\n").collect()
 }
 
-/// The first lab breaks a strict rule and no other, and the second is its mended form.
+/// Asserts that `broken` fails only the strict check, with the message `says`, and that `mended` passes it.
 fn assert_mended(scenario: &str, broken: &[String], says: &str, mended: &[String]) {
     let broken = lab(scenario, broken);
     assert_eq!(failures(check(&broken, all())), "");
@@ -132,7 +132,7 @@ fn an_answer_that_the_step_before_has_shown_fails() {
 fn that_nothing_has_happened_yet_gives_no_answer_away() {
     let safe = question("", "{ safe = true }", "{ safe = false }");
     assert_eq!(failures(check_strictly(&lab(HINT, &[step("at = '150ms'", &safe)]), all())), "");
-    // But a call that has got another answer does.
+    // A call that has already returned another value does reveal the answer.
     let asked = |at| {
         [step(&format!("from = '1.5s'; at = '{at}'"), &question("", &format!("{{ not = {ONE} }}"), ONE))]
     };
@@ -216,7 +216,7 @@ fn a_step_shows_the_panels_that_it_names_or_needs() {
     assert_eq!(panels("select = 'A:2'; panels = ['next']", LOSE_THE_HINT), ["next", "verbs"]);
 }
 
-/// What a reader is told who lets servers lose their disks, each at a time in ms.
+/// Returns the feedback for a run with these disk losses, given as `(server, time in ms)`.
 fn feedback(challenge: &str, losses: &[(u16, u64)]) -> String {
     let lab = lab(HINT, &[step("", challenge)]);
     let mut made = lab.scenario.clone();

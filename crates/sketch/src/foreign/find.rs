@@ -3,21 +3,22 @@
 use super::{CHOICE, Dialect, Line};
 
 const FENCES: [&str; 2] = ["```", "~~~"];
-/// Lines that begin so and name a language open a diagram: HTML, Azure DevOps, Hugo, Jekyll, AsciiDoc.
+/// A line opens a diagram if it has one of these prefixes and names the language. Covers Markdown, HTML, Azure DevOps,
+/// Hugo, Jekyll and AsciiDoc.
 const OPENERS: [&str; 7] = ["```", "~~~", "<", ":::", "{{", "{%", "["];
 const CLOSERS: [&str; 8] = ["`", "~~~", "</", ":::", "{{", "{%", "----", "...."];
 
-/// The text of one diagram. PlantUML's may be of any kind.
+/// The text of one diagram. A PlantUML block is not necessarily a sequence diagram.
 pub(super) struct Block<'a> {
     pub dialect: Dialect,
     pub first_line: usize,
     /// Trimmed, and without `sequenceDiagram` or `@startuml`.
     pub lines: Vec<Line>,
-    /// The title in the front matter above it.
+    /// The title from the diagram's front matter.
     pub title: &'a str,
-    /// The Markdown heading above it.
+    /// The last Markdown heading before the diagram.
     pub heading: &'a str,
-    /// Whether it begins the file, or has a fence or a tag around it.
+    /// Whether the diagram starts the file, or is inside a fence or a tag.
     pub is_set_apart: bool,
 }
 
@@ -67,12 +68,12 @@ pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
 /// The surroundings of a diagram, which decide where it ends.
 struct Frame<'a> {
     dialect: Dialect,
-    /// The line with its fence or tag; may be empty.
+    /// The opening fence or tag line. May be empty.
     opener: &'a str,
     /// The beginnings of lines that end a Mermaid diagram.
     closers: &'a [&'a str],
     is_quoted: bool,
-    /// Only indentation parts it from the prose.
+    /// Whether only indentation separates the diagram from the prose.
     is_indented: bool,
 }
 

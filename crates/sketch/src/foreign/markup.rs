@@ -3,9 +3,9 @@
 use super::Dialect;
 use crate::model::label;
 
-/// PlantUML's bold, monospaced, italic, underlined and waved text stands between two of these.
+/// PlantUML's delimiters for bold, monospaced, italic, underlined and wavy text.
 const STYLES: [&str; 5] = ["**", "\"\"", "//", "__", "~~"];
-/// Only so many characters are read. A label keeps far fewer.
+/// Limits the input that is scanned. Labels are later shortened much further.
 const MAX_CHARS: usize = 4_000;
 
 /// The character that a piece of markup shows, if any, and the text after it.

@@ -3,7 +3,7 @@
 use super::{Arrow, Block, Sequence, first_word, lost_meaning, split_alias};
 use crate::model::excerpt;
 
-/// Mermaid's arrows. One that begins like another stands before it.
+/// An arrow must precede any arrow that is its prefix.
 const ARROWS: [&str; 28] = [
     "<<-->>", "<<->>", "-->>", "->>", "-->", "->", "--x", "-x", "--X", "-X", "--)", "-)", "--|\\", "-|\\",
     "--|/", "-|/", "--\\\\", "-\\\\", "--//", "-//", "/|--", "/|-", "\\|--", "\\|-", "//--", "//-", "\\\\--",
@@ -97,7 +97,7 @@ fn participant(sequence: &mut Sequence, text: &str) -> Result<(), String> {
     sequence.alias(id.trim(), if alias.is_empty() { inline.unwrap_or_default() } else { alias }).map(drop)
 }
 
-/// `over A,B: text`, `left of A: text`. A note over several participants stands at the first.
+/// Parses `over A,B: text` or `left of A: text`. A note over several participants goes to the first.
 fn note(sequence: &mut Sequence, text: &str) -> Result<(), String> {
     const FORM: &str = "expected a note such as `Note over A: text` or `Note right of A: text`";
     let (head, text) = text.split_once(':').ok_or(FORM)?;
@@ -114,7 +114,7 @@ fn note(sequence: &mut Sequence, text: &str) -> Result<(), String> {
 fn message(sequence: &mut Sequence, line: &str) -> Result<(), String> {
     let (head, text) = line.split_once(':').unwrap_or((line, ""));
     let head = head.replace("()", "");
-    // A name such as `my-xml` holds an arrow, so any other arrow wins over a cross.
+    // A name such as `my-xml` contains `-x`, so prefer any other arrow.
     let found = ARROWS.iter().filter_map(|&arrow| Some((head.find(arrow)?, arrow)));
     let ends = found
         .min_by_key(|&(at, arrow)| (["--x", "--X", "-x", "-X"].iter().position(|&it| it == arrow), at))

@@ -10,13 +10,12 @@ use std::collections::BTreeMap;
 use self::find::Block;
 use crate::model::{Diagram, Item, Point, Remark, Sketch, excerpt};
 
-/// Begins the line that says which diagram of a text opens. In Markdown and HTML, that line is a comment.
+/// The prefix of the line that selects one of a file's diagrams. Markdown and HTML treat that line as a comment.
 const CHOICE: &str = "<!-- lightcone diagram ";
 /// The most bytes that the macros of one file may produce.
 const MAX_EXPANSION: usize = 1 << 20;
 const NOT_DESTROYED: &str = "the node is drawn as if it went on running";
 
-/// A language of sequence diagrams.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Dialect {
     #[default]
@@ -36,7 +35,7 @@ pub(crate) fn has_diagram_set_apart(text: &str) -> bool {
     find::blocks(text).iter().any(|block| block.is_set_apart)
 }
 
-/// The text with a last line that chooses one of its [`diagrams`], counted from 1.
+/// Appends a line that selects one of the text's [`diagrams`], counted from 1.
 pub fn choose_diagram(text: &str, number: usize) -> String {
     let lines: Vec<&str> = text.lines().map(|line| if choice(line).is_some() { "" } else { line }).collect();
     format!("{}\n{CHOICE}{number} -->\n", lines.join("\n").trim_end())
@@ -86,21 +85,20 @@ fn read_all(text: &str) -> Vec<Sequence> {
     find::blocks(text).iter().map(|block| Sequence::read(block, &mut bytes_left)).collect()
 }
 
-/// A sequence diagram while it is read.
+/// The parser state for one sequence diagram.
 #[derive(Default)]
 struct Sequence {
     dialect: Dialect,
     sketch: Sketch,
     heading: String,
     first_line: usize,
-    /// The line that is being read.
     line: usize,
     /// Lanes by the ids of their participants.
     lanes: BTreeMap<String, usize>,
-    /// The skipped lines that only change the look.
+    /// Excerpts of skipped styling statements, by line number.
     styling: BTreeMap<usize, String>,
     error: Option<Remark>,
-    /// Whether the error is that this is no sequence diagram.
+    /// Whether `error` says that this is not a sequence diagram.
     is_other_kind: bool,
 }
 
@@ -154,7 +152,7 @@ impl Sequence {
         Ok(lane)
     }
 
-    /// Adds a message, and a copy for each of `more` receivers. One with two heads is two messages that cross.
+    /// Adds a message, and a copy for each receiver in `more`. A two-headed arrow becomes two crossing messages.
     fn message(
         &mut self,
         (left, right): (usize, usize),
@@ -210,7 +208,7 @@ impl Sequence {
     }
 }
 
-/// The consequence of skipping a statement, if a sketch cannot show its meaning. `word` is its keyword.
+/// For a keyword that sketches cannot represent, describes the effect of skipping it.
 fn lost_meaning(word: &str) -> Option<&'static str> {
     Some(match word {
         "loop" => "its messages are drawn once",
@@ -235,9 +233,9 @@ fn first_word(line: &str) -> (String, &str) {
     (word.trim_end_matches(':').to_lowercase(), rest.trim())
 }
 
-/// The parts before and after ` as `, in any case.
+/// Splits at ` as `, ignoring case.
 fn split_alias(text: &str) -> Option<(&str, &str)> {
-    // The word may also stand within a quoted name.
+    // Skip a quoted name, which may contain ` as `.
     let quoted = text.strip_prefix('"').and_then(|rest| rest.find('"')).map_or(0, |at| at + 1);
     let at = quoted + text[quoted..].replace('\t', " ").to_ascii_lowercase().find(" as ")?;
     Some((text[..at].trim(), text[at + 4..].trim()))

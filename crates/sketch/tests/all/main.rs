@@ -8,7 +8,6 @@ mod typed;
 
 use lightcone_sim::session::{Progress, Session};
 
-/// The whole run of a text.
 fn run(text: &str) -> Box<dyn Session> {
     let scenario = lightcone_sketch::scenario(text);
     let until = scenario.until;
@@ -17,7 +16,7 @@ fn run(text: &str) -> Box<dyn Session> {
     session
 }
 
-/// A text in its full form, without the version.
+/// Parses a sketch and writes it back with explicit times, without the version line.
 fn written(text: &str) -> String {
     lightcone_sketch::Sketch::read(text).unwrap().to_text().replacen("sketch 1\n", "", 1)
 }

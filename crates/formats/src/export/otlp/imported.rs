@@ -1,6 +1,6 @@
-//! The spans of an imported trace, with the ids, parents, lengths, errors and attributes that they had.
+//! Re-exports the spans of an imported trace with their original ids, parents, durations, errors and attributes.
 //!
-//! A recording keeps attributes as text, and counts time from its first event. So the types of values and the date are lost.
+//! A recording stores attributes as text, and counts time from its first event. So value types and the date are lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,20 +14,20 @@ use super::{INTERNAL, Ids, text, unix};
 use crate::export::{events, summary};
 use crate::spans::{object, pairs};
 
-/// The names of `SpanKind`, from 1 on.
+/// The names of OTLP's `SpanKind` values 1 to 5.
 const KINDS: [&str; 5] = ["internal", "server", "client", "producer", "consumer"];
 
 /// The trace id and the span id of each event.
 pub(super) struct Imported(BTreeMap<EventId, (String, String)>);
 
-/// An id that the importer noted, if OTLP allows it: as so many hex digits.
+/// Returns the id in the attribute `key`, zero-padded to `digits`. `None` if it is missing, too long or not hex.
 fn noted(span: &SpanView<'_>, key: &str, digits: usize) -> Option<String> {
     let (_, id) = pairs(span).rfind(|&(known, _)| known == key)?;
     (id.len() <= digits && id.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| format!("{id:0>digits$}"))
 }
 
 impl Imported {
-    /// The ids of a run's events; `None`: it has no spans.
+    /// Assigns ids to a run's events. `None` if the run has no imported spans.
     pub fn of(session: &dyn Session, until: Ns, ids: &Ids) -> Option<Imported> {
         events(session, until).find_map(|(id, _)| session.span(id))?;
         let (mut all, mut taken) = (BTreeMap::<EventId, (String, String)>::new(), BTreeSet::new());
@@ -42,7 +42,6 @@ impl Imported {
         Some(Imported(all))
     }
 
-    /// One span.
     pub fn span(&self, session: &dyn Session, id: EventId, event: &EventRecord) -> Value {
         let view = session.span(id).unwrap_or_default();
         let (trace_id, span_id) = &self.0[&id];
@@ -71,9 +70,9 @@ impl Imported {
     }
 }
 
-/// The trace id that the root of a span has. The root may come later than the span, if their host's clock says so.
+/// Returns the trace id of a span's root. Clock skew can put the root after the span.
 fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<String> {
-    /// A damaged trace may go round in a circle.
+    /// A damaged trace may have a cycle of parents.
     const MAX_DEPTH: usize = 1_000;
     for _ in 0..MAX_DEPTH {
         let span = session.span(id)?;

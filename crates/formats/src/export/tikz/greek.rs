@@ -1,4 +1,4 @@
-//! Greek letters as TeX's mathematics, which has them in every engine. The text fonts of LaTeX do not.
+//! Sets Greek letters in math mode, which works in every TeX engine. LaTeX's text fonts lack them.
 
 /// From `α` to `ω`, in the order of Unicode. TeX has no command for a letter that looks like a Latin one.
 const SMALL: [&str; 25] = [
@@ -33,7 +33,7 @@ const CAPITAL: [&str; 25] = [
     "A", "B", "Gamma", "Delta", "E", "Z", "H", "Theta", "I", "K", "Lambda", "M", "N", "Xi", "O", "Pi", "P",
     "Sigma", "Sigma", "T", "Upsilon", "Phi", "X", "Psi", "Omega",
 ];
-/// Letters with an accent, the same without, and TeX's command for the accent.
+/// Each entry has accented letters, their base letters, and the TeX accent command.
 const ACCENTED: [(&str, &str, &str); 2] =
     [("άέήίόύώΆΈΉΊΌΎΏΐΰ", "αεηιουωΑΕΗΙΟΥΩιυ", "acute"), ("ϊϋΪΫ", "ιυΙΥ", "ddot")];
 

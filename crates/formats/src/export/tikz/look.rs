@@ -1,6 +1,6 @@
 //! Applies the diagram's stylesheet to TikZ shapes.
 //!
-//! All its rules have the form `.lightcone element.class.class`, so what is asked of a selector here is little.
+//! Only selectors of the form `.lightcone element.class.class` are supported, since the stylesheet uses no others.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,6 @@ use lightcone_diagram::{Theme, css};
 
 use super::PT;
 
-/// The rules of a theme.
 pub(super) struct Sheet {
     variables: BTreeMap<String, String>,
     rules: Vec<Rule>,
@@ -20,7 +19,7 @@ struct Rule {
     properties: Vec<(String, String)>,
 }
 
-/// The values that hold for one shape, by property.
+/// The computed CSS properties of one shape.
 pub(super) struct Look(BTreeMap<String, String>);
 
 impl Sheet {
@@ -47,12 +46,11 @@ impl Sheet {
         sheet
     }
 
-    /// The colour behind everything.
     pub(super) fn ground(&self) -> &str {
         self.variables.get("--lc-ground").map_or("#ffffff", String::as_str)
     }
 
-    /// How an element of these classes looks in a layer, from which it inherits its colour.
+    /// Computes an element's style. `color` is inherited from the layer.
     pub(super) fn look(&self, layer: &str, element: &str, classes: &str) -> Look {
         let classes: Vec<&str> = classes.split(' ').collect();
         let mut all = self.matching("g", &[&format!("layer-{layer}")]);
@@ -65,7 +63,7 @@ impl Sheet {
         Look(all)
     }
 
-    /// What the rules say: the one that asks for more wins, and of two that ask for as much the later.
+    /// Merges the matching rules. The more specific selector wins, and on a tie the later rule.
     fn matching(&self, element: &str, classes: &[&str]) -> BTreeMap<String, String> {
         let has = |class: &String| classes.contains(&class.as_str());
         let matches = |rule: &&Rule| {
@@ -92,7 +90,7 @@ impl Look {
         self.get(name)?.parse().ok()
     }
 
-    /// A colour that can be seen.
+    /// Returns a property as a TikZ colour. `None` unless it is a hex colour.
     fn paint(&self, name: &str) -> Option<String> {
         self.get(name).filter(|colour| colour.starts_with('#')).map(colour)
     }
@@ -101,7 +99,7 @@ impl Look {
         self.number("font-weight").is_some_and(|weight| weight >= 600.0)
     }
 
-    /// Options of a text: its colour, and a ground where it has a halo.
+    /// The TikZ options for text. A halo becomes a background fill.
     pub(super) fn text(&self) -> String {
         let mut options = vec![format!("text={}", self.paint("fill").unwrap_or_else(|| "black".to_owned()))];
         options
@@ -110,7 +108,7 @@ impl Look {
         options.join(",")
     }
 
-    /// Options of a path; `None`: nothing of it is seen.
+    /// The TikZ options for a path, or `None` if it is invisible.
     pub(super) fn style(&self) -> Option<String> {
         let mut options = Vec::new();
         options.extend(self.paint("fill").map(|fill| format!("fill={fill}")));
@@ -142,7 +140,7 @@ fn dashes(list: &str) -> Option<String> {
     Some(format!("dash pattern={}", words.join(" ")))
 }
 
-/// `#0072b3` as xcolor has it inside an option.
+/// Converts a colour such as `#0072b3` to xcolor syntax.
 pub(super) fn colour(hex: &str) -> String {
     let part =
         |from: usize| hex.get(from..from + 2).and_then(|part| u8::from_str_radix(part, 16).ok()).unwrap_or(0);

@@ -1,10 +1,9 @@
-//! The space-time diagram as a LaTeX document of its own (class `standalone`, package TikZ), for papers: the very scene that
-//! the page and `lightcone draw` show, with real text in the fonts of the document.
+//! Exports the space-time diagram as a standalone TikZ document, for papers. The scene is the one that the page and
+//! `lightcone draw` show, with text set in the document's fonts.
 //!
-//! `pdflatex`, `lualatex` and `xelatex` take it; Greek letters are set as mathematics, and other scripts need one of the latter
-//! two with a font that has them. To put it into a paper, include
-//! the PDF, or copy the `tikzpicture` and the line with `usetikzlibrary`. TeX knows no length beyond 16,383 pt: a run that
-//! would be longer is drawn from afar.
+//! The output compiles with `pdflatex`, `lualatex` and `xelatex`. Greek letters are set in math mode. Other scripts
+//! need `lualatex` or `xelatex` and a suitable font. In a paper, include the PDF, or copy the `tikzpicture` and the
+//! `usetikzlibrary` line. TeX lengths are limited to 16,383 pt, so a longer run is drawn as an overview.
 
 mod greek;
 mod look;
@@ -20,19 +19,19 @@ use lightcone_sim::time::Ns;
 
 use self::look::{Look, Sheet};
 
-/// The room that a picture is made for, in px.
+/// The picture's target size, across and along the time axis.
 const ACROSS_PX: f64 = 420.0;
 const ALONG_PX: f64 = 1_000.0;
-/// The least distance between lanes, in px, so that words lie over nothing else.
+/// The minimum distance between lanes, so that labels do not overlap.
 const LANE_GAP_PX: f64 = 76.0;
-/// How much nearer than they like marks may stand for a picture to fit.
+/// The maximum factor by which the natural zoom is reduced to fit the picture.
 const NEARER: f64 = 6.0;
-/// Beyond this length, in px, TeX could not count.
+/// Keeps the picture below TeX's maximum length of 16,383 pt.
 const LONGEST_PX: f64 = 20_000.0;
-/// A px in pt.
+/// Points per pixel.
 const PT: f64 = 0.75;
 
-/// A run up to a time, as it is drawn if nobody says how, with these pictures of state.
+/// Draws the run in the default view. `state` selects the state pictures.
 pub(super) fn write(session: &dyn Session, until: Ns, state: Option<Vec<String>>) -> String {
     let view = View { lane_gap_px: LANE_GAP_PX, state, ..View::default() };
     let natural = Layout::natural_zoom(session);
@@ -49,7 +48,7 @@ pub(super) fn write(session: &dyn Session, until: Ns, state: Option<Vec<String>>
     tikz(&overview(&layout, session, &frame).scene(&layout, session), Theme::Light)
 }
 
-/// Any scene as a LaTeX document. The line of the present is left out: paper has none.
+/// Renders a scene as a LaTeX document, without the playhead.
 pub fn tikz(scene: &Scene, theme: Theme) -> String {
     let sheet = Sheet::new(theme);
     let (dx, dy) = match scene.flow {
@@ -149,7 +148,6 @@ fn write_shape(out: &mut String, look: &Look, shape: &Shape) {
     };
 }
 
-/// Text as TeX reads it.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 16);
     for c in text.chars() {

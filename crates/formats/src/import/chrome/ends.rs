@@ -4,16 +4,15 @@ use std::collections::BTreeMap;
 
 use super::Slice;
 
-/// Where a slice begins or ends.
 pub(super) struct Bound {
-    /// What the two bounds of a slice share: the thread, or the operation's category and id.
+    /// The key that pairs a begin with its end: the thread, or the operation's category and id.
     pub track: String,
     pub is_end: bool,
-    /// The slice that begins, or the end as a point.
+    /// The begin or end entry, as a slice of length zero.
     pub slice: Slice,
 }
 
-/// The slices with their lengths. Bounds count in the order of their times: threads flush their buffers in any order.
+/// Pairs begins with ends. Sorts by time first, since threads flush their buffers in any order.
 pub(super) fn pair(mut bounds: Vec<Bound>) -> Vec<Slice> {
     bounds.sort_by_key(|bound| bound.slice.from);
     let mut slices: Vec<Slice> = Vec::new();
@@ -40,10 +39,10 @@ pub(super) fn pair(mut bounds: Vec<Bound>) -> Vec<Slice> {
     slices
 }
 
-/// Which of the open slices of a track ends. On a thread that is the last one. Of operations it is the last one of the same
-/// name, preferably on the same thread.
+/// Returns the index in `open` of the slice that `end` closes: the latest one. For asynchronous operations, prefers the
+/// same name, then the same thread.
 fn ended(slices: &[Slice], open: &[usize], end: &Slice) -> Option<usize> {
-    /// Only so many open operations of one id are searched.
+    /// Limits the search among open operations with the same id.
     const DEPTH: usize = 64;
     let depth = if end.is_point { DEPTH } else { 1 };
     let fit = |&place: &usize| {

@@ -1,22 +1,21 @@
-//! Flows, which lead from slice to slice.
+//! Converts Chrome flow events to messages between slices.
 
 use super::Slice;
 
-/// A point of a flow.
 pub(super) struct Point {
-    /// Whose it is.
+    /// The key shared by all points of one flow.
     pub flow: String,
-    /// How many points stood before it in the file.
+    /// The point's index in file order.
     pub place: usize,
     pub at: i64,
     pub lane: u32,
-    /// Its slice, once that is known.
+    /// The index of the bound slice, once resolved.
     pub slice: Option<u32>,
     pub role: Role,
     pub tie: BindingPoint,
 }
 
-/// What a point does in its flow. After an end, a flow may have further ends, or its id may start another flow.
+/// A point's role in its flow. An `End` may be followed by further ends, or by another flow that reuses the id.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
     Start,
@@ -38,24 +37,23 @@ impl Role {
 #[derive(Default)]
 pub(super) struct Flows {
     pub messages: Vec<(u32, u32)>,
-    /// Those that end before they start, in another process: its clock may be behind.
+    /// Flows that end before they start, probably because of clock skew between processes.
     pub backward: Vec<(u32, u32)>,
-    /// How many end in a slice that had begun before them.
+    /// The number of flows dropped because the receiving slice began before the flow did.
     pub late: usize,
 }
 
-/// To which slice a point is tied.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum BindingPoint {
-    /// The one in which it is.
+    /// Binds to the enclosing slice.
     Around,
-    /// The one that begins next.
+    /// Binds to the next slice that begins.
     Next,
-    /// The one that names the flow.
+    /// Binds to the slice with the `bind_id`.
     Named,
 }
 
-/// From slice to slice along each flow, in order of time. `processes` has the process of each lane.
+/// Connects the slices along each flow, in time order. `processes` holds each lane's process.
 pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[String]) -> Flows {
     tie(slices, points);
     for (slice, place) in slices.iter().zip(0..) {
@@ -100,7 +98,7 @@ pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[St
     flows
 }
 
-/// Finds the slice of each point: the innermost that is open, which is the last to begin, or the next one.
+/// Binds each point to the innermost open slice or to the next slice. Falls back to an instant at the same time.
 fn tie(slices: &[Slice], points: &mut [Point]) {
     points.sort_by_key(|point| (point.lane, point.at));
     let proper: Vec<u32> =
@@ -124,7 +122,7 @@ fn tie(slices: &[Slice], points: &mut [Point]) {
     }
 }
 
-/// The slice that begins next where a point is. `proper` has the places of the slices that are no points.
+/// Returns the next slice to begin on the point's lane. `proper` indexes the slices without `is_point`.
 fn next(slices: &[Slice], proper: &[u32], point: &Point) -> Option<u32> {
     let start = |place: u32| (slices[place as usize].lane, slices[place as usize].from);
     let later = proper.partition_point(|&place| start(place) < (point.lane, point.at));

@@ -2,15 +2,13 @@
 
 use serde_json::{Map, Value};
 
-/// Values nest no deeper.
 const MAX_DEPTH: usize = 64;
 
-/// Reads the value at the start of `rest`, and moves `rest` behind it.
+/// Parses the value at the start of `rest`, and advances past it.
 pub(super) fn value(rest: &mut &str) -> Option<Value> {
     nested(rest, MAX_DEPTH)
 }
 
-/// Moves behind `sign`, if that comes next.
 fn eat(rest: &mut &str, sign: &str) -> bool {
     rest.trim_start().strip_prefix(sign).map(|after| *rest = after).is_some()
 }
@@ -58,7 +56,7 @@ fn atom(rest: &mut &str) -> Option<Value> {
     })
 }
 
-/// A text that ends on its line.
+/// Parses a quoted string, which must end on the same line.
 fn quoted(rest: &mut &str, quote: char) -> Option<String> {
     let mut is_escaped = false;
     let inner = &rest[1..];

@@ -1,4 +1,4 @@
-//! The logs of Maelstrom's nodes, one after the other, as its libraries write them.
+//! Imports the concatenated logs of Maelstrom nodes, as its libraries write them.
 //!
 //! | library | a message |
 //! |---|---|
@@ -7,8 +7,8 @@
 //! | Python | `Received` or `Sent`, and a dictionary on the next lines |
 //! | JavaScript | `Got {"src":"c1",…}`, `Sending { src: 'n0', … }` over several lines |
 //!
-//! The logs have no clocks and no common ids. A receipt belongs to the earliest equal message that has none yet. That never claims
-//! a wrong order, since the n-th receipt follows at least n sendings.
+//! The logs have no clocks and no common ids. Each receive is matched with the earliest unmatched send of an equal
+//! message. This never implies a false order, since the n-th receive follows at least n sends.
 
 mod literal;
 
@@ -23,7 +23,7 @@ use crate::text::one_line;
 
 /// The words before a message, and whether the node sent it.
 const VERBS: [(&str, bool); 4] = [("Sent", true), ("Sending", true), ("Received", false), ("Got", false)];
-/// The verb stands within so many bytes of the line's start, behind a time or a level.
+/// The verb must start within this many bytes of the line's start, leaving room for a timestamp or log level.
 const PREFIX: usize = 80;
 
 /// A message as one node logged it.
@@ -32,7 +32,7 @@ struct LoggedMessage {
     src: String,
     dest: String,
     label: String,
-    /// What both ends log alike.
+    /// The key that matches a send with its receive.
     identity: String,
 }
 
@@ -49,7 +49,7 @@ pub(crate) fn has_message(text: &str) -> bool {
     starts.into_iter().any(|start| message(&text[start..]).is_some())
 }
 
-/// The message that the first line of `text` begins, and the text behind it.
+/// Parses a message that starts on the first line of `text`. Also returns the remaining text.
 fn message(text: &str) -> Option<(LoggedMessage, &str)> {
     let starts = text.char_indices().take_while(|&(at, c)| at < PREFIX && c != '\n' && c != '{');
     let (mut rest, is_sent) = starts.into_iter().find_map(|(at, _)| {
@@ -75,7 +75,6 @@ fn message(text: &str) -> Option<(LoggedMessage, &str)> {
     Some((LoggedMessage { is_sent, src, dest, label: label(&body), identity }, rest))
 }
 
-/// A message, or a line that the program logged by itself.
 enum Line<'a> {
     Message(LoggedMessage),
     Other(&'a str),
@@ -124,13 +123,12 @@ fn find_forwarders(lines: &mut [(u32, Line<'_>)]) {
     }
 }
 
-/// Builds the events of all lanes.
 #[derive(Default)]
 struct Builder<'a> {
     lanes: Lanes,
     events: Vec<Event>,
     messages: Vec<(u32, u32)>,
-    /// The nodes whose logs are here.
+    /// The nodes whose logs are in the input.
     nodes: BTreeSet<&'a str>,
     /// For each client, service or node without a log, the nodes that it talks to.
     partners: BTreeMap<&'a str, BTreeSet<&'a str>>,
@@ -156,14 +154,14 @@ impl<'a> Builder<'a> {
             }
             return;
         };
-        // The order in which a service saw the requests of different nodes is unknown, so each has its own lane.
+        // The order in which a service saw different nodes' requests is unknown, so the service gets one lane per node.
         let other = if partners.len() > 1 { format!("{other} for {node}") } else { other.to_owned() };
         let (src, dest) = if logged.is_sent { (node, &*other) } else { (&*other, node) };
         let message = (self.event(src, sent, line), self.event(dest, received, line));
         self.messages.push(message);
     }
 
-    /// Joins receipts and sendings. Returns notes on those that stay alone.
+    /// Matches receives with sends. Returns warnings about the unmatched ones.
     fn join(&mut self) -> Vec<String> {
         let mut unsent = 0;
         for &(identity, receipt) in &self.receipts {
@@ -181,7 +179,6 @@ impl<'a> Builder<'a> {
     }
 }
 
-/// Reads the logs of one or more nodes.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let mut lines = lines(text, pause).await;
     find_forwarders(&mut lines);
@@ -200,7 +197,8 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
         builder.partners.entry(other).or_default().insert(node);
     }
     let Some((mut node, _)) = ends().next() else { return Ok(ExternalTrace::default()) };
-    // Lines since the last message, and lines that may end one log or begin the next.
+    // `others` counts plain lines since the last message. `unsure` counts those that could belong to either of two
+    // nodes' logs.
     let (mut others, mut unsure) = (0, 0);
     for (place, (number, line)) in lines.iter().enumerate() {
         pauses::after(place, pause).await;

@@ -4,13 +4,12 @@
 
 use serde_json::{Value, json};
 
-/// Whether a key of the text shows that a console exporter wrote it.
 pub(in crate::import) fn is_console(has_key: impl Fn(&str) -> bool) -> bool {
     has_key("context") && has_key("span_id") && has_key("start_time")
         || has_key("SpanContext") && has_key("StartTime")
 }
 
-/// A printed span as one element of OTLP's `resourceSpans`; `None`: the object is no span.
+/// Converts a printed span to an element of OTLP's `resourceSpans`. `None` if the object is not a span.
 pub(super) fn resource_spans(printed: &Value) -> Option<Value> {
     let [trace, span] = ids(printed);
     let start = field(printed, &["start_time", "StartTime"]);
@@ -45,12 +44,11 @@ pub(super) fn resource_spans(printed: &Value) -> Option<Value> {
     Some(json!({"resource": {"attributes": resource}, "scopeSpans": [{"spans": [span]}]}))
 }
 
-/// The first of these fields that an object has.
 fn field<'a>(object: &'a Value, names: &[&str]) -> &'a Value {
     names.iter().find_map(|name| object.get(*name)).unwrap_or(&Value::Null)
 }
 
-/// The ids of the trace and the span, of a span or a link.
+/// Returns `[trace id, span id]` for a span or a link.
 fn ids(object: &Value) -> [&Value; 2] {
     let context = field(object, &["context", "SpanContext"]);
     [field(context, &["trace_id", "TraceID"]), field(context, &["span_id", "SpanID"])]
@@ -60,7 +58,7 @@ fn attributes(object: &Value) -> Value {
     pairs(field(object, &["attributes", "Attributes"]))
 }
 
-/// Python's object or Go's list, as a list of keys and values.
+/// Converts attributes from Python's object or Go's list to OTLP's list of keys and values.
 pub(super) fn pairs(attributes: &Value) -> Value {
     let python = attributes.as_object().into_iter().flatten();
     let go = attributes.as_array().into_iter().flatten();

@@ -12,15 +12,13 @@ use crate::import::lax::us_as_ns;
 use crate::import::spans::trace;
 use crate::import::{BadTrace, ExternalTrace, not_json};
 
-/// How deep values may stand in one another.
 const MAX_DEPTH: u32 = 32;
 
-/// Whether a text has such spans.
 pub(in crate::import) fn is_node(text: &str) -> bool {
     ["\n  traceId: '", "\n  id: '", "\n  timestamp: "].iter().all(|field| text.contains(field))
 }
 
-/// Reads the spans, and passes over the program's other output.
+/// Reads the spans, skipping the program's other output.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut spans, mut cuts) = (Spans::default(), Vec::new());
     // The line on which the open object began, and its text.
@@ -53,7 +51,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     Ok(trace)
 }
 
-/// A printed span as one element of OTLP's `resourceSpans`; `None`: the object is no span.
+/// Converts a printed span to an element of OTLP's `resourceSpans`. `None` if the object is not a span.
 fn resource_spans(printed: &Value) -> Option<Value> {
     let (id, start) = (printed["id"].as_str()?, us_as_ns(&printed["timestamp"])?);
     let list = |name: &str| printed[name].as_array().into_iter().flatten();
@@ -99,7 +97,7 @@ impl Reader<'_> {
         }
         if self.rest.starts_with(['\'', '"', '`']) {
             let mut text = self.text()?;
-            // A long text is printed line by line.
+            // Node prints a long string as several literals joined by `+`.
             while self.takes('+') {
                 text.push_str(&self.text()?);
             }
@@ -110,7 +108,7 @@ impl Reader<'_> {
         self.rest = rest;
         match word.trim() {
             "" => None,
-            // The name of a class stands before its object.
+            // Skip a class name before an object or array.
             _ if rest.starts_with(['{', '[']) => self.value(depth + 1),
             "undefined" => Some(Value::Null),
             word => Some(serde_json::from_str(word).unwrap_or_else(|_| word.into())),

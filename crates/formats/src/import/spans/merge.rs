@@ -1,14 +1,14 @@
-//! Merges the reports of one span: batches that were sent again, and Zipkin's fragments.
+//! Merges multiple reports of one span: resent batches, and Zipkin's fragments.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Id, Processes, Span, UNKNOWN};
 use crate::import::counted;
 
-/// A fragment looks for its span among so many that share its id.
+/// The maximum number of spans with the same id that a fragment is compared with.
 const CANDIDATES: usize = 64;
 
-/// Merges spans that are the same. Their `lane` is still the number of their process.
+/// Merges duplicates and fragments. `Span::lane` must still be the process index.
 pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Vec<String>) {
     let mut order: Vec<usize> = (0..spans.len()).filter(|&place| spans[place].id != Id::default()).collect();
     order.sort_by_key(|&place| (&spans[place].id, spans[place].is_fragment));
@@ -19,7 +19,7 @@ pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Ve
         pair(spans, group, processes, &mut pairs);
     }
     let (mut is_merged, mut repeated) = (vec![false; spans.len()], Vec::new());
-    // The lines of attributes that each span has, once something was merged into it.
+    // The attribute lines of each merge target, for deduplication.
     let mut lines: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
     for (whole, part) in pairs {
         is_merged[part] = true;
@@ -45,7 +45,7 @@ pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Ve
     }
 }
 
-/// Finds the spans of one id that belong to an earlier one. Fragments come last in `group`.
+/// Appends `(target, span to merge)` pairs for a group of spans with one id. Fragments must come last in `group`.
 fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<(usize, usize)>) {
     let (mut wholes, mut by_start) = (Vec::new(), BTreeMap::new());
     for &place in group {

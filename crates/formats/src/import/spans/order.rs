@@ -11,11 +11,11 @@ use super::Span;
 pub(super) struct Order {
     /// Each span's place in the order.
     pub ranks: Vec<u32>,
-    /// How many spans had to come before an earlier span of their lane.
+    /// The number of spans placed ahead of an earlier-starting span on their lane.
     pub moved: usize,
 }
 
-/// The rank of a span that has none yet.
+/// The rank of a span that is not placed yet.
 const WAITING: u32 = u32::MAX;
 
 /// Orders spans that are sorted by lane and time. If the causes themselves form a cycle, one of them ends up after its effect.
@@ -39,12 +39,12 @@ pub(super) async fn order(spans: &[Span], causes: &[(u32, u32)], pause: &impl As
 
 struct Sorter<'a> {
     spans: &'a [Span],
-    /// For each span, the causes that may still be waiting, and its effects.
+    /// Each span's causes. Those already placed are removed lazily.
     causes: Vec<Vec<u32>>,
     effects: Vec<Vec<u32>>,
-    /// For each lane, a place before which all its spans have a rank.
+    /// For each lane, an index before which all its spans are placed.
     heads: Vec<u32>,
-    /// Lanes whose first waiting span may be free.
+    /// Lanes whose first unplaced span may be ready.
     unblocked: Vec<u32>,
     /// Spans whose causes `break_cycle` has begun to place.
     is_visited: Vec<bool>,
@@ -66,7 +66,7 @@ impl<'a> Sorter<'a> {
         Sorter { spans, causes, effects, heads, unblocked: lanes.collect(), is_visited, placed: 0, order }
     }
 
-    /// The first waiting span of a lane.
+    /// Returns a lane's first unplaced span.
     fn head(&mut self, lane: u32) -> Option<u32> {
         let head = &mut self.heads[lane as usize];
         while self.spans.get(*head as usize)?.lane == lane {
@@ -78,7 +78,7 @@ impl<'a> Sorter<'a> {
         None
     }
 
-    /// A cause of a span that is still waiting.
+    /// Returns an unplaced cause of `span`, if any.
     fn waits_for(&mut self, span: u32) -> Option<u32> {
         let causes = &mut self.causes[span as usize];
         while causes.pop_if(|cause| self.order.ranks[*cause as usize] != WAITING).is_some() {}
@@ -92,7 +92,8 @@ impl<'a> Sorter<'a> {
         self.unblocked.extend(effects.map(|&effect| self.spans[effect as usize].lane));
     }
 
-    /// All lanes are blocked. Follows them from `lane` into a cycle, and places one lane's first span there, after its causes.
+    /// Called when all lanes are blocked. Follows the dependencies from `lane` to a cycle, then places the head of a
+    /// lane on that cycle, causes first.
     fn break_cycle(&mut self, mut lane: u32) {
         let mut passed = std::collections::BTreeSet::new();
         while passed.insert(lane) {

@@ -1,4 +1,4 @@
-//! Gives each process of a trace a lane, with the shortest name that tells it from the others.
+//! Assigns each process a lane with a short, unique name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +8,8 @@ use super::Span;
 use crate::import::Lanes;
 use crate::text::one_line;
 
-/// The attributes that tell processes of one service apart, coarse ones first, each with the word that a name puts before it.
-/// Jaeger's clients write `hostname`, `ip` and `client-uuid`; the others are OpenTelemetry's.
+/// The attributes that distinguish a service's processes, coarsest first, each with its prefix in lane names.
+/// `hostname`, `ip` and `client-uuid` come from Jaeger clients, the rest from OpenTelemetry.
 const KEYS: [(&str, &str); 12] = [
     ("service.namespace", ""),
     ("service.instance.id", ""),
@@ -25,7 +25,7 @@ const KEYS: [(&str, &str); 12] = [
     ("client-uuid", ""),
 ];
 
-/// The processes of a trace. Each is a list of parts: the service first, then what tells its instances apart.
+/// The processes of a trace. Each is a list of parts: the service name, then the attributes that identify the instance.
 #[derive(Default)]
 pub(in crate::import) struct Processes {
     all: Vec<Vec<String>>,
@@ -35,12 +35,12 @@ pub(in crate::import) struct Processes {
 }
 
 impl Processes {
-    /// Processes of which a missing part is taken from the service's other spans, if those agree.
+    /// Creates a table that infers a missing part from the service's other spans, if those agree.
     pub fn with_gaps() -> Processes {
         Processes { has_gaps: true, ..Processes::default() }
     }
 
-    /// The number of a process. All processes of a trace have as many parts.
+    /// Returns a process's index, adding it if needed. All processes must have the same number of parts.
     pub fn place(&mut self, parts: Vec<String>) -> u32 {
         *self.places.entry(parts).or_insert_with_key(|parts| {
             self.all.push(parts.clone());
@@ -48,7 +48,7 @@ impl Processes {
         })
     }
 
-    /// The number of the process of a service that has these attributes.
+    /// Returns the index of the process with this service name and these resource attributes.
     pub fn of_resource(&mut self, service: &str, attribute: impl Fn(&str) -> Option<String>) -> u32 {
         let part =
             |(key, word): &(&str, &str)| attribute(key).map(|value| format!("{word}{}", one_line(&value)));
@@ -56,14 +56,14 @@ impl Processes {
         self.place(std::iter::once(service.to_owned()).chain(parts).collect())
     }
 
-    /// The service of a process.
     pub(super) fn service(&self, process: u32) -> &str {
         &self.all[process as usize][0]
     }
 
-    /// Replaces the process of each span by its lane. If there are too many to show, the finest parts do not count.
+    /// Replaces each span's process index with its lane. If there are too many lanes to show, merges processes by
+    /// ignoring their most specific parts.
     pub(super) fn lanes(&self, spans: &mut [Span], notes: &mut Vec<String>) -> Lanes {
-        // Lanes stand in the order in which their first spans do.
+        // Order the lanes by first appearance.
         let mut seen = BTreeSet::new();
         let used: Vec<u32> =
             spans.iter().map(|span| span.lane).filter(|&process| seen.insert(process)).collect();
@@ -92,7 +92,8 @@ impl Processes {
         lanes
     }
 
-    /// The processes that agree in their first parts, with a name. It has the service, and the parts that made a difference.
+    /// Groups processes by their first `parts` parts. Each group is named after its service and the parts that
+    /// distinguish it.
     fn groups(&self, used: &[u32], parts: usize) -> Vec<(String, Vec<u32>)> {
         let mut groups = vec![(String::new(), used.to_vec())];
         for part in 0..parts {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use crate::import::tla::Value;
 use crate::text::excerpt;
 
-/// So many characters of a value are shown.
+/// Values longer than this many characters are shown as a diff.
 const SHOWN: usize = 60;
-/// So many changes are named.
+/// The maximum number of changes in a label.
 const NAMED: usize = 5;
 
 /// `Timeout(n1): state = candidate, term = 2`, from the names of variables with their old and new values.
@@ -25,7 +25,7 @@ pub(super) fn label<'a>(
     if parts.is_empty() { action } else { format!("{action}: {}", parts.join(", ")) }
 }
 
-/// Describes one change. Of a long value it names only the parts that differ.
+/// Describes one change. For a long value, lists only the parts that differ.
 fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String>) {
     if parts.len() > NAMED {
         return;

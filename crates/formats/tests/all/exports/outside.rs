@@ -1,6 +1,6 @@
-//! Logs and traces of real systems, with vector clocks: happens-before matches their clocks.
+//! Checks that happens-before matches the vector clocks in logs of real systems.
 //!
-//! They lie beside the repository (`../shared/data`), and where they do not, their tests are skipped.
+//! The logs are outside the repository, in `../shared/data`. The tests are skipped if they are missing.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -20,7 +20,7 @@ fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The clocks of a text, found without any parser: each `{…}` that is an object of numbers, by line.
+/// Finds the last vector clock on each line, without using the importer.
 fn clocks(text: &str) -> BTreeMap<u32, BTreeMap<String, u64>> {
     let found = (1..).zip(text.lines()).filter_map(|(number, line)| {
         let mut objects = line.match_indices('{').filter_map(|(from, _)| {
@@ -32,8 +32,8 @@ fn clocks(text: &str) -> BTreeMap<u32, BTreeMap<String, u64>> {
     found.collect()
 }
 
-/// Holds happens-before to the clocks of the text, for every pair of events: `V(a)[a] ≤ V(b)[a]`; in the trace, and in the run
-/// as which it opens.
+/// Asserts that `a` happens before `b` exactly if `V(a)[a] ≤ V(b)[a]`, for all pairs of events, in both the trace and
+/// its run.
 fn as_clocks_say(trace: &ExternalTrace, clock: impl Fn(u32) -> BTreeMap<String, u64>, name: &str) {
     let clocks: Vec<BTreeMap<String, u64>> = trace.events().iter().map(|event| clock(event.line)).collect();
     let run = open(trace);
@@ -203,7 +203,7 @@ fn a_flow_into_the_middle_of_a_slice_or_of_a_used_number_makes_no_message() {
     let enclosing = |thread: u32, at: u32| point("f", thread, at).replace("\"id\"", "\"bp\": \"e\", \"id\"");
     // The loop had begun before anything was posted to it.
     assert!(messages(&[point("s", 2, 25), enclosing(1, 50)].join(",")).is_empty());
-    // Without `bp` it is the slice that begins next, and one number may serve twice.
+    // Without `bp`, a flow binds to the next slice. A flow id may be reused.
     let twice = [point("s", 1, 5), point("f", 2, 10), point("s", 3, 15), enclosing(2, 22)].join(",");
     assert_eq!(messages(&twice), ["loop of 1/1 to work of 1/2", "loop of 1/3 to work of 1/2"]);
     let nameless = [point("s", 1, 5), point("f", 2, 10)].join(",").replace("\"id\": 1, ", "");
@@ -225,7 +225,7 @@ fn instances_of_a_service_have_lanes_of_their_own_and_metrics_are_passed_over() 
             "{{\"resourceSpans\": [{{\"resource\": {{\"attributes\": [{attributes}]}}, \"scopeSpans\": [{{\"spans\": [{spans}]}}]}}]}}\n"
         )
     };
-    // One instance's clock is ahead: in one lane this would be a circle.
+    // One instance's clock is ahead. If both shared a lane, this would be a cycle.
     let text = [
         spans("api-1", &[("asks", "", 15)]),
         "{\"resourceMetrics\": []}\n".to_owned(),

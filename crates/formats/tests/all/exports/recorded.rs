@@ -1,4 +1,4 @@
-//! Traces from outside, opened as runs like any other.
+//! Tests of imported traces opened as runs.
 
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, ExternalTrace, Kind};
@@ -11,7 +11,6 @@ use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Trace};
 
-/// The run of a trace, to its end.
 pub(super) fn open(trace: &ExternalTrace) -> Box<dyn Session> {
     start(&import::scenario(trace, "a log").expect("a scenario"))
 }
@@ -23,7 +22,7 @@ fn start(scenario: &Scenario) -> Box<dyn Session> {
     session
 }
 
-/// What the events of a trace are called in its run.
+/// Maps each trace event's index to its id in the run.
 pub(super) fn ids(trace: &ExternalTrace) -> Vec<EventId> {
     let mut ids = vec![EventId { node: NodeId::server(0), index: 0 }; trace.events().len()];
     for lane in 0..trace.lanes().len() as u32 {
@@ -34,7 +33,7 @@ pub(super) fn ids(trace: &ExternalTrace) -> Vec<EventId> {
     ids
 }
 
-/// What differs between a trace and its run, if anything does: the pasts of events, their words, and the order of time.
+/// Describes the first difference between a trace and its run: in causal pasts, labels or time order.
 pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     let (run, ids) = (open(trace), ids(trace));
     if run.trace().order().len() != ids.len() {
@@ -53,7 +52,7 @@ pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     backward(run.trace())
 }
 
-/// An arrow or a line that goes back in time.
+/// Describes a message or event that goes back in time, if any.
 fn backward(trace: &Trace) -> Option<String> {
     let at = |id: EventId| trace.event(id).map(|event| event.key);
     let line = trace.order().iter().find(|&&id| at(id) <= at(EventId { index: id.index - 1, ..id }));
@@ -68,7 +67,7 @@ fn log(text: &str) -> ExternalTrace {
     super::trace(Kind::ShiViz, text).expect("a log")
 }
 
-/// B hears from A and C at one event, by clocks that know it.
+/// A log in which B receives from both A and C at one event.
 const THREE: &str = "A {\"A\": 1}\nasks\nC {\"C\": 1}\nasks, too\nB {\"B\": 1, \"A\": 1, \"C\": 1}\nhas heard \\ both\nA {\"A\": 2, \"B\": 1, \"C\": 1}\nis told\n";
 
 #[test]
@@ -156,7 +155,7 @@ fn a_long_recording_is_referred_to_and_travels_only_in_whole() {
 
 #[test]
 fn times_are_those_of_the_log_but_for_clocks_that_are_behind() {
-    // B's clock is 10 s behind A's; each of A's messages takes a second, by its own.
+    // B's clock is 10 s behind A's, and each message takes one second.
     let parser = import::Parser::new(r"(?<timestamp>\d+) (?<host>\S*) (?<clock>{.*}) (?<event>.*)", None);
     let text = "100000000000 A {\"A\":1} asks\n\
         91000000000 B {\"A\":1,\"B\":1} hears\n\
@@ -174,7 +173,7 @@ fn times_are_those_of_the_log_but_for_clocks_that_are_behind() {
     assert!(run.trace().is_timed());
     assert_eq!(backward(run.trace()), None);
     assert_eq!([at(0, 1), at(0, 2)], [Ns::ZERO, Ns::s(4)]);
-    // What stands at one time is told apart by a few ns.
+    // Simultaneous events are moved a few ns apart.
     let is_about = |span: Ns, wanted: Ns| span <= wanted && wanted - span < Ns(1_000);
     assert!(is_about(at(1, 2) - at(1, 1), Ns::s(1)), "each lane keeps its own distances");
     assert!(is_about(at(1, 3) - at(1, 1), Ns::s(2)));

@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 
 use super::{arrows, details, lines, trace};
 
-/// An event of the only thread of a process, with further fields.
 fn event(phase: &str, name: &str, process: u32, at: u32, more: Value) -> Value {
     let mut event = json!({"ph": phase, "name": name, "cat": "c", "pid": process, "tid": 1, "ts": at});
     more.as_object().into_iter().flatten().for_each(|(key, value)| event[key] = value.clone());

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{read, trace};
 
-/// The record with this number, in each format that is written record by record.
+/// Returns record number `n` in each record-based format.
 fn records(n: u32) -> [Value; 7] {
     let id = n.to_string();
     [
@@ -32,7 +32,7 @@ fn whole_records_open_wherever_the_last_is_cut() {
             );
             assert!(end > 20 || trace.events().len() == 1, "{text}");
         }
-        // Of several files, the first may be cut.
+        // In concatenated files, the truncated record may be in the middle.
         let joined = trace(&format!("{first}\n{}\n{third}\n", &second[..20]));
         assert_eq!((joined.events().len(), joined.notes().len()), (2, 1), "{first}");
     }

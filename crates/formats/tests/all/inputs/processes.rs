@@ -1,4 +1,4 @@
-//! Which spans are one, whose they are, and what exports keep of them.
+//! Tests how spans are merged, assigned to processes and re-exported.
 
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::ExternalTrace;
@@ -23,7 +23,6 @@ fn call(id: u32) -> Value {
     json!({"traceId": "7", "spanId": id.to_string(), "parentSpanId": (id - 1).to_string(), "startTimeUnixNano": id})
 }
 
-/// A span of Zipkin, with more fields.
 fn zipkin(id: &str, name: &str, service: &str, at: u32, more: Value) -> Value {
     let mut span = json!({"traceId": "7", "id": id, "name": name, "timestamp": at, "localEndpoint": {"serviceName": service}});
     more.as_object().into_iter().flatten().for_each(|(key, value)| span[key] = value.clone());
@@ -140,7 +139,6 @@ fn exported(trace: &ExternalTrace, format: Format) -> String {
     export(run.as_ref(), format, run.scenario().until)
 }
 
-/// The spans of an export in OTLP.
 fn spans_of(trace: &ExternalTrace) -> Vec<Value> {
     let all: Value = serde_json::from_str(&exported(trace, Format::Otlp)).expect("JSON");
     let services = all["resourceSpans"].as_array().expect("services").iter();
@@ -159,7 +157,7 @@ fn exports_keep_durations_errors_attributes_and_ids() {
     };
     let mut failed = span("b", "a", [2, 6]);
     failed["status"] = json!({"code": 2, "message": "no funds"});
-    // `c` outlasts `a` on the same lane, which the slices of Chrome cannot.
+    // `c` outlasts `a` on the same lane, which Chrome's nested slices cannot represent.
     let text = [
         otlp(&[], span("a", "f0", [1, 10])),
         otlp(&[], span("c", "a", [5, 20])),

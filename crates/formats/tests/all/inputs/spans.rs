@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 use super::{arrows, details, extent, lines, read, run, trace};
 
-/// An export of OTLP with one span.
 fn export(service: &str, span: Value) -> Value {
     let resource = json!({"attributes": [{"key": "service.name", "value": {"stringValue": service}}]});
     json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]})

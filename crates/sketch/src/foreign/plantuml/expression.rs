@@ -6,7 +6,7 @@ use std::fmt;
 /// From the loosest binding to the tightest.
 const OPERATORS: [&[&str]; 6] =
     [&["||"], &["&&"], &["==", "!="], &["<=", ">=", "<", ">"], &["+", "-"], &["*", "/"]];
-/// The most bytes of a computed text. Without a limit, each line could double it.
+/// The maximum length of a computed string, in bytes. Without a limit, each line could double it.
 const MAX_TEXT: usize = 4_000;
 const MAX_PARENTHESES: usize = 32;
 
@@ -43,7 +43,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// The identifier at the beginning of a text, with its `$` or `%`, and the rest. It may be empty.
+/// Splits off a leading identifier, including its `$` or `%`. The identifier may be empty.
 pub(super) fn identifier(text: &str) -> (&str, &str) {
     let letters = text.strip_prefix(['$', '%']).unwrap_or(text);
     let rest = letters.trim_start_matches(|c: char| c.is_alphanumeric() || c == '_');

@@ -72,7 +72,7 @@ pub(super) struct Message<'a> {
     pub is_hidden: bool,
     /// `++` activates, `--` deactivates, `**` creates and `!!` destroys.
     pub activation: &'a str,
-    /// Text before the colon that the grammar has no place for.
+    /// Unrecognised text before the colon.
     pub unread: &'a str,
     pub text: &'a str,
 }
@@ -80,7 +80,7 @@ pub(super) struct Message<'a> {
 impl<'a> Message<'a> {
     pub fn parse(mut line: &'a str) -> Option<Message<'a>> {
         let rest = &mut line;
-        // Anchors stand in braces, and the slant of an arrow in parentheses.
+        // Skip anchors in braces, and an arrow's slant in parentheses.
         take_between(rest, "{", "}");
         let left = Participant::take(rest);
         if left.is_none() {

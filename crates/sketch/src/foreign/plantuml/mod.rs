@@ -49,12 +49,13 @@ pub(super) fn read(sequence: &mut Sequence, source: &[Line], bytes_left: &mut us
     while let Some(line @ (number, text)) = lines.next() {
         reader.sequence.line = *number;
         match reader.statement(text, &mut lines) {
-            // The preprocessor is incomplete, so a wrong line of its making refuses no diagram.
+            // Our preprocessor is incomplete, so an error in a line that it generated is only a warning.
             Err(why) if source.binary_search(line).is_err() => reader.sequence.warn(why),
             result => result?,
         }
     }
-    // Saved links hold such texts, and must open.
+    // If preprocessing leaves no nodes, retry without the directives. Saved links contain such diagrams and must still
+    // open.
     let is_directive = |(_, text): &&Line| text.starts_with('!');
     if let Some((number, _)) = source.iter().find(is_directive).filter(|_| sequence.sketch.nodes.is_empty()) {
         sequence.line = *number;
@@ -180,7 +181,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Whether a statement only changes the look. If so, takes its further lines.
+    /// Returns whether a statement is only styling. If so, consumes its remaining lines.
     fn take_styling(&mut self, word: &str, rest: &str, lines: Lines<'_, '_>) -> bool {
         let is_place = |word: &str| matches!(word, "left" | "right" | "center" | "top" | "bottom");
         let (word, rest) = if is_place(word) { keyword(rest) } else { (word.to_owned(), rest) };
@@ -219,7 +220,7 @@ impl Reader<'_> {
         const FORM: &str = "expected a name, as in `participant \"Web server\" as W`";
         let alias = super::split_alias(text).and_then(|(_, second)| name(second));
         let mut participant = Participant::take(&mut text).ok_or(FORM)?;
-        // A colour or further words stand before `as`.
+        // Handle a colour or other words between the name and `as`.
         if let Some((id, _)) = alias.filter(|_| participant.alias.is_empty() && !text.starts_with(['<', '[']))
         {
             participant = Participant { id, alias: participant.id };
@@ -239,7 +240,8 @@ impl Reader<'_> {
         self.sequence.alias(participant.id, participant.alias)
     }
 
-    /// `over A, B : text`, `left of A`, or `left` beside the last message. Without a colon, the text follows.
+    /// Parses `over A, B : text`, `left of A`, or `left` (beside the last message). Without a colon, the text is on the
+    /// following lines.
     fn note(&mut self, text: &str, lines: Lines<'_, '_>) -> Result<(), String> {
         let (mut head, text) = match split_label(text) {
             Some((head, text)) => (head, text.to_owned()),
@@ -261,7 +263,7 @@ impl Reader<'_> {
         self.sequence.note(lane, &text)
     }
 
-    /// `return` answers the latest open call, or else the last message. A colour may stand before its text.
+    /// `return` answers the latest open call, or else the last message. A colour may precede its text.
     fn reply(&mut self, text: &str, line: &str) -> Result<(), String> {
         let text =
             text.strip_prefix('#').and_then(|rest| rest.split_once(' ')).map_or(text, |(_, text)| text);

@@ -35,7 +35,7 @@ enum Branch {
 struct Preprocessor<'a> {
     sequence: &'a mut Sequence,
     variables: Variables,
-    /// Overloads by name. A function has an entry without any, so that its calls get a warning.
+    /// Overloads by name. Functions are unsupported and get an empty list, so that calling one gives a warning.
     macros: BTreeMap<String, Vec<Rc<Macro>>>,
     /// The local variables of the open calls, each with the entry of `variables` that it hides.
     shadowed: Vec<(String, Option<Option<Value>>)>,
@@ -43,7 +43,7 @@ struct Preprocessor<'a> {
     bytes_left: &'a mut usize,
 }
 
-/// The lines after preprocessing. Those of a procedure have the number of the line that calls it.
+/// Preprocesses the lines. A procedure's output gets the line number of its call.
 pub(super) fn expand(sequence: &mut Sequence, lines: &[Line], bytes_left: &mut usize) -> Vec<Line> {
     let lines = without_comments(sequence, lines);
     Preprocessor {
@@ -191,7 +191,7 @@ impl Preprocessor<'_> {
         }
     }
 
-    /// Without a `body`, the body follows the signature.
+    /// Defines a macro. If `body` is `None`, the text after the parameter list is the body.
     fn define(&mut self, signature: &str, body: Option<Vec<String>>, is_unquoted: bool) {
         let (name, rest) = identifier(signature);
         let (parameters, rest) = arguments(rest).unwrap_or_default();
@@ -298,7 +298,7 @@ impl Preprocessor<'_> {
         Some(bound)
     }
 
-    /// Whether expansion may produce so many more bytes.
+    /// Deducts `bytes` from the expansion budget. Returns `false` once it is exhausted.
     fn spend(&mut self, bytes: usize) -> bool {
         if (1..=bytes).contains(self.bytes_left) {
             self.sequence.warn("the macros grow too large: from here on, they are not expanded".to_owned());
