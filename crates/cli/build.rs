@@ -1,8 +1,8 @@
-//! Puts the page into the program, so that `lightcone serve` and `lightcone save` work anywhere.
+//! Embeds the web page in the binary, so that `lightcone serve` and `lightcone save` work anywhere.
 //!
-//! The variable `LIGHTCONE_PAGE` says which page: `none`, one that is built for this (`build`, or `draft` to have it sooner), or
-//! the folder that `cargo xtask pack` wrote. Without it, a program that cargo installs from a git URL gets its page, because there
-//! is no checkout in which a person could build one. Any other build has none, and so takes no longer.
+//! `LIGHTCONE_PAGE` selects the page: `none`, `build`, `draft` (a faster build), or a folder written by `cargo xtask
+//! pack`. The default is `build` when cargo installs from a git URL, because the user then has no checkout to build the
+//! page in. Otherwise it is `none`, which keeps builds fast.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -11,16 +11,15 @@ use std::{env, fs};
 const VARIABLE: &str = "LIGHTCONE_PAGE";
 const WASM: &str = "wasm32-unknown-unknown";
 
-/// Cargo sets this for the packages that a person names, and not for those that these use.
+/// True if the user asked cargo for this package, false if it is built as a dependency.
 const IS_NAMED: bool = option_env!("CARGO_PRIMARY_PACKAGE").is_some();
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed={VARIABLE}");
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo names a folder"));
-    // Cargo builds in the package's own folder.
     let root = env::current_dir().expect("a folder").join("../..");
-    // Cargo leaves this file in what it has fetched by itself.
+    // Cargo creates this file in the checkouts that it downloads.
     let is_fetched = root.join(".cargo-ok").is_file();
     let page = env::var(VARIABLE).unwrap_or(if is_fetched && IS_NAMED { "build" } else { "none" }.to_owned());
     let packed = match page.as_str() {
@@ -60,7 +59,7 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
     let packed = out.join("page");
     let mut cargo = Command::new(env::var_os("CARGO").expect("cargo names itself"));
     cargo.args(["run", "--quiet", "--locked", "--package", "xtask", "--", "pack"]).arg(&packed).args(options);
-    // What cargo says about this package is not meant for others, nor are flags for this machine's processor.
+    // Do not pass this package's cargo variables or host-specific compiler flags to the nested build.
     let is_ours = |name: &str| {
         ["CARGO_FEATURE_", "CARGO_CFG_", "CARGO_PKG_", "CARGO_MANIFEST_"]
             .iter()
@@ -79,7 +78,7 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
     }
     let target = out.join("target");
     let built = cargo.current_dir(root).env("CARGO_TARGET_DIR", &target).env(VARIABLE, "none").status();
-    // It takes gigabytes.
+    // The target folder takes gigabytes.
     let _ = fs::remove_dir_all(target);
     match built {
         Ok(status) if status.success() => Ok(packed),
@@ -88,7 +87,6 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
     }
 }
 
-/// Whether this toolchain compiles to WebAssembly.
 fn has_wasm() -> bool {
     let rustc = env::var_os("RUSTC").expect("cargo names the compiler");
     let library = Command::new(rustc).args(["--print", "target-libdir", "--target", WASM]).output();

@@ -1,4 +1,4 @@
-//! The light-cone law, held against two runs: outside the cone of an edit every record is equal.
+//! Checks the light-cone law: the runs before and after an edit must be identical outside the edit's cone.
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -54,22 +54,22 @@ pub fn assert_resumes(
     Some(resumed)
 }
 
-/// The first record outside the cone that differs, in a sentence; `None` where the law holds.
+/// Describes the first event, message fate or violation outside the cone that differs. Returns `None` if the law holds.
 pub fn broken(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Option<String> {
     broken_in_records(old, new, cone)
         .or_else(|| violations_differ(old.trace(), new.trace(), cone))
         .or_else(|| violations_differ(new.trace(), old.trace(), cone))
 }
 
-/// The law as a protocol keeps it: with what its monitors say, or without.
+/// Chooses the check for a protocol: with or without comparing monitor violations.
 pub fn law_of(protocol: &ProtocolEntry) -> Law {
-    /// Their monitors look at no more than what has come to the node of an event.
+    /// These protocols' monitors depend only on information that has reached the event's node.
     const STRICT: [&str; 3] = ["raft", "paxos", "2pc"];
     if STRICT.contains(&protocol.name) { broken } else { broken_in_records }
 }
 
-/// The same for events and fates alone. A monitor sees the whole run from outside: one that tells of the first breach only,
-/// or names the greatest so far, may say another thing of an event outside the cone when something in it has changed.
+/// Like `broken`, but ignores violations. Monitors see the whole run, so an edit can change their reports outside the
+/// cone, for example if they report only the first violation.
 pub fn broken_in_records(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Option<String> {
     old.trace().nodes().iter().find_map(|node| events_differ(old, new, cone, node)).or_else(|| {
         fates_differ(old.trace(), new.trace(), cone).or_else(|| fates_differ(new.trace(), old.trace(), cone))
@@ -111,7 +111,7 @@ fn fates_differ(one: &Trace, other: &Trace, cone: &Cone) -> Option<String> {
         {
             return None;
         }
-        // What became of a message that never arrived is a record of its link, in the cone with its sending.
+        // Skip a dropped or cut message that was sent inside the cone: its loss counts as inside too.
         let sent = one.message(id.original()).map(|original| original.sent)?;
         if matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut) && cone.contains(id.node, sent) {
             return None;
@@ -134,18 +134,14 @@ fn violations_differ(one: &Trace, other: &Trace, cone: &Cone) -> Option<String> 
         .map(|violation| format!("a violation outside the cone shows in one run only: {violation:?}"))
 }
 
-/// How much of the run before the edit lies in the cone.
+/// The part of a run's events that lies inside an edit's cone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Share {
-    /// Nothing.
     Empty,
-    /// A part.
     Partial,
-    /// Every event.
     Whole,
 }
 
-/// How much of these runs' events lies in the cone.
 pub fn share(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Share {
     let count = |session: &dyn Session| {
         let trace = session.trace();

@@ -1,4 +1,5 @@
-//! Shared end-to-end test helpers: random scenarios, random faults, random edits, whole runs, and the light-cone law.
+//! Shared helpers for the end-to-end tests: random scenarios, faults and edits, and a checker for the light-cone law.
+//! Start with `random.rs`.
 
 pub mod law;
 pub mod models;

@@ -1,4 +1,4 @@
-//! Random scenarios with random faults, and random edits of them. Everything follows from a seed.
+//! Generates random scenarios, faults and edits, deterministically from a seed.
 
 use std::collections::BTreeSet;
 
@@ -13,14 +13,12 @@ use rand_xoshiro::SplitMix64;
 
 use crate::models::{byzantine, clocks, network};
 
-/// Draws scenarios, faults and edits.
 #[derive(Clone, Debug)]
 pub struct Random {
     rng: SplitMix64,
 }
 
 impl Random {
-    /// All that follows from this seed.
     pub fn new(seed: u64) -> Random {
         Random { rng: SplitMix64::seed_from_u64(seed) }
     }
@@ -45,11 +43,11 @@ impl Random {
         if from.is_empty() { None } else { Some(from[self.below(from.len() as u64) as usize]) }
     }
 
-    /// A scenario in which nobody has done anything yet.
+    /// Returns a random scenario with an empty script.
     pub fn scenario(&mut self, entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>) -> Scenario {
         let count = self.between(*servers.start(), *servers.end());
         let wanted = (entry.scenario)(Some(count as u16));
-        // Some protocols are for so many and no other number.
+        // Some protocols support only certain numbers of servers.
         let suits = (entry.check_params)((entry.default_params)(), wanted.node_set()).is_ok();
         let mut scenario = if suits { wanted } else { (entry.scenario)(None) };
         scenario.script.clear();
@@ -62,7 +60,7 @@ impl Random {
         scenario.workload.mode = if self.one_in(4) { WorkloadMode::Open } else { WorkloadMode::Closed };
         let ms = self.between(1, 20);
         scenario.network.latency = match self.below(4) {
-            // The same for all, in round milliseconds: much happens at one instant.
+            // A constant latency in whole milliseconds makes many events simultaneous.
             0 => Latency::Constant(Ns::ms(ms)),
             1 => Latency::Exponential { min: Ns::ms(1), mean: Ns::ms(ms + 1) },
             _ => Latency::Uniform { min: Ns::ms(1), max: Ns::ms(ms * 2) },
@@ -87,7 +85,7 @@ impl Random {
         self.below(400_000) as i64 - 200_000
     }
 
-    /// Adds what a person might do to this run. Servers that lose their disk stay down, since no protocol here claims
+    /// Adds random interventions to the script. Servers that lose their disk stay down, since no protocol here claims
     /// to survive the return of a node that has forgotten its promises.
     pub fn add_faults(&mut self, scenario: &mut Scenario, run: &dyn Session, ops: &[&str]) {
         for _ in 0..self.between(3, 12) {
@@ -103,11 +101,11 @@ impl Random {
         scenario
             .script
             .retain(|entry| !matches!(entry.action, Action::Recover { node } if forgetful.contains(&node)));
-        // Ranks and the order of the list must not matter to anyone.
+        // Randomise ranks and list order, on which correctness must not depend.
         for entry in &mut scenario.script {
             entry.rank = self.below(3) as u32;
         }
-        // Now and then two things are done to one node at one instant.
+        // Sometimes give an entry the same instant as the previous one.
         for place in 1..scenario.script.len() {
             if self.one_in(8) {
                 let (at, rank) = (scenario.script[place - 1].at, scenario.script[place - 1].rank);
@@ -118,7 +116,8 @@ impl Random {
         self.reorder(&mut scenario.script);
     }
 
-    /// Servers that restart within milliseconds, just after they have done something: what they said must still bind.
+    /// Crashes servers right after they handle a message, and restarts them within 3 ms, to test that their promises
+    /// are durable.
     fn add_restarts(&mut self, scenario: &mut Scenario, run: &dyn Session) {
         let early = run.trace().order().iter().filter(|event| {
             let record = run.trace().event(**event);
@@ -133,7 +132,7 @@ impl Random {
         }
     }
 
-    /// Turns the list round. Its order means nothing beyond time and rank.
+    /// Rotates the script by a random amount. Only time and rank should matter, not list order.
     fn reorder(&mut self, script: &mut [Entry]) {
         let shift = self.below(script.len() as u64 + 1) as usize;
         script.rotate_left(shift);
@@ -145,7 +144,7 @@ impl Random {
         let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
         let (Some(node), Some(other)) = (self.pick(&nodes), self.pick(&nodes)) else { return vec![] };
         let at = self.time(until);
-        // Half of what is undone is undone soon, while what it disturbed is still going on.
+        // End half of the faults within 25 ms, while the exchange that they disturbed is still in progress.
         let longest = if self.one_in(2) { 25_000_000 } else { 800_000_000 };
         let later = Ns((at.0 + self.between(1_000_000, longest)).min(until.0));
         match self.below(23) {
@@ -262,15 +261,13 @@ impl Random {
         }
     }
 
-    /// Settings of every model of the engine: networks, clocks, and faults by chance.
     pub fn add_settings(&mut self, scenario: &mut Scenario) {
         network::settings(scenario, &mut |bound| self.below(bound));
         clocks::add_settings(scenario, &mut |bound| self.below(bound));
         byzantine::add_settings(&mut self.rng, scenario);
     }
 
-    /// Adds what a person might do of the newer models: slow nodes, clocks of every kind, suspended machines. No protocol
-    /// claims to survive lies: they come only where they are asked for.
+    /// Adds slow nodes, clock changes and suspensions. Adds Byzantine behaviour only if `lies` is set.
     pub fn add_model_deeds(&mut self, scenario: &mut Scenario, run: &dyn Session, lies: bool) {
         for _ in 0..self.between(1, 3) {
             for (at, action) in self.model_deed(scenario, run, lies) {
@@ -287,7 +284,7 @@ impl Random {
         }
     }
 
-    /// Another script for the same run: one more intervention from one of the newer models.
+    /// Returns the scenario with one more slowdown, clock change, suspension or Byzantine intervention.
     pub fn model_edit(&mut self, scenario: &Scenario, run: &dyn Session) -> Scenario {
         let mut edited = scenario.clone();
         for (at, action) in self.model_deed(scenario, run, true) {
@@ -296,7 +293,7 @@ impl Random {
         edited
     }
 
-    /// Another script for the same run: an entry more, an entry less, or an entry changed.
+    /// Returns the scenario with a random script entry added, removed or moved.
     pub fn edit(&mut self, scenario: &Scenario, run: &dyn Session, ops: &[&str]) -> Scenario {
         let mut edited = scenario.clone();
         let count = edited.script.len() as u64;
@@ -324,7 +321,7 @@ impl Random {
     }
 }
 
-/// Takes away the end of a cut: its entry may have come to begin after it.
+/// Clears `until`, because the moved entry may start after it.
 fn unbound(entry: &mut Entry) {
     if let Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } =
         &mut entry.action
@@ -337,7 +334,7 @@ fn amnesiac(action: &Action) -> Option<NodeId> {
     if let Action::Amnesia { node } = action { Some(*node) } else { None }
 }
 
-/// An action's word, as scripts write it.
+/// Returns the action's name in scripts: its `do` field.
 pub fn kind(action: &Action) -> String {
     let value = serde_json::to_value(action).unwrap_or_default();
     value.get("do").and_then(|word| word.as_str()).unwrap_or_default().to_owned()

@@ -1,4 +1,4 @@
-//! Runs from start to end, at once and in steps.
+//! Helpers that compute whole runs, at once or in batches.
 
 use std::ops::Range;
 use std::{env, thread};
@@ -8,11 +8,11 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 
-/// A run that goes on after so many events has gone wild.
+/// A run with more events counts as non-terminating.
 const MOST_EVENTS: u64 = 1_000_000;
 
-/// So many random scenarios in all, each as a protocol and a seed. The protocols take turns: the engine is the same for all of
-/// them, so a test of it takes no longer when there are more.
+/// Yields `scenarios` (protocol, seed) pairs, cycling through the protocols. The total is fixed, so engine tests do not
+/// slow down as protocols are added.
 pub fn in_turn(scenarios: u64) -> impl Iterator<Item = (&'static ProtocolEntry, u64)> {
     (0..scenarios).map(protocol_and_seed)
 }
@@ -36,29 +36,25 @@ pub fn seeds(count: u64) -> Range<u64> {
     }
 }
 
-/// A run at its beginning.
 pub fn begin(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
     (entry.start)(scenario.clone()).expect("random scenarios are valid")
 }
 
-/// The same run at its end.
 pub fn whole(mut run: Box<dyn Session>) -> Box<dyn Session> {
     let until = run.scenario().until;
     assert_eq!(run.run_until(until, MOST_EVENTS), Progress::Done);
     run
 }
 
-/// The whole run of a scenario of a registered protocol.
 pub fn run(scenario: &Scenario) -> Box<dyn Session> {
     whole(begin(find(&scenario.protocol).expect("the protocol is registered"), scenario))
 }
 
-/// A scenario for the message of a failed test. `lightcone run` takes it as a file.
+/// Formats a scenario for failure messages, as JSON that `lightcone run` accepts.
 pub fn json(scenario: &Scenario) -> String {
     serde_json::to_string(scenario).expect("a scenario is JSON")
 }
 
-/// A run at its end, computed a few events at a time.
 pub fn in_steps(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
     let mut run = begin(entry, scenario);
     let mut steps = MOST_EVENTS / 7;

@@ -1,11 +1,11 @@
-//! Turns a program that cargo compiled for WebAssembly into what a browser or node loads. `cargo xtask` calls it, so that
-//! xtask itself compiles in seconds.
+//! Turns a program compiled to WebAssembly into the files that a browser or Node.js loads. This is a separate program
+//! so that xtask, which calls it, compiles in seconds. Start with `bundle` in this file.
 //!
-//! It writes into a folder:
+//! The output folder holds:
 //!
-//! - `program.js`, the JavaScript side: a classic script that defines `wasm_bindgen` (for node a module of its kind)
+//! - `program.js`, the JavaScript bindings: a classic script that defines `wasm_bindgen`, or a Node.js module
 //! - `program_bg.wasm`, the main module
-//! - of a program with split points also `NAME.wasm` for each chunk, `shared.wasm` with what several chunks share, and
+//! - if the program has split points: `NAME.wasm` for each chunk, `shared.wasm` with code that several chunks use, and
 //!   `chunks.json`, which lists the pieces of each chunk
 
 #[cfg(feature = "split")]
@@ -34,7 +34,7 @@ fn main() -> ExitCode {
 }
 
 fn bundle(words: &[PathBuf]) -> Result<()> {
-    // Only xtask calls this, with three words: clap would be compiled a second time for nothing.
+    // Parsed by hand to avoid compiling clap a second time. The only caller is xtask.
     let [kind, program, folder] = words else { return Err(USAGE.into()) };
     if !program.is_file() {
         return Err(format!("{} is not there", program.display()).into());
@@ -57,14 +57,12 @@ fn bundle(words: &[PathBuf]) -> Result<()> {
     }
 }
 
-/// Generates the JavaScript side of a module.
 fn bind(module: &Path, folder: &Path, bindgen: &mut Bindgen) -> Result<()> {
     bindgen.input_path(module).out_name("program").typescript(false);
     bindgen.remove_name_section(true).remove_producers_section(true);
     Ok(bindgen.generate(folder)?)
 }
 
-/// An error in one line, with all that led to it.
 fn with_causes(problem: &(dyn Error + 'static)) -> String {
     let (mut line, mut next) = (problem.to_string(), problem.source());
     while let Some(cause) = next {

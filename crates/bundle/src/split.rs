@@ -12,12 +12,12 @@ use crate::Result;
 
 /// The file of the small pieces that several chunks need.
 const SHARED: &str = "shared";
-/// From this size on, in bytes, such pieces get a file of their own.
+/// Shared pieces get their own file if those used by the same chunks total at least this many bytes.
 const LARGE: usize = 60_000;
-/// The chunk that needs what most others need: it fetches their files.
+/// This chunk uses the code of most others. It fetches their files, and is ignored when shared pieces are grouped.
 const GREEDY: &str = "explore";
 
-/// Writes the chunks into a folder, and tells where the main module is.
+/// Writes the chunks into `folder` and returns the path of the main module.
 pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
     let program = fs::read(program)?;
     let (pieces, main) = (folder.join("pieces"), folder.join("main.wasm"));
@@ -36,7 +36,7 @@ pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
         fs::write(folder.join(name).with_extension("wasm"), bytes)?;
     }
 
-    // The piece of its own comes last: it needs the others.
+    // A chunk's own piece comes last, because it depends on the shared pieces.
     let chunks: BTreeMap<&str, Vec<&Value>> = chunks
         .iter()
         .map(|(chunk, pieces)| {
@@ -51,10 +51,10 @@ pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
 /// The pieces of each chunk, by the chunk's name.
 type Chunks = BTreeMap<String, Vec<String>>;
 
-/// Puts the pieces into files, and tells where each is: its file, and where in that it begins and ends.
+/// Packs the pieces into files. Returns the files by name, and each piece's location as `[file, start, end]`.
 ///
-/// There are a thousand pieces, most of them tiny, so some of them share a file. What one chunk needs lies in its file. What
-/// several need lies in a file for just those if it is large, and else in one for all.
+/// There are about a thousand pieces, most of them tiny, so they are grouped by the set of chunks that use them. A
+/// group gets its own file if it is large or only one chunk uses it. All other groups go into `SHARED`.
 fn files(
     chunks: &Chunks,
     code: &BTreeMap<String, Vec<u8>>,
@@ -82,7 +82,7 @@ fn files(
     (files, places)
 }
 
-/// A module without its custom sections: they serve tools and not the browser.
+/// Strips the custom sections, which only tools need.
 fn without_custom_sections(module: &[u8]) -> Result<Vec<u8>> {
     const PREAMBLE: usize = 8;
     const CUSTOM: u8 = 0;

@@ -93,7 +93,7 @@ pub(crate) enum Command {
         output: Option<PathBuf>,
     },
     /// Show how the log of a real system is read: its events, and why other lines are not events.
-    // An argument that is changed goes behind the others: so that of further files is changed as well.
+    // `mut_arg` moves an argument to the end, so apply it to `more` too, to keep the positional order.
     #[command(mut_arg("scenario", |arg| arg.value_name("LOG").help("A log, or `-` for standard input. It may be compressed with gzip")))]
     #[command(mut_arg("more", |arg| arg))]
     Import {
@@ -174,7 +174,7 @@ pub(crate) enum Command {
         args: CheckArgs,
     },
     /// Run your own program in Maelstrom's workloads, judge it, and explain its failures.
-    // It has a parser of its own, because its exit codes are Maelstrom's.
+    // This command parses its own arguments, because it uses Maelstrom's exit codes.
     #[command(disable_help_flag = true)]
     Maelstrom {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]

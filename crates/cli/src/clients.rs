@@ -1,8 +1,7 @@
-//! Histories of clients in the place of a scenario: Jepsen's, and our own.
+//! Opens a client history (Jepsen's format or ours) as a recorded run.
 //!
-//! An operation is an interval: where it was called and where it returned are events on its client's line, and a bar leads from one
-//! to the other. So is what was done to the system from outside, such as a partition, on a line of its own. Of messages a history
-//! knows nothing.
+//! Each operation becomes a call event and a return event on its client's lane, joined by a bar. Injected faults, such
+//! as partitions, are drawn the same way on a separate lane. A history has no messages.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +14,11 @@ use lightcone_sim::recorded::{self, LoggedEvent, Recording, Span};
 use crate::Streams;
 use crate::failure::Failure;
 
-/// Whether a content is a history, by how it begins, and not a log.
 pub(crate) fn is_history(content: &str) -> bool {
     Kind::of(content).is_none() && read::is_history(content)
 }
 
-/// What a history opens, if the content is one.
+/// Converts a history into a document. Returns `None` if `content` is not a history.
 pub(crate) fn document(
     content: &str,
     title: &str,
@@ -54,18 +52,18 @@ fn lane(process: &str) -> String {
     if is_number { format!("client {process}") } else { process.to_owned() }
 }
 
-/// Something begins or ends on a line.
+/// The start or end of an operation or fault.
 struct Point {
     lane: u32,
     at: Option<u64>,
     words: String,
-    /// Of what: an operation by its place, or a fault behind those.
+    /// The index of the operation or fault. Faults are numbered after all operations.
     of: usize,
-    /// Whether that takes time.
+    /// False for an instantaneous fault.
     lasts: bool,
 }
 
-/// All beginnings and ends in the order in which they were observed.
+/// Returns the starts and ends of all operations and faults, in history order.
 fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
     let count = history.times.len();
     let mut calls: Vec<Option<Point>> = (0..count).map(|_| None).collect();
@@ -80,7 +78,7 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
         put(operation.began, call(operation));
         operation.ended.into_iter().for_each(|ended| put(ended, answer(operation)));
     }
-    // By how many observations come before.
+    // The faults' points, indexed by the number of client events before them.
     let mut done: Vec<Vec<Point>> = (0..=count).map(|_| Vec::new()).collect();
     let lane = history.processes.len() as u32;
     for (fault, of) in faults.iter().zip(history.operations.len()..) {
@@ -100,7 +98,7 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
         points.extend(faults);
         points.extend(calls.next().flatten());
     }
-    // Where a time is missing among others, it is that of what came before.
+    // A point without a timestamp inherits the previous point's.
     if points.iter().any(|point| point.at.is_some()) {
         let mut last = points.iter().find_map(|point| point.at);
         for point in &mut points {
@@ -111,7 +109,7 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
     points
 }
 
-/// From which point to which each operation and each fault lasts.
+/// Pairs the index of each start point with the index of its end point, if any.
 fn spans(points: &[Point]) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     let mut known: BTreeMap<usize, usize> = BTreeMap::new();
@@ -127,14 +125,14 @@ fn spans(points: &[Point]) -> Vec<Span> {
     spans
 }
 
-/// `write x 1`
+/// Formats a call, such as `write x 1`.
 fn call(operation: &Operation) -> String {
     let argument = Some(operation.asked.to_string()).filter(|_| !operation.asked.is_null());
     let words = [Some(operation.f.to_string()), operation.key.as_ref().map(ToString::to_string), argument];
     words.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
-/// `write x 1: ok`
+/// Formats a call with its result, such as `write x 1: ok`.
 fn answer(operation: &Operation) -> String {
     let result = match operation.outcome {
         OpStatus::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),

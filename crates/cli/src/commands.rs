@@ -1,4 +1,4 @@
-//! The commands, one a module.
+//! Dispatches the commands. Each has its own module.
 
 mod availability;
 mod check;
@@ -32,7 +32,6 @@ use crate::failure::{Code, Failure};
 use crate::simulation::Simulation;
 use crate::source;
 
-/// Runs one command.
 pub(crate) fn run(
     registry: &[ProtocolEntry],
     command: Command,

@@ -6,10 +6,9 @@ use std::io::{self, Write};
 use lightcone_formats::link::BadLink;
 use lightcone_sim::validate::BadScenario;
 
-/// How a command ended that was able to do its work.
+/// The exit status of a command that was able to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Code {
-    /// All is well.
     Fine,
     /// A monitor was violated.
     Violated,
@@ -30,27 +29,23 @@ impl Code {
     }
 }
 
-/// Bad input.
 const BAD_INPUT: i32 = 2;
 
-/// Why a command could not do its work.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// The input was bad; the sentence says what, where, and what would be right.
+    /// The message says what is wrong, where, and how to fix it.
     BadInput(String),
-    /// Memory would run out. The sentence says how far the command came, and what would fit.
+    /// Memory would run out. The message says how far the command got and what would fit.
     OutOfMemory(Code, String),
-    /// Reading or writing failed.
     Io(io::Error),
 }
 
 impl Failure {
-    /// Bad input, told in a sentence.
     pub(crate) fn bad<T>(sentence: impl Into<String>) -> Result<T, Failure> {
         Err(Failure::BadInput(sentence.into()))
     }
 
-    /// The same, with what the sentence is about before it.
+    /// Prefixes the message with `what`, such as a file name. I/O errors are unchanged.
     pub(crate) fn about(self, what: impl fmt::Display) -> Failure {
         match self {
             Failure::BadInput(sentence) => Failure::BadInput(format!("{what}: {sentence}")),
@@ -79,7 +74,7 @@ impl From<BadLink> for Failure {
 }
 
 impl From<clap::Error> for Failure {
-    /// The parser's first paragraph as one line; usage and tips behind it are what `--help` is for.
+    /// Keeps the first paragraph of clap's message as one line, and drops the usage and tips.
     fn from(error: clap::Error) -> Failure {
         let text = error.to_string();
         let paragraph = text.split("\n\n").next().unwrap_or_default();
@@ -89,7 +84,7 @@ impl From<clap::Error> for Failure {
     }
 }
 
-/// The exit code, once stderr has been told what went wrong. A reader that has gone away is nothing wrong.
+/// Prints any failure to stderr and returns the exit code. A broken pipe is not an error.
 pub(crate) fn exit_code(result: Result<Code, Failure>, err: &mut dyn Write) -> i32 {
     let (code, sentence) = match result {
         Ok(code) => return code.number(),
@@ -98,17 +93,17 @@ pub(crate) fn exit_code(result: Result<Code, Failure>, err: &mut dyn Write) -> i
         Err(Failure::BadInput(sentence)) => (BAD_INPUT, sentence),
         Err(Failure::OutOfMemory(code, sentence)) => (code.number(), sentence),
     };
-    // Where stderr is closed too, the exit code alone must do.
+    // If stderr is closed, only the exit code reports the failure.
     let _ = writeln!(err, "lightcone: {}", sentence.replace(char::is_control, " "));
     code
 }
 
-/// Lets a command that has been told to stop writing conclude all the same.
+/// Ignores a broken pipe, so that the command can still return its exit code.
 pub(crate) fn unless_closed(result: io::Result<()>) -> io::Result<()> {
     result.or_else(|error| if error.kind() == io::ErrorKind::BrokenPipe { Ok(()) } else { Err(error) })
 }
 
-/// So many of something: `1 line`, `2 lines`.
+/// Formats a count with its noun: `1 line`, `2 lines`.
 pub(crate) fn count(number: usize, one: &str, more: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { more })
 }

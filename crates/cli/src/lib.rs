@@ -1,4 +1,5 @@
-//! The command line as a library: [`main_with`] runs it over any registry of protocols, a reader's own included.
+//! The command line as a library: [`main_with`] runs it over any registry of protocols, including your own. Start with
+//! `args.rs`, which declares the commands, and `commands.rs`, which dispatches them.
 //!
 //! ```
 //! use lightcone_cli::main_with;
@@ -9,8 +10,8 @@
 //! assert_eq!(code, 0);
 //! ```
 //!
-//! Results go to stdout, and nothing else does. The exit code is 0 if all is well, 1 if a monitor was violated, 2 if
-//! the input was bad (one sentence on stderr says what and where), 3 if the run was not finished.
+//! Only results go to stdout. The exit code is 0 on success, 1 if a monitor was violated, 2 for bad input (explained in
+//! one line on stderr), and 3 if the run was not finished.
 
 mod args;
 mod clients;
@@ -31,7 +32,6 @@ use lightcone_sim::registry::ProtocolEntry;
 
 use crate::failure::{Code, Failure};
 
-/// What a command reads and writes.
 struct Streams<'a> {
     input: &'a mut dyn Read,
     out: &'a mut dyn Write,
@@ -52,7 +52,7 @@ pub fn main_with(
         Err(error) if error.use_stderr() => Err(Failure::from(error)),
         Err(help) => write!(streams.out, "{help}").map(|()| Code::Fine).map_err(Failure::from),
     };
-    // Who has stopped reading is told by the exit code all the same.
+    // Keep the command's exit code even if the reader has closed stdout.
     let result = result.and_then(|code| Ok(failure::unless_closed(streams.out.flush()).map(|()| code)?));
     failure::exit_code(result, streams.err)
 }

@@ -1,4 +1,4 @@
-//! Logs of real systems in the place of a scenario: of one file, packed with gzip or not, or of several that are one run.
+//! Opens the log of a real system as a recorded run. The log may be gzipped or split across several files.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -17,18 +17,19 @@ use crate::failure::{Code, Failure};
 use crate::memory::{self, MemoryLimits};
 use crate::{Streams, clients};
 
-/// The text of a log may take so many percent of the free memory: it is copied, and its events take more than it does.
+/// The percentage of free memory that a log's text may use. The text is copied, and the parsed events need even more.
 const TEXT_SHARE: u64 = 25;
-/// Reading its events may take so many percent of what is free then.
+/// The percentage of the remaining free memory that parsing the events may use.
 const EVENTS_SHARE: u64 = 50;
-/// So many bytes of a log are read between two looks at the memory.
+/// The number of bytes to read between memory checks.
 const PIECE: usize = 1 << 20;
-/// About how many bytes it takes to put an event or a message in order.
+/// The approximate memory needed to order the events, in bytes per event or message.
 const ORDERING: u64 = 250;
-/// With what a packed file begins (RFC 1952, section 2.3.1).
+/// The gzip magic number (RFC 1952, section 2.3.1).
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
-/// What a log opens, if the content is one or is to be taken for one. Further files of the same run stand behind it.
+/// Opens `content` as a log, followed by the files in `args.more`, or else as a history. Returns `None` if it is
+/// neither.
 pub(crate) fn document(
     content: &str,
     args: &SourceArgs,
@@ -57,7 +58,7 @@ pub(crate) fn document(
     Ok(Some(Document { view: opened.view, ..Document::from(opened.scenario) }))
 }
 
-/// A trace as a run, if there is memory for that.
+/// Converts a trace into a run. The outer error means out of memory.
 pub(crate) fn opened(trace: &ExternalTrace, title: &str) -> Result<Result<ImportedRun, BadTrace>, Failure> {
     let memory_limits = MemoryLimits::new(EVENTS_SHARE);
     if (trace.events().len() + trace.messages().len()) as u64 * ORDERING > MemoryLimits::new(100).left() {
@@ -67,9 +68,10 @@ pub(crate) fn opened(trace: &ExternalTrace, title: &str) -> Result<Result<Import
         .ok_or_else(out_of_memory)
 }
 
-/// Whether so many bytes hold a copy of a text and its largest record. Readers of JSON parse a record without a pause.
+/// Estimates whether parsing `text` fits in `bytes`. This is checked up front because the JSON readers parse a whole
+/// record without a memory check.
 fn fits(kind: Kind, text: &str, bytes: u64) -> bool {
-    /// About what the parsed JSON takes for each `{` and `[`, and for each `,`.
+    /// The approximate size of parsed JSON in bytes: `OBJECT` per `{` or `[`, and `VALUE` per `,`.
     const OBJECT: u64 = 450;
     const VALUE: u64 = 70;
     let outer = match kind {
@@ -105,21 +107,20 @@ fn out_of_memory() -> Failure {
     )
 }
 
-/// The text of a log, from one file or several.
 pub(crate) struct Log<'a> {
     pub(crate) kind: Kind,
     pub(crate) text: Cow<'a, str>,
-    /// Names of the files, and how many lines there are before each.
+    /// Each file's name, and the number of lines before it in `text`.
     files: Vec<(&'a str, u32)>,
-    /// Notes on how the further files were read, with their names.
+    /// Decoding warnings for the files after the first, prefixed with the file name.
     notes: Vec<String>,
 }
 
 impl<'a> Log<'a> {
-    /// The log that begins with this content, if it is one.
+    /// Concatenates `content` and the files in `args.more`. Returns `None` if `content` is not a log.
     pub(crate) fn of(content: &'a str, args: &'a SourceArgs) -> Result<Option<Log<'a>>, Failure> {
         let wants_log = args.log.parser.is_some();
-        // A bare list of objects is only guessed to be states.
+        // A bare JSON array is only guessed to be an ITF trace, so `--parser` overrides the guess.
         let is_overruled = |kind| wants_log && kind == Kind::Itf && content.trim_start().starts_with('[');
         let Some(kind) =
             Kind::of(content).filter(|&kind| !is_overruled(kind)).or(wants_log.then_some(Kind::ShiViz))
@@ -144,12 +145,10 @@ impl<'a> Log<'a> {
         Ok(Some(log))
     }
 
-    /// Says how the further files were read, where that is worth a word.
     pub(crate) fn warn(&self, streams: &mut Streams<'_>) -> io::Result<()> {
         self.notes.iter().try_for_each(|note| writeln!(streams.err, "lightcone: {note}"))
     }
 
-    /// What happened in it.
     pub(crate) fn read(&self, args: &LogArgs) -> Result<Vec<Recorded>, Failure> {
         let parser = args.parser.as_ref().map(|parser| Parser::new(parser, args.delimiter.as_deref()));
         let parser = parser.transpose().map_err(|bad| Failure::BadInput(format!("--parser: {bad}")))?;
@@ -189,7 +188,7 @@ impl<'a> Log<'a> {
         }
     }
 
-    /// A line as its file counts.
+    /// Formats a line number of the concatenated text as a location in its original file.
     pub(crate) fn place(&self, line: u32) -> String {
         let file = self.files.partition_point(|&(_, before)| before < line).saturating_sub(1);
         let (name, before) = self.files[file];
@@ -201,7 +200,7 @@ impl<'a> Log<'a> {
     }
 }
 
-/// All that a file has, unpacked if it is packed, as text.
+/// Reads and decodes all input, decompressing gzip. Fails if the input exceeds the size limit.
 pub(crate) fn text(from: &mut dyn Read) -> io::Result<Text<'static>> {
     let most = MemoryLimits::new(TEXT_SHARE).left().min(MAX_LOG);
     let (mut mark, mut bytes) = (Vec::new(), Vec::new());
@@ -222,7 +221,7 @@ pub(crate) fn text(from: &mut dyn Read) -> io::Result<Text<'static>> {
     lightcone_decode::owned(bytes).map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why.to_string()))
 }
 
-/// Which execution is meant: by its name, or by its number from 1.
+/// Finds the index of the execution with this name or 1-based number. Defaults to the first.
 fn chosen(executions: &[Recorded], wanted: Option<&str>) -> Result<usize, Failure> {
     let Some(wanted) = wanted else { return Ok(0) };
     let named = executions.iter().position(|execution| execution.name.as_deref() == Some(wanted));
@@ -243,5 +242,4 @@ fn file_name(path: &str) -> &str {
     name.filter(|_| path != "-").unwrap_or("log")
 }
 
-/// What runs it.
 pub(crate) static ENTRY: lightcone_sim::registry::ProtocolEntry = recorded::ENTRY;

@@ -1,6 +1,6 @@
-//! How much memory this process may take, so that a command stops before the system ends it.
+//! Tracks memory limits, so that a command can stop before the OS kills it.
 //!
-//! Only Linux tells. Elsewhere there is always room.
+//! Works only on Linux. Elsewhere, memory counts as unlimited.
 
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -8,14 +8,14 @@ use std::task::{Context, Poll, Waker};
 /// The limits on this process's memory, in bytes.
 #[derive(Clone, Copy)]
 pub(crate) struct MemoryLimits {
-    /// Of memory in use: by what is free on the machine and in its container.
+    /// The limit on resident memory, derived from the free memory of the machine and the container.
     resident: Option<u64>,
-    /// Of addresses: `ulimit -v`.
+    /// The limit on address space, derived from `ulimit -v`.
     addresses: Option<u64>,
 }
 
 impl MemoryLimits {
-    /// So many percent of what is free.
+    /// Lets the process grow by `percent` of the currently free memory.
     pub(crate) fn new(percent: u64) -> MemoryLimits {
         let free =
             [kilobytes("/proc/meminfo", "MemAvailable:"), free_in_container()].into_iter().flatten().min();
@@ -26,7 +26,6 @@ impl MemoryLimits {
         MemoryLimits { resident: limit(resident("VmRSS:"), free), addresses: limit(mapped, unmapped) }
     }
 
-    /// How many bytes are left.
     pub(crate) fn left(&self) -> u64 {
         let left = |most: Option<u64>, name| Some(most?.saturating_sub(resident(name)?));
         [left(self.resident, "VmRSS:"), left(self.addresses, "VmSize:")]
@@ -40,7 +39,7 @@ impl MemoryLimits {
         self.left() == 0
     }
 
-    /// The pause of work in [`finish`]. It never ends once the room is full.
+    /// Stays pending forever if memory is exhausted, which makes `finish` abort the work.
     pub(crate) async fn pause(&self) {
         if self.is_full() {
             std::future::pending::<()>().await;
@@ -48,7 +47,7 @@ impl MemoryLimits {
     }
 }
 
-/// Does work that pauses with [`MemoryLimits::pause`]; `None`: memory ran out.
+/// Runs `work`, which checks memory by awaiting `pause`. Returns `None` if memory ran out.
 pub(crate) fn finish<T>(work: impl Future<Output = T>) -> Option<T> {
     match pin!(work).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(done) => Some(done),
@@ -56,23 +55,23 @@ pub(crate) fn finish<T>(work: impl Future<Output = T>) -> Option<T> {
     }
 }
 
-/// The limit of the control group, less what its processes hold beside cached files.
+/// Returns the cgroup's memory limit minus its anonymous memory. The page cache counts as free.
 fn free_in_container() -> Option<u64> {
     let most = number("/sys/fs/cgroup/memory.max", "")?;
     Some(most.saturating_sub(number("/sys/fs/cgroup/memory.stat", "anon ")?))
 }
 
-/// The memory that this process has (`VmRSS:`), the most that it has had (`VmHWM:`), or its addresses (`VmSize:`), in bytes.
+/// Reads this process's resident size (`VmRSS:`), peak resident size (`VmHWM:`) or virtual size (`VmSize:`), in bytes.
 pub(crate) fn resident(name: &str) -> Option<u64> {
     kilobytes("/proc/self/status", name)
 }
 
-/// A size that a file of the system gives in kB, in bytes.
+/// Reads a size in kB from a `/proc` file and converts it to bytes.
 fn kilobytes(file: &str, name: &str) -> Option<u64> {
     number(file, name)?.checked_mul(1_024)
 }
 
-/// The number behind a name in a file of the system; `None` also for `unlimited` and `max`.
+/// Reads the number after `name` in `file`. Returns `None` if it is missing, `unlimited` or `max`.
 fn number(file: &str, name: &str) -> Option<u64> {
     let text = std::fs::read_to_string(file).ok()?;
     text.lines().find_map(|line| line.strip_prefix(name))?.split_whitespace().next()?.parse().ok()

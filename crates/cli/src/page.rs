@@ -1,4 +1,4 @@
-//! The page: inside this program, or in a folder.
+//! Locates the web page, which is either embedded in this binary or in a folder.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -7,13 +7,12 @@ use lightcone_site::{Files, PackedFile, unpacked};
 
 use crate::failure::Failure;
 
-/// The page that this program was built with, or nothing.
+/// The embedded page. Empty if the binary was built without it.
 const PACKED: &[PackedFile] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
 
-/// Where `cargo xtask build` puts the page, in a checkout.
 const DIST: &str = "dist";
 
-/// The page in this folder. If none is named, the one in this program, or else that of the checkout around.
+/// Finds the page in `folder`. Without a folder, uses the embedded page, or else `dist/` of the surrounding checkout.
 pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
     if let Some(folder) = folder {
         return if folder.join("index.html").is_file() {
@@ -30,7 +29,7 @@ pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
     pages.next().map_or_else(|| missing(None), |folder| Ok(folder.into()))
 }
 
-/// The page in one script: this very file, the one in this folder, or the one of the page that [`find`] finds.
+/// Reads the single-script build of the page. `place` is the script or its folder; without it, `find` locates the page.
 pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
     let path = match place {
         Some(file) if file.is_file() => file.to_owned(),
@@ -70,7 +69,7 @@ fn is_script(name: &str) -> bool {
     name.starts_with("lightcone-web-") && name.ends_with("-one.js")
 }
 
-/// The folders that may be a checkout: those around the current one, and those around this program.
+/// Returns the possible checkouts: all ancestors of the current directory and of the executable.
 fn places() -> Vec<PathBuf> {
     let starts = [env::current_dir(), env::current_exe()];
     let around = starts.iter().flatten().flat_map(|start| start.ancestors());

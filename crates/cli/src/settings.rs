@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use crate::args::{SourceArgs, Transport};
 use crate::failure::Failure;
 
-/// The path into a scenario that a key of `--set` or `--sweep` stands for.
+/// Expands a key of `--set` or `--sweep` into a path into the scenario.
 pub(crate) fn path(key: &str) -> String {
     match key.split('.').next().unwrap_or_default() {
         "load" => "workload.mode.poisson".to_owned(),
@@ -19,12 +19,13 @@ pub(crate) fn path(key: &str) -> String {
     }
 }
 
-/// The same, but one of these parameters goes before a part of the scenario with its name.
+/// Like `path`, but a parameter in `params` takes precedence over a scenario field of the same name.
 pub(crate) fn path_in(key: &str, params: &Map<String, Value>) -> String {
     if params.contains_key(key) { format!("params.{key}") } else { path(key) }
 }
 
-/// Changes a scenario as the flags say. The parameters come first: they decide the names by which the other parts call nodes.
+/// Applies the flags to a scenario. Parameters are applied first, because they determine the node names that other
+/// fields refer to.
 pub(crate) fn apply(
     scenario: &mut Scenario,
     described: &mut NamedEntries,
@@ -47,7 +48,7 @@ pub(crate) fn apply(
         };
         let (path, value) = (path_in(key, &usual), lightcone_hunt::setting_value(value));
         let Some(name) = path.strip_prefix("params.").and_then(|path| path.split('.').next()) else {
-            // Like `--nodes`, this counts both before and after the scenario is fitted.
+            // Like `--nodes`, apply this both before and after `entry.fit`.
             if path == "nodes" {
                 set(scenario, entry, setting, &path, value.clone())?;
             }
@@ -89,12 +90,12 @@ fn set(
     Ok(())
 }
 
-/// Chooses what carries messages.
+/// Applies `--transport`.
 fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -> Result<(), Failure> {
     let own = usual_params(entry);
     let name = match transport {
         Transport::Connections => "connections",
-        // Without a layer there are no parameters of one.
+        // Datagrams need no transport layer, so drop that layer's parameters.
         Transport::Datagrams if !own.contains_key(TRANSPORT) => {
             scenario.params.retain(|key, _| own.contains_key(key));
             return Ok(());
@@ -111,18 +112,18 @@ fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -
     Ok(())
 }
 
-/// Fills in every parameter that has its default.
+/// Fills in the default of every missing parameter.
 pub(crate) fn complete(scenario: &mut Scenario, entry: &ProtocolEntry) {
     for (key, value) in usual_params(entry.carried(&scenario.params)) {
         scenario.params.entry(key).or_insert(value);
     }
 }
 
-/// Takes out every parameter that has its default: what is left is what a link must say.
+/// Removes the parameters that equal their defaults, to keep links short.
 pub(crate) fn abbreviate(scenario: &mut Scenario, entry: &ProtocolEntry) {
     let carried = entry.carried(&scenario.params);
     let usual = usual_params(carried);
-    // Which layer there is makes another run, though it may be one that does nothing.
+    // Keep an explicit `transport`: adding a layer changes the run, even if the layer does nothing.
     let is_layered = entry.connected.is_some();
     scenario.params.retain(|key, value| is_layered && key == TRANSPORT || usual.get(key) != Some(value));
 }

@@ -16,12 +16,13 @@ use crate::failure::{Code, Failure};
 use crate::memory::MemoryLimits;
 use crate::source::Source;
 
-/// A run may take so many percent of the free memory. Its lists double when they grow, and many do so at once.
+/// The percentage of free memory that a run may use. The rest is headroom, because many of its vectors can double at
+/// once.
 const SHARE: u64 = 70;
-/// So many events are computed between two looks at the memory. Each may send a thousand messages.
+/// The number of events between memory checks. One event can send a thousand messages.
 const PORTION: u64 = 1_024;
 
-/// A run up to its end, or as far as the budget went.
+/// A run computed to its end, or until the event budget ran out.
 pub(crate) struct Simulation<'a> {
     pub(crate) entry: &'a ProtocolEntry,
     pub(crate) session: Box<dyn Session>,
@@ -37,13 +38,13 @@ impl<'a> Simulation<'a> {
         Simulation::up_to(source, budget, until)
     }
 
-    /// The run up to a time that is not after its end.
+    /// Computes the run up to `until`, which must not be after the scenario's end.
     pub(crate) fn up_to(source: Source<'a>, budget: Budget, until: Ns) -> Result<Simulation<'a>, Failure> {
         let Source { mut document, entry, is_shortened, .. } = source;
         let is_shortened = is_shortened || until < document.scenario.until;
         let mut session = (entry.start)(document.scenario.clone())?;
         if until < document.scenario.until {
-            // The seal may be of a later moment.
+            // Drop the seal, which may cover events after `until`.
             (document.scenario.until, document.sealed) = (until, None);
         }
         let (memory_limits, mut left, mut is_full) = (MemoryLimits::new(SHARE), budget.max_events, false);
@@ -63,7 +64,8 @@ impl<'a> Simulation<'a> {
         if is_full { Err(simulation.out_of_memory("compute more")) } else { Ok(simulation) }
     }
 
-    /// Stops a command that needs about so many bytes for each event and each message, if they are not free.
+    /// Fails unless the given bytes per event and per message are free. `to` names the action in the error, such as
+    /// "draw it".
     pub(crate) fn needs(&self, per_event: u64, per_message: u64, to: &str) -> Result<(), Failure> {
         let trace = self.session.trace();
         let messages: usize = trace.lanes().map(|(_, lane)| lane.messages.len()).sum();
@@ -86,12 +88,10 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// The end of the scenario.
     pub(crate) fn until(&self) -> Ns {
         self.document.scenario.until
     }
 
-    /// The end of the scenario as a moment of the run.
     pub(crate) fn end(&self) -> Key {
         Key::end_of(self.until())
     }
@@ -100,7 +100,7 @@ impl<'a> Simulation<'a> {
         self.progress == Progress::Done
     }
 
-    /// Tells stderr what went wrong, and returns the exit code.
+    /// Prints warnings and the first violation to stderr, and returns the exit code.
     pub(crate) fn conclude(&self, err: &mut dyn Write) -> io::Result<Code> {
         if let Some(seal) = self.document.sealed.as_ref().filter(|_| self.is_finished()) {
             let verdict = seal.compare(self.session.as_ref());
@@ -140,17 +140,18 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Why an entry had no effect; `None`: it had one, or a flag has cut it off.
+    /// Explains why a script entry had no effect. Returns `None` if it had one, or if a flag ended the run before it.
     fn why_idle(&self, entry: &Entry) -> Option<String> {
         let trace = self.session.trace();
         if entry.at > self.until() {
-            // A late `deliver` acts all the same: it keeps its message from arriving sooner.
+            // A `deliver` after the run's end still has an effect: it keeps its message from arriving sooner.
             let is_idle = !self.is_shortened && !trace.has_acted(entry.id);
             return is_idle.then(|| format!("the run ends at {}", self.until()));
         }
         let has_acted = match entry.action {
             Action::Note { event, .. } => self.is_shortened || trace.event(event).is_some(),
-            // An entry counts as having acted once its timer is set, but the node may cancel the timer in time.
+            // The trace counts the entry as having acted once its timer is set, but the node may cancel the timer
+            // before it fires.
             Action::Fire { timer } => {
                 trace.has_acted(entry.id) && trace.timer(timer).is_some_and(|it| it.fired || it.over == 0)
             }

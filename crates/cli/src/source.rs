@@ -16,11 +16,10 @@ use crate::args::SourceArgs;
 use crate::failure::Failure;
 use crate::{log, settings};
 
-/// A document, and the protocol that it runs.
 pub(crate) struct Source<'a> {
     pub(crate) document: Document,
     pub(crate) entry: &'a ProtocolEntry,
-    /// The text that it was read from, if it was.
+    /// The input text. Empty if the argument was a protocol's name.
     pub(crate) content: String,
     /// Whether a flag has ended the run sooner than its scenario does.
     pub(crate) is_shortened: bool,
@@ -33,7 +32,7 @@ fn complete(document: Document) -> Draft {
     (document, NamedEntries::default())
 }
 
-/// The document that SCENARIO names, with the flags applied. Its scenario is valid.
+/// Opens the SCENARIO argument, applies the flags, and validates the scenario.
 pub(crate) fn open<'a>(
     registry: &'a [ProtocolEntry],
     args: &SourceArgs,
@@ -53,15 +52,15 @@ pub(crate) fn open<'a>(
     let before = document.scenario.clone();
     settings::apply(&mut document.scenario, &mut described, entry, args)?;
     if document.scenario != before {
-        // A seal says what another run looked like.
+        // The seal describes the unmodified run.
         document.sealed = None;
     }
     let is_shortened = document.scenario.until < before.until;
-    // Before the parameters' times become bare numbers.
+    // Collect warnings before durations in the parameters are converted to plain numbers.
     let warnings = lightcone_protocols::warnings(&document.scenario, entry);
-    // After the flags: with another seed, the described messages have other ids.
+    // Resolve after applying the flags, because message ids depend on the seed.
     described.resolve(&mut document.scenario, entry).map_err(|bad| Failure::from(bad).about(named(args)))?;
-    // Starting is the full check, down to the protocol's own view of its parameters.
+    // Starting the run validates everything, including the protocol's parameters.
     (entry.start)(document.scenario.clone())
         .map_err(Failure::from)
         .map_err(|failure| failure.about(named(args)))?;
@@ -76,7 +75,7 @@ fn find(
 ) -> Result<(Draft, String), Failure> {
     let text = args.scenario.as_str();
     let called = |name: &str| registry.iter().find(|entry| entry.name == name);
-    // A file that is called like another spelling of a protocol is still that file.
+    // An existing file takes precedence over an alternative spelling of a protocol's name.
     let respelled = || called(&lightcone_protocols::one_name(text)).filter(|_| !Path::new(text).exists());
     if let Some(entry) = called(text).or_else(respelled) {
         if let Some(more) = args.more.first() {
@@ -106,7 +105,7 @@ fn find(
     Ok((document, content.into_owned()))
 }
 
-/// Whether a content is a sketch, or a sequence diagram of Mermaid or PlantUML.
+/// Whether `content` is a sketch, or a Mermaid or PlantUML sequence diagram.
 pub(crate) fn is_sketch(content: &str, args: &SourceArgs) -> bool {
     let is_alone = args.log.parser.is_none() && args.more.is_empty();
     is_alone
@@ -114,7 +113,7 @@ pub(crate) fn is_sketch(content: &str, args: &SourceArgs) -> bool {
         && (lightcone_sketch::is_surely_sketch(&args.scenario, content) || Kind::of(content).is_none())
 }
 
-/// The document of a sketch. Its skipped lines are named on stderr.
+/// Parses a sketch and reports its skipped lines on stderr.
 fn sketch(content: &str, args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Document, Failure> {
     let diagrams = lightcone_sketch::diagrams(content);
     let text = match args.diagram.as_ref().filter(|_| !diagrams.is_empty()) {
@@ -130,7 +129,7 @@ fn sketch(content: &str, args: &SourceArgs, streams: &mut Streams<'_>) -> Result
     Ok(lightcone_sketch::scenario(&text).into())
 }
 
-/// The diagram that `--diagram` names, counted from 1. A whole name wins over a part of one.
+/// Returns the 1-based number of the diagram that `--diagram` selects. An exact name wins over a substring match.
 fn diagram_number(diagrams: &[Diagram], wanted: &str) -> Result<usize, Failure> {
     let words = wanted.to_lowercase();
     let name = |number: &usize| diagrams[number - 1].name.to_lowercase();
@@ -155,16 +154,17 @@ fn diagram_names(diagrams: &[Diagram]) -> String {
     names.collect::<Vec<_>>().join(", ")
 }
 
-/// The same arguments, with the logs of a folder in its place: its files `*.log`, or those of Maelstrom's `node-logs` in it.
+/// If the scenario argument is a folder, replaces it with the folder's `*.log` files. Prefers Maelstrom's `node-logs`
+/// subfolder.
 pub(crate) fn with_files_of_folder(args: &SourceArgs) -> SourceArgs {
     let folder = Path::new(&args.scenario);
     let entries = fs::read_dir(folder.join("node-logs")).or_else(|_| fs::read_dir(folder));
     let paths = entries.into_iter().flatten().flatten().map(|entry| entry.path());
-    // The first file tells the kind of log, so it must not be empty.
+    // Skip empty files, because the log format is detected from the first file.
     let has_text = |path: &PathBuf| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
     let files = paths.filter(has_text).filter_map(|path| path.into_os_string().into_string().ok());
     let mut logs: Vec<String> = files.filter(|file| file.ends_with(".log")).collect();
-    // n2 before n10.
+    // Sort by length first, so that n2 comes before n10.
     logs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
     let mut args = args.clone();
     if !logs.is_empty() {
@@ -191,18 +191,17 @@ pub(crate) fn content(args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Te
     content.map_err(unreadable).map_err(|failure| failure.about(named(args)))
 }
 
-/// Says how a file was read, where that is worth a word: once it is known to hold something.
+/// Prints each note to stderr, prefixed with the input's name.
 pub(crate) fn warn(notes: &[String], args: &SourceArgs, streams: &mut Streams<'_>) -> io::Result<()> {
     notes.iter().try_for_each(|note| writeln!(streams.err, "lightcone: {}: {note}", named(args)))
 }
 
-/// Whether a text that is neither a name nor a file must be a link.
+/// Whether `text` looks like a link.
 fn is_link(text: &str) -> bool {
     let packed = text.split_once('~').is_some_and(|(version, _)| version.parse::<u64>().is_ok());
     packed || text.contains('#') || text.contains('?') || text.contains("://")
 }
 
-/// Reads a saved file or a link.
 fn parse_document(registry: &[ProtocolEntry], content: &str) -> Result<Draft, Failure> {
     if content.len() > link::MAX_FILE {
         return Err(link::BadLink::TooLarge(link::MAX_FILE).into());
@@ -234,7 +233,6 @@ fn parse_document(registry: &[ProtocolEntry], content: &str) -> Result<Draft, Fa
     })
 }
 
-/// Why a text that is no JSON and no link cannot be opened.
 fn no_clocks(content: &str) -> String {
     let line = content.lines().next().unwrap_or_default().trim();
     let line: String = line.chars().filter(|c| !c.is_control()).take(60).collect();
@@ -244,9 +242,10 @@ fn no_clocks(content: &str) -> String {
     )
 }
 
-/// What JSON is that has nothing of a scenario, by the names in it; `None`: it may be meant as one.
+/// Returns an error message that lists the first keys of unrecognised JSON, or `None` if `content` may be meant as a
+/// scenario.
 pub(crate) fn unknown_json(content: &str) -> Option<String> {
-    // As a value, JSON takes many times the memory of its text.
+    // Skip large inputs: parsed JSON takes many times the memory of its text.
     let content = Some(content).filter(|content| content.len() <= link::MAX_FILE)?;
     let value: serde_json::Value = serde_json::from_str(content).ok()?;
     let first = value.as_array().and_then(|list| list.first()).unwrap_or(&value);
@@ -279,7 +278,6 @@ fn entry<'a>(registry: &'a [ProtocolEntry], name: &str) -> Result<&'a ProtocolEn
     })
 }
 
-/// What an error calls the scenario.
 pub(crate) fn named(args: &SourceArgs) -> String {
     match args.scenario.as_str() {
         "-" => "stdin".to_owned(),

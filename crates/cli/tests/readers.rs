@@ -1,8 +1,8 @@
-//! Damaged and inflated inputs for each reader of logs, scenarios, links and labs: none panics, and work and memory grow in
-//! proportion to the size.
+//! Fuzzes the parsers of logs, scenarios, links and labs with corrupted and inflated inputs. No parser may panic, and
+//! work and memory must grow linearly with the input.
 //!
-//! Bytes allocated stand for work, and the most bytes held at once for memory. This is a program of its own because it replaces
-//! the allocator to count them.
+//! Work is measured as total bytes allocated, and memory as peak bytes. This is a separate test binary because it
+//! replaces the allocator.
 
 use std::panic::catch_unwind;
 
@@ -12,7 +12,6 @@ use lightcone_sim::pauses;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// Small valid traces.
 const TRACES: [&str; 14] = [
     "A {\"A\": 1}\nasks\nB {\"A\": 1, \"B\": 1}\nhears\n=== two ===\nA {\"A\": 1}\nasks\n",
     r#"[{"type": "Send", "details": {"log": "x", "id": "A", "clock": {"A": 1}}}, {"type": "AssertionFailure", "details": {"log": "y"}}]"#,
@@ -51,11 +50,11 @@ const LINK: &str = "#raft?nodes=3&seed=2&until=300ms";
 const LAB: &str = "+++\nformat = 1\ntitle = \"A\"\nchapter = \"Consensus\"\nplace = 90\nclaim = \"B.\"\n\n[scenario]\nprotocol = \"raft\"\nuntil = \"1ms\"\n+++\n\n\
                    A *short* run.\n\n## Look\n\n- It runs.\n\n```shows\nthat = { safe = true }\n```\n";
 
-/// What takes the place of a part.
+/// Replacement strings for corrupting an input.
 const ODD: [&str; 14] =
     ["", "-1", "0", "18446744073709551615", "1e999", "null", "{", "[", "}", "\"", "\n", "\r", "é", "\u{a0}"];
 
-/// A part of a text: a line, a number or a few characters.
+/// Picks a random part of `text`: a line, a number or a few characters.
 fn part(text: &str, random: &mut SplitMix64) -> std::ops::Range<usize> {
     let ends: Vec<usize> = text.char_indices().map(|(at, _)| at).chain([text.len()]).collect();
     let first = random.random_range(0..ends.len());
@@ -73,7 +72,7 @@ fn part(text: &str, random: &mut SplitMix64) -> std::ops::Range<usize> {
     }
 }
 
-/// Bytes allocated in all, and the most at once.
+/// Returns the total and the peak bytes allocated.
 fn cost(text: &str, read: &dyn Fn(&str) -> bool) -> [u64; 2] {
     let counted = allocation_counter::measure(|| _ = reads(text, read));
     [counted.bytes_total, counted.bytes_max]
@@ -84,7 +83,8 @@ fn reads(text: &str, read: &dyn Fn(&str) -> bool) -> bool {
         .unwrap_or_else(|_| panic!("a panic for {text:?}"))
 }
 
-/// Holds a reader, which says whether it accepts a text, to both properties.
+/// Asserts that `read` never panics and scales linearly on mutations of `valid`. `read` returns whether it accepts a
+/// text.
 fn holds(valid: &str, read: &dyn Fn(&str) -> bool) {
     const DAMAGED: u32 = 300;
     const INFLATED: u32 = 25;
@@ -102,7 +102,7 @@ fn holds(valid: &str, read: &dyn Fn(&str) -> bool) {
     for _ in 0..INFLATED {
         let (range, is_numbered) = (part(valid, &mut random), random.random_range(0..2) == 0);
         let inflated = |copies: u32| {
-            // With numbers of their own, copies of a record are further records.
+            // Renumbering makes the copies distinct records rather than duplicates.
             let copy = |n: u32| {
                 valid[range.clone()]
                     .replace('1', &if is_numbered { (1_000 + n).to_string() } else { "1".into() })
@@ -115,7 +115,7 @@ fn holds(valid: &str, read: &dyn Fn(&str) -> bool) {
             )
         };
         let (small, large) = (cost(&inflated(100), read), cost(&inflated(800), read));
-        // Eight times the size may cost twice eight times, since lists double. Quadratic growth costs 64 times.
+        // An 8× larger input may cost 16×, because vectors double. Quadratic growth would cost 64×.
         for (small, large) in small.into_iter().zip(large) {
             assert!(large <= 16 * small + 50_000, "{small} and {large} bytes for {:?}", inflated(3));
         }
@@ -146,7 +146,8 @@ fn scenarios_links_and_labs() {
     holds(LAB, &|text| lightcone_labs::read("lab.md", text, protocols).is_ok());
 }
 
-/// These searches allocate nothing. The inputs are so large that quadratic work stalls the suite, where one pass takes a moment.
+/// These scans do not allocate, so counting bytes cannot catch them. Instead, the inputs are large enough for quadratic
+/// work to stall the suite.
 #[test]
 fn long_inputs_of_one_shape_are_read_in_one_pass() {
     assert_eq!(import::unread(&"{".repeat(3_000_000)), "what is in braces is no vector clock");

@@ -36,7 +36,7 @@ mod measure {
     use lightcone_maelstrom::run::{self, Console};
     use rustix::time::{ClockId, clock_gettime};
 
-    /// The guide's runs: flags, then its messages an operation, median and maximum of stable latency in ms.
+    /// The guide's runs: the flags, then messages per operation, and median and maximum stable latency in ms.
     const GUIDE: [(&str, [&str; 3]); 8] = [
         ("--node-count 5", ["2.94", "-", "-"]),
         ("--topology line", ["12.01", "-", "-"]),
@@ -48,7 +48,7 @@ mod measure {
         ("--topology tree4 --latency 100", ["11.99", "386", "505"]),
     ];
 
-    /// A run, and the seconds of processor time that the runner took for it.
+    /// Runs a test. Returns its record and the runner's CPU time in seconds.
     fn record(flags: &str) -> (Record, f64) {
         let processor = || std::time::Duration::try_from(clock_gettime(ClockId::ProcessCPUTime)).unwrap();
         let (this, folder) =
@@ -117,7 +117,8 @@ mod node {
 
     use serde_json::{Value, json};
 
-    /// Echoes, floods a broadcast to all neighbours but its sender, and passes tokens around a ring. It starts with `tokens`.
+    /// Echoes, floods a broadcast to all neighbours but its sender, and passes tokens around a ring. `tokens` is the
+    /// number of tokens that this node sends on `init`.
     pub fn serve(tokens: usize) {
         let (mut input, mut output) =
             (BufReader::new(io::stdin().lock()), BufWriter::new(io::stdout().lock()));

@@ -1,4 +1,4 @@
-//! The command `lightcone maelstrom`. Nothing else in Lightcone starts programs.
+//! The command `lightcone maelstrom`. This is the only part of Lightcone that runs a user's programs.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -14,36 +14,33 @@ pub const BAD_ARGUMENTS: u8 = 254;
 /// Maelstrom's exit code for a test that could not be run.
 pub const CRASHED: u8 = 255;
 
-/// What the command needs from the program around it.
 pub struct Host<'a> {
     /// Standard output, for results.
     pub out: &'a mut dyn Write,
-    /// Standard error, for progress and mistakes.
+    /// Standard error, for progress and error messages.
     pub err: &'a mut dyn Write,
-    /// Finds the page in one script, in this folder or else in the usual places. An error is a sentence.
+    /// Returns the single-script build of the page, from the given folder or the default locations, or an error
+    /// message.
     pub page: &'a dyn Fn(Option<&Path>) -> Result<String, String>,
 }
 
-/// What remains for the program around the command to do.
+/// The action that the caller of `main` must take next.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Exit.
     Exit {
         /// Maelstrom's exit code.
         code: u8,
-        /// The file to show in the browser first.
+        /// A file to open in the browser before exiting.
         open: Option<PathBuf>,
     },
-    /// Serve a folder.
+    /// Serve the saved runs over HTTP.
     Serve {
-        /// The folder.
         store: PathBuf,
-        /// The port.
         port: u16,
     },
 }
 
-/// An exit code, and the sentence that explains it.
+/// An exit code and an error message.
 struct Refusal(u8, String);
 
 /// Runs the command with the arguments after `maelstrom`.
@@ -67,13 +64,13 @@ pub fn main(arguments: &[OsString], host: &mut Host<'_>) -> Next {
         Err(error) => Err(Refusal(BAD_ARGUMENTS, flags::sentence(&error))),
     };
     result.unwrap_or_else(|Refusal(code, sentence)| {
-        // If standard error is closed, the exit code alone must do.
+        // If stderr is closed, only the exit code reports the failure.
         let _ = writeln!(host.err, "lightcone: {}", sentence.replace(char::is_control, " "));
         Next::Exit { code, open: None }
     })
 }
 
-/// The page in one script. Its absence is an error only if `--page` names a folder.
+/// Loads the single-script build of the page. A missing page is an error only if `--page` was given.
 fn page(folder: Option<&Path>, host: &Host<'_>) -> Result<Option<String>, Refusal> {
     match (host.page)(folder) {
         Err(sentence) if folder.is_some() => Err(Refusal(BAD_ARGUMENTS, sentence)),
@@ -137,7 +134,7 @@ fn test(flags: &Flags, arguments: &[OsString], host: &mut Host<'_>) -> Result<Ne
         });
         let report = report.map_err(failed)?;
         store::write_list(store).map_err(failed)?;
-        // The warnings come again beside the verdict, which they qualify.
+        // Repeat the warnings next to the verdict, because they affect its meaning.
         let _ = write!(host.out, "{warnings}{}", report.text).and_then(|()| host.out.flush());
         next = Next::Exit { code: report.exit_code, open: report.html.filter(|_| flags.own.open) };
         if report.exit_code != 0 || interrupt.load(Ordering::Relaxed) {

@@ -243,7 +243,7 @@ pub(crate) fn parse(arguments: &[OsString]) -> Result<Command, clap::Error> {
     Ok(CommandLine::try_parse_from(filled.chain(arguments[1..].iter().cloned()))?.command)
 }
 
-/// The parser's complaint in one line, with its tip if it has one.
+/// Formats a clap error as one line, keeping any tip.
 pub(crate) fn sentence(error: &clap::Error) -> String {
     let text = error.to_string();
     let paragraphs =

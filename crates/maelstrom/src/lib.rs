@@ -1,7 +1,8 @@
 //! Runs programs that were written for Maelstrom, judges them, and explains their failures.
 //!
-//! A node is a process that reads and writes JSON lines. Programs run in real time, so a run is a [`record::Record`]: the seed
-//! fixes the workload and the faults, not the outcome.
+//! A node is a process that reads and writes JSON lines. Programs run in real time, so a run is a [`record::Record`]:
+//! the seed fixes the workload and the faults, not the outcome. Start with `command.rs`, which runs a test (`run`) and
+//! then reports the verdict (`judge`, `report`).
 
 pub mod command;
 pub mod judge;

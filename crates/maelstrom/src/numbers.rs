@@ -1,7 +1,8 @@
 //! Reads JSON without altering a number.
 //!
-//! `serde_json` rounds integers beyond 64 bits, and can misread the last digit of a decimal. Its features against that would
-//! apply to every crate of a build. So a number that a [`Value`] cannot hold becomes a string: [`MARK`], then the number.
+//! `serde_json` rounds integers beyond 64 bits, and can misread the last digit of a decimal. The cargo features that
+//! fix this would apply to every crate of a build. So a number that a [`Value`] cannot hold becomes a string: [`MARK`],
+//! then the number.
 
 use serde_json::{Number, Value};
 

@@ -1,4 +1,4 @@
-//! The options of one test, checked and complete.
+//! The options of one test, validated and with defaults filled in.
 
 use std::ffi::OsString;
 use std::fs;
@@ -11,51 +11,38 @@ use crate::flags::{self, Command, Flags};
 use crate::judge;
 use crate::record::{PartyId, Test, Workload};
 
-/// The most nodes of a test. Each needs four open files, and a process may usually have 1,024.
+/// Each node needs four file descriptors, and the usual limit per process is 1,024.
 pub const MAX_NODES: usize = 200;
 
-/// The most workers of a test.
 pub const MAX_WORKERS: usize = 5_000;
 
-/// The names of the services.
 pub const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 
-/// All that the runner needs to know.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The options that the record keeps.
     pub test: Test,
     /// The program that runs a node.
     pub bin: PathBuf,
-    /// Its arguments.
     pub arguments: Vec<OsString>,
     /// The distribution of latencies around [`Test::latency`].
     pub distribution: Distribution,
-    /// The faults.
     pub nemeses: Vec<Nemesis>,
     /// The mean time between two actions of a nemesis.
     pub nemesis_interval: Duration,
     /// The share of messages that `loss`, `duplicate` and `reorder` affect.
     pub nemesis_share: f64,
-    /// The number of keys in use at a time.
     pub key_count: u32,
-    /// The most reads and writes in a transaction.
     pub max_txn_length: u32,
-    /// The number of writes after which a key is replaced.
     pub max_writes_per_key: u32,
-    /// The most operations before the final phase.
+    /// The maximum number of operations before the final phase.
     pub op_limit: Option<u64>,
     /// The wait between healing and the final phase.
     pub recovery_time: Duration,
-    /// How long a client waits for a reply.
     pub timeout: Duration,
-    /// How long a node may take to answer `init`.
     pub init_timeout: Duration,
-    /// Whether to print the nodes' standard error.
     pub log_stderr: bool,
-    /// Whether to print messages when they are sent.
     pub log_net_send: bool,
-    /// Whether to print messages when they are delivered.
     pub log_net_recv: bool,
 }
 
@@ -90,7 +77,6 @@ pub enum Nemesis {
 }
 
 impl Nemesis {
-    /// All faults.
     pub const ALL: [Nemesis; 7] = [
         Nemesis::Partition,
         Nemesis::Kill,
@@ -101,7 +87,6 @@ impl Nemesis {
         Nemesis::Reorder,
     ];
 
-    /// The name after `--nemesis`.
     pub const fn name(self) -> &'static str {
         match self {
             Nemesis::Partition => "partition",
@@ -161,7 +146,7 @@ impl Topology {
 }
 
 impl Options {
-    /// Reads the arguments after `lightcone maelstrom`, which begin with `test`. An error is a sentence.
+    /// Parses the arguments after `lightcone maelstrom`, starting with `test`. Errors are ready to print.
     pub fn parse(arguments: impl IntoIterator<Item = impl Into<OsString>>) -> Result<Options, String> {
         let arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
         match flags::parse(&arguments).map_err(|error| flags::sentence(&error))? {
@@ -200,7 +185,8 @@ impl Options {
         })
     }
 
-    /// A sentence for each argument of the program that looks like a flag with a typographic dash, as copied from a web page.
+    /// Returns a warning for each argument of the program that looks like a flag with a typographic dash, as copied
+    /// from a web page.
     pub fn warnings(&self) -> Vec<String> {
         let is_dash = |c: char| matches!(c, '-' | '–' | '—' | '−');
         let arguments = self.arguments.iter().map(|argument| argument.to_string_lossy());

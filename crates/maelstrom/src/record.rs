@@ -1,7 +1,7 @@
 //! The record of a finished or interrupted run: plain data, which the runner writes and the judge and the report read.
 //!
-//! All times are [`Nanos`] on one clock, which starts just before the first node does. The names of fields and variants are
-//! also those in saved runs.
+//! All times are [`Nanos`] on one clock, which starts just before the first node does. Field and variant names are part
+//! of the saved format.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::saved;
 
-/// A word of a fixed list. The alias keeps serde from borrowing it from the input.
+/// A string from a fixed set. The alias keeps serde from trying to borrow it from the input.
 type Word = &'static str;
 
 /// A time since the start of the run, or a span, in nanoseconds.
@@ -23,37 +23,31 @@ pub type PartyId = u32;
 /// The `id` of a message. Messages are numbered from 0, in the order in which they are sent.
 pub type MessageId = u64;
 
-/// All that is known about one run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Record {
-    /// What was asked for.
     pub test: Test,
-    /// Why the run ended.
     pub ending: Ending,
     /// When the workload began; `None` if the nodes never became ready.
     pub began: Option<Nanos>,
-    /// When the run ended.
     pub ended: Nanos,
     /// The nodes, then the four services, then the clients in the order in which they were opened.
     pub parties: Vec<Party>,
     /// The lines of `history.edn`. An entry's `:index` is its position. Every invocation has a completion.
     pub history: Vec<Entry>,
-    /// The messages.
     pub journal: Journal,
-    /// The nodes' standard error, in order of time. It is bounded; `node-logs/` has more.
+    /// The nodes' stderr lines in time order, up to a limit. `node-logs/` keeps more.
     pub logs: Vec<LogLine>,
     /// The number of lines of standard error that [`Record::logs`] lacks.
     pub logs_omitted: u64,
     /// The faults, in order of their start.
     pub faults: Vec<Fault>,
-    /// How late the runner itself was.
+    /// The runner's own scheduling delay.
     pub lag: Lag,
     /// The programs' mistakes, in order of their first occurrence.
     pub problems: Vec<Problem>,
 }
 
 impl Record {
-    /// The name of a node, service or client.
     pub fn name(&self, party: PartyId) -> &str {
         &self.parties[party as usize].name
     }
@@ -66,7 +60,7 @@ impl Record {
         matches!(self.parties[party as usize].role, Role::Client { .. })
     }
 
-    /// The kept messages from one node to another, with their ids. Faults of the network affect only these.
+    /// Returns the recorded messages between two different nodes, with their ids. Network faults affect only these.
     pub(crate) fn between_nodes(&self) -> impl Iterator<Item = (MessageId, &Message)> {
         let is_node = |party: PartyId| self.parties[party as usize].role == Role::Node;
         (0..)
@@ -80,17 +74,15 @@ impl Record {
 pub struct Test {
     /// The command line, for people to read.
     pub command: String,
-    /// The workload.
     pub workload: Workload,
-    /// The nodes' names.
     pub nodes: Vec<String>,
     /// Each node's neighbours, as `topology` offered them. Empty unless the workload is broadcast.
     pub topology: Vec<Vec<PartyId>>,
     /// The number of workers.
     pub concurrency: usize,
-    /// Requests a second, over all workers.
+    /// Requests per second, across all workers.
     pub rate: f64,
-    /// How long the workload runs before its final phase.
+    /// The duration of the workload, excluding its final phase.
     pub time_limit: Duration,
     /// The mean latency between nodes and services.
     pub latency: Duration,
@@ -98,9 +90,9 @@ pub struct Test {
     pub nemeses: Vec<String>,
     /// The names in `--consistency-models`, as Maelstrom spells them.
     pub consistency_models: Vec<String>,
-    /// `--availability`; `None`: unchecked.
+    /// The value of `--availability`. If `None`, availability is not checked.
     pub availability: Option<Availability>,
-    /// Whether findings that Maelstrom overlooks count.
+    /// Whether anomalies that Maelstrom overlooks make the run invalid.
     pub strict: bool,
     /// The challenge of Gossip Glomers, such as `3d`.
     pub challenge: Option<String>,
@@ -125,7 +117,6 @@ pub enum Workload {
 }
 
 impl Workload {
-    /// All workloads.
     pub const ALL: [Workload; 10] = [
         Workload::Echo,
         Workload::UniqueIds,
@@ -139,7 +130,6 @@ impl Workload {
         Workload::Kafka,
     ];
 
-    /// The name after `--workload`.
     pub const fn name(self) -> &'static str {
         match self {
             Workload::Echo => "echo",
@@ -159,19 +149,15 @@ impl Workload {
 /// The share of operations that must end `ok`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Availability {
-    /// All of them.
     Total,
-    /// At least this fraction.
     AtLeast(f64),
 }
 
-/// Why a run ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ending {
-    /// It ran to its end.
     #[default]
     Finished,
-    /// A signal such as Ctrl+C stopped it, or its history reached the limit.
+    /// Stopped by a signal such as Ctrl+C, or by the limit on the history's size.
     Interrupted,
     /// A node did not start, did not become ready, or exited. [`Record::problems`] says which. Maelstrom exits with 255.
     Aborted,
@@ -180,22 +166,19 @@ pub enum Ending {
 /// A sender or receiver of messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
-    /// Its address: `n0`, `lin-kv`, `c3`.
+    /// The address, such as `n0`, `lin-kv` or `c3`.
     pub name: String,
-    /// Its role.
     pub role: Role,
 }
 
-/// The kinds of party.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
     /// A process of the program under test.
     Node,
     /// `lin-kv`, `seq-kv`, `lww-kv` or `lin-tso`.
     Service,
-    /// A client. It talks to one node only.
+    /// A client, which talks only to `node`.
     Client {
-        /// That node.
         node: PartyId,
     },
 }
@@ -203,11 +186,11 @@ pub enum Role {
 /// One line of `history.edn`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
-    /// `:time`.
     pub time: Nanos,
     /// `:process`; `None` is `:nemesis`.
     pub process: Option<u64>,
-    /// `:type`: `None` is `:invoke`, and [`OpStatus::Unknown`] is `:info`. The nemesis writes two `:info` entries an action.
+    /// `:type`: `None` is `:invoke`, and [`Outcome::Unknown`] is `:info`. The nemesis writes two `:info` entries per
+    /// action.
     #[serde(with = "saved::outcome")]
     pub outcome: Option<OpStatus>,
     /// `:f`, without the colon.
@@ -231,7 +214,6 @@ pub struct Entry {
     /// A number that `Value` cannot hold exactly is a string: U+FDD0, then the number.
     #[serde(with = "saved::exact")]
     pub value: Value,
-    /// `:error`.
     pub error: Option<Error>,
     /// Whether the operation belongs to the final phase: `:final? true`, and for `assign`, `:seek-to-beginning? true`.
     pub is_final: bool,
@@ -248,28 +230,25 @@ pub enum Error {
     Timeout,
     /// The node answered with an error: `[:name "text"]`.
     Rpc {
-        /// The `code`.
         code: i64,
         /// Maelstrom's name of the code, such as `key-does-not-exist`, or `unknown`.
         #[serde(deserialize_with = "saved::word")]
         name: Word,
-        /// The `text`.
         text: Option<String>,
     },
-    /// The reply had the wrong type, or missing or extra fields. The sentence says which.
+    /// The reply had the wrong type, or missing or extra fields. Holds the error message.
     Malformed(String),
-    /// The run ended first.
+    /// The run ended before the operation completed.
     Interrupted,
 }
 
-/// The messages of a run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Journal {
     /// The first messages, up to a limit on memory. A message's [`MessageId`] is its position.
     pub messages: Vec<Message>,
-    /// The counts of all messages from or to a client, kept or not.
+    /// Counts all messages from or to a client, including those omitted from `messages`.
     pub clients: Counts,
-    /// The counts of all other messages, kept or not.
+    /// Counts all messages among nodes and services, including those omitted from `messages`.
     pub servers: Counts,
 }
 
@@ -285,25 +264,20 @@ impl Journal {
     }
 }
 
-/// Numbers of messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
     /// Maelstrom's `:send-count` and `:msg-count`.
     pub sent: u64,
-    /// Maelstrom's `:recv-count`. A copy counts again.
+    /// Maelstrom's `:recv-count`, including duplicates.
     pub received: u64,
 }
 
-/// One message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Message {
-    /// The sender.
     pub src: PartyId,
-    /// The receiver.
     pub dest: PartyId,
-    /// When the runner read it from the sender.
+    /// The time at which the runner read the message from the sender.
     pub sent: Nanos,
-    /// What became of it.
     pub fate: Fate,
     /// When the network delivered a second copy.
     pub copy_delivered: Option<Nanos>,
@@ -311,23 +285,21 @@ pub struct Message {
     pub body: Box<str>,
 }
 
-/// What became of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fate {
-    /// It was on its way when the run ended.
+    /// Still undelivered when the run ended.
     InFlight,
-    /// It was handed to the receiver at this time. A node may have read it later.
+    /// Handed to the receiver at this time. A node may have read the message later.
     Delivered(Nanos),
-    /// It was lost at this time.
+    /// Dropped at this time.
     Lost(Nanos, Loss),
 }
 
-/// Why a message was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Loss {
     /// A partition or a one-way cut blocked the link.
     Partition,
-    /// The nemesis `loss` dropped it.
+    /// Dropped by the `loss` nemesis.
     Random,
     /// The receiver was killed or had exited, or is a client that was closed.
     Down,
@@ -338,22 +310,18 @@ pub enum Loss {
 /// A line of a node's standard error.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogLine {
-    /// When the runner read it.
+    /// The time at which the runner read the line.
     pub time: Nanos,
-    /// The node.
     pub node: PartyId,
     /// The line, cut if it is long.
     pub text: String,
 }
 
-/// A fault, from its start to its end.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fault {
-    /// When it began.
     pub from: Nanos,
-    /// When it was healed; `None`: not before the run ended.
+    /// The time of healing, or `None` if the fault lasted to the end of the run.
     pub until: Option<Nanos>,
-    /// What it did.
     pub kind: FaultKind,
 }
 
@@ -363,10 +331,8 @@ impl Fault {
     }
 }
 
-/// The kinds of fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum FaultKind {
-    /// Links are cut.
     Partition {
         /// `one`, `majority`, `minority-third`, `majorities-ring` or `one-way`.
         #[serde(deserialize_with = "saved::word")]
@@ -374,9 +340,9 @@ pub enum FaultKind {
         /// The blocked directions, as (sender, receiver). Only `one-way` and a ring of three nodes are asymmetric.
         cut: Vec<(PartyId, PartyId)>,
     },
-    /// These nodes are killed. They restart at the end, without their state.
+    /// These nodes are killed, and restart without their state when the fault ends.
     Kill(Vec<PartyId>),
-    /// These nodes are stopped. They continue at the end.
+    /// These nodes are suspended until the fault ends.
     Pause(Vec<PartyId>),
     /// Each message between nodes is lost with this probability.
     Loss(f64),
@@ -386,14 +352,12 @@ pub enum FaultKind {
     Reorder(f64),
 }
 
-/// How long after their due time the runner delivered messages and sent requests.
+/// The runner's delay in delivering messages and sending requests, relative to their due time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lag {
-    /// The median. An idle machine gives less than 1 ms.
+    /// Below 1 ms on an idle machine.
     pub median: Nanos,
-    /// The 99th percentile.
     pub p99: Nanos,
-    /// The maximum.
     pub max: Nanos,
 }
 
@@ -404,18 +368,18 @@ impl Lag {
     }
 }
 
-/// A mistake of a program. Repeats of one kind are counted, not listed.
+/// A mistake by the program under test. Repeats of the same kind only increase `count`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Problem {
-    /// When it first happened.
+    /// The time of the first occurrence.
     pub time: Nanos,
-    /// The node that made it first.
+    /// The node of the first occurrence.
     pub node: PartyId,
-    /// What happened and what to do about it, ready to print.
+    /// A description of the problem and its fix, ready to print.
     pub sentence: String,
     /// The lines to quote below the sentence: the offending line, or the last lines before a crash.
     pub lines: Vec<String>,
-    /// How often it happened, over all nodes.
+    /// The number of occurrences across all nodes.
     pub count: u64,
     /// Whether Maelstrom would have dropped all later output of the node. Lightcone skips only the line.
     pub silences: bool,

@@ -1,4 +1,4 @@
-//! A run's [`Record`] as a file, from which `analyze` judges the run again: `[version, record]` in JSON, packed with gzip.
+//! Saves and loads a run's `Record` as gzipped JSON, `[version, record]`, so that `analyze` can judge the run again.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -59,7 +59,7 @@ pub(crate) fn word<'de, D: Deserializer<'de>>(from: D) -> Result<&'static str, D
     Ok(word)
 }
 
-/// An outcome as Jepsen's `:type`.
+/// Serialises an outcome as Jepsen's `:type`.
 pub(crate) mod outcome {
     use lightcone_check::OpStatus;
     use serde::de::Error;
@@ -87,7 +87,7 @@ pub(crate) mod outcome {
     }
 }
 
-/// A value as a string of JSON, so that [`crate::numbers`] reads its numbers.
+/// Serialises a value as a string of JSON, so that `numbers::parse` can read it back without rounding.
 pub(crate) mod exact {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serializer};

@@ -1,4 +1,4 @@
-//! The folder of saved runs: `store/WORKLOAD/TIME/`, the links `latest`, and a list for the browser.
+//! The folder of saved runs: `store/WORKLOAD/TIME/`, the `latest` symlinks, and `index.html`.
 
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -7,7 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use crate::record::Workload;
 
-/// The start of the list. A file that starts otherwise is somebody else's, and is left alone.
+/// The start of our `index.html`. An existing file that starts differently is never overwritten.
 const HEAD: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Runs of lightcone maelstrom</title>\n";
 
 /// The files that the list links to, if a run has them.
@@ -42,7 +42,7 @@ pub(crate) fn create(store: &Path, workload: Workload) -> io::Result<PathBuf> {
     }
 }
 
-/// Replaces a link. Some file systems have no links; the run is saved all the same.
+/// Replaces a symlink. Ignores errors, because some file systems do not support symlinks.
 fn link(path: &Path, target: &Path) {
     if path.is_symlink() {
         let _ = fs::remove_file(path);
@@ -53,12 +53,12 @@ fn link(path: &Path, target: &Path) {
     let _ = target;
 }
 
-/// A time since 1970 in Jepsen's format, in UTC: `20230222T171500.123Z`.
+/// Formats a Unix time as Jepsen's folder name, in UTC: `20230222T171500.123Z`.
 fn timestamp(time: Duration) -> String {
     log_time(time).replace(['-', ':'], "").replace(' ', "T").replace(',', ".") + "Z"
 }
 
-/// The same as Jepsen's log has it: `2023-02-22 17:15:00,123`.
+/// Formats a Unix time as in Jepsen's log, in UTC: `2023-02-22 17:15:00,123`.
 pub(crate) fn log_time(time: Duration) -> String {
     let (mut days, seconds) = (time.as_secs() / 86_400, time.as_secs() % 86_400);
     let (mut year, mut month) = (1970_u64, 1);
@@ -89,7 +89,7 @@ fn runs(store: &Path) -> Vec<(String, &'static str)> {
     runs
 }
 
-/// The folder of a run, given as a path or as an index. A negative index counts from the end. An error is a sentence.
+/// Finds a run's folder by path or index. A negative index counts from the end.
 pub(crate) fn find(store: &Path, run: &Path) -> Result<PathBuf, String> {
     let Some(index) = run.to_str().and_then(|text| text.parse::<isize>().ok()) else {
         return Ok(run.parent().filter(|_| run.is_file()).unwrap_or(run).to_owned());

@@ -2,14 +2,11 @@
 
 use std::{fmt, io};
 
-/// Why a site is not served.
 #[derive(Debug)]
 pub enum Failure {
-    /// The address to serve on could not be had.
+    /// The port could not be bound.
     Address {
-        /// The port that was asked for.
         port: u16,
-        /// The operating system's error.
         source: io::Error,
     },
     /// The server stopped accepting connections.

@@ -1,4 +1,4 @@
-//! Where the files of a site come from.
+//! A site's files, in a folder or embedded in the binary.
 
 use std::borrow::Cow;
 use std::fs;
@@ -7,15 +7,13 @@ use std::path::{Path, PathBuf};
 
 use flate2::read::GzDecoder;
 
-/// A file inside a program: its path with slashes, and its content, compressed with gzip.
+/// An embedded file: its `/`-separated path and its gzipped content.
 pub type PackedFile = (&'static str, &'static [u8]);
 
-/// The files of a site.
 #[derive(Clone, Debug)]
 pub enum Files {
-    /// All that lies in a folder.
     Folder(PathBuf),
-    /// Files inside the program, sorted by path.
+    /// Embedded files, which must be sorted by path.
     Packed(&'static [PackedFile]),
 }
 
@@ -32,10 +30,10 @@ impl From<&'static [PackedFile]> for Files {
 }
 
 impl Files {
-    /// Writes all files into a folder, over those that have the same names.
+    /// Writes all files into `folder`, overwriting files of the same name.
     ///
     /// # Errors
-    /// If a file cannot be read or written.
+    /// Fails if a file cannot be read or written.
     pub fn write_to(&self, folder: &Path) -> io::Result<()> {
         let write = |name: &str, bytes: &[u8]| {
             let path = folder.join(name);
@@ -52,7 +50,7 @@ impl Files {
         }
     }
 
-    /// Whether there is a folder of this name. The outermost folder has an empty name.
+    /// Whether a folder of this name exists. The root folder's name is empty.
     pub(crate) fn has_folder(&self, name: &str) -> bool {
         match self {
             Files::Folder(folder) => folder.join(name).is_dir(),
@@ -68,7 +66,7 @@ impl Files {
     pub(crate) fn read(&self, name: &str) -> Option<(Cow<'static, [u8]>, bool)> {
         match self {
             Files::Folder(folder) => {
-                // A link in the folder may point out of it: what counts is where the file really is.
+                // Resolve symlinks first, because they may point outside the folder.
                 let file = folder.join(name).canonicalize().ok()?;
                 if !file.starts_with(folder.canonicalize().ok()?) || !file.is_file() {
                     return None;
@@ -86,17 +84,17 @@ impl Files {
     }
 }
 
-/// Where a compressed copy of a file is, if it has one: `app.wasm.gz`.
+/// Returns the path of a file's gzipped copy, such as `app.wasm.gz`. The copy may not exist.
 pub fn copy_of(file: &Path) -> PathBuf {
     let mut name = file.as_os_str().to_owned();
     name.push(".gz");
     name.into()
 }
 
-/// The files below a folder, with slashes in their paths, sorted.
+/// Lists the files in `folder` recursively, as sorted, `/`-separated relative paths.
 ///
 /// # Errors
-/// If one of the folders cannot be read.
+/// Fails if a folder cannot be read.
 pub fn list(folder: &Path) -> io::Result<Vec<String>> {
     let mut files = Vec::new();
     let mut folders = vec![String::new()];
@@ -111,10 +109,10 @@ pub fn list(folder: &Path) -> io::Result<Vec<String>> {
     Ok(files)
 }
 
-/// What was compressed with gzip. Of damaged bytes it returns what can be read.
+/// Decompresses gzip data. If the data is corrupt, returns the part before the error.
 pub fn unpacked(packed: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::new();
-    // Packed files are part of the program, which is whole or does not start.
+    // Ignore errors: embedded files are part of the binary, so we trust them to be intact.
     let _ = GzDecoder::new(packed).read_to_end(&mut bytes);
     bytes
 }
@@ -130,7 +128,6 @@ pub(crate) mod tests {
         0xb6, 0x0a, 0x14, 0x04, 0x00, 0x00, 0x00,
     ];
 
-    /// A page, and another one in a folder.
     pub(crate) const PACKED: &[PackedFile] = &[("index.html", PAGE), ("parts/index.html", PAGE)];
 
     #[test]

@@ -1,4 +1,5 @@
-//! The server of the page: it hands out the files of a folder, or files that are packed into a program, on 127.0.0.1 only.
+//! A small HTTP server for the page, used by `lightcone serve` and xtask. It serves a folder or files embedded in the
+//! binary, on 127.0.0.1 only. Start with `site.rs`, which maps requests to files.
 
 mod failure;
 mod files;

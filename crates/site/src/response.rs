@@ -1,4 +1,4 @@
-//! The HTTP response to a request. The server of the npm package answers alike: tests/browser/packages/servers.mjs tests both.
+//! Builds HTTP responses. The npm package's server must behave the same: tests/browser/packages/servers.mjs tests both.
 
 use std::borrow::Cow;
 use std::io::{self, Write};
@@ -9,21 +9,19 @@ use httparse::Request;
 use crate::files::unpacked;
 use crate::site::{Answer, Site};
 
-/// A response, ready to be written.
 pub(crate) struct Response {
     /// The status code and its phrase.
     status: &'static str,
     media_type: &'static str,
-    /// A header that only this kind of response has.
+    /// An additional header, such as `Location` or `Allow`.
     extra: Option<(&'static str, String)>,
     body: Cow<'static, [u8]>,
     is_immutable: bool,
-    /// Whether the body is left out.
+    /// Whether this answers a HEAD request, so the body is not sent.
     is_head: bool,
 }
 
 impl Response {
-    /// The response to a complete request.
     pub(crate) fn to(request: &Request<'_, '_>, site: &Site) -> Response {
         let hosts: Vec<&str> = values(request, "Host").collect();
         let response = match hosts[..] {
@@ -39,12 +37,10 @@ impl Response {
         Response { is_head: request.method == Some("HEAD"), ..response }
     }
 
-    /// The response to bytes that are no request.
     pub(crate) fn unreadable() -> Response {
         Response::text("400 Bad Request", "This request cannot be read.\n")
     }
 
-    /// The response to a request whose head is too large.
     pub(crate) fn too_large() -> Response {
         Response::text("431 Request Header Fields Too Large", "This request is too large.\n")
     }
@@ -68,7 +64,8 @@ impl Response {
                     media_type,
                     extra: sends_gzip.then(|| ("Content-Encoding", "gzip".to_owned())),
                     body: if is_gzip && !sends_gzip { unpacked(&bytes).into() } else { bytes },
-                    // A page that was just built again is the page that people want to see. Its parts then have other names.
+                    // Only paths with a content hash may be cached for good. Other files must be revalidated, so that a
+                    // rebuild shows up.
                     is_immutable: has_hash(target, site.prefix().as_str()),
                     is_head: false,
                 }
@@ -82,7 +79,7 @@ impl Response {
         }
     }
 
-    /// Writes the response. It is the last one of its connection.
+    /// Writes the response, with `Connection: close`.
     pub(crate) fn write_to(&self, out: &mut impl Write) -> io::Result<()> {
         #[allow(clippy::disallowed_types, reason = "HTTP wants the real date, and no run depends on it")]
         let date = httpdate::fmt_http_date(std::time::SystemTime::now());
@@ -108,14 +105,14 @@ impl Response {
     }
 }
 
-/// The values of all headers with this name. One that is no text counts as empty.
+/// Returns the values of all headers with this name. Invalid UTF-8 becomes an empty string.
 fn values<'a>(request: &'a Request<'_, '_>, name: &'a str) -> impl Iterator<Item = &'a str> {
     let named = request.headers.iter().filter(move |header| header.name.eq_ignore_ascii_case(name));
     named.map(|header| str::from_utf8(header.value).unwrap_or_default())
 }
 
-/// Whether a `Host` is `localhost` or an IP address, with any port: a tunnel may have another one. A foreign site can point any
-/// other name at this machine, and then read the files (DNS rebinding).
+/// Whether `host` is `localhost` or an IP address. Other names are rejected to prevent DNS rebinding. Any port is
+/// accepted, because a tunnel may change it.
 fn is_local(host: &str) -> bool {
     let with_port = host.rsplit_once(':').filter(|(_, port)| port.bytes().all(|byte| byte.is_ascii_digit()));
     let name = with_port.map_or(host, |(name, _)| name).to_ascii_lowercase();

@@ -10,14 +10,12 @@ use crate::failure::Failure;
 use crate::response::Response;
 use crate::site::Site;
 
-/// The port where people look first.
 const USUAL_PORT: u16 = 8080;
 
 /// A client that neither sends nor reads for this long is disconnected.
 const TIMEOUT: Duration = Duration::from_secs(60);
-/// The largest head of a request. Browsers send the cookies of all other programs on this host.
+/// Generous, because browsers send the cookies of every other server on localhost.
 const MAX_HEAD_BYTES: usize = 64 * 1024;
-/// The most headers of a request.
 const MAX_HEADERS: usize = 128;
 
 /// A server that answers in the background for as long as the program runs.
@@ -27,11 +25,11 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts serving a site on 127.0.0.1: on the port asked for, else on the usual one, else on any that is free.
+    /// Starts serving a site on 127.0.0.1. If `port` is `None`, tries 8080 and then any free port.
     pub fn start(site: Site, port: Option<u16>) -> Result<Server, Failure> {
         let wanted = port.unwrap_or(USUAL_PORT);
         let listener = match (listen(wanted), port) {
-            // Windows denies access to ports that it has reserved, and does not call them busy.
+            // Fall back on any error: Windows reports reserved ports as "access denied", not "in use".
             (Err(_), None) => listen(0),
             (listener, _) => listener,
         };
@@ -43,12 +41,11 @@ impl Server {
         Ok(Server { address, accepting: accepting.map_err(Failure::Serving)? })
     }
 
-    /// The page's address.
     pub fn address(&self) -> &str {
         &self.address
     }
 
-    /// Goes on serving until the program is stopped. It returns only if the server fails.
+    /// Blocks until the server fails.
     pub fn forever(self) -> Failure {
         let _ = self.accepting.join();
         Failure::Serving(io::Error::other("the thread that accepts connections has ended"))
@@ -59,14 +56,14 @@ fn listen(port: u16) -> io::Result<TcpListener> {
     TcpListener::bind(SocketAddr::from((Ipv4Addr::LOCALHOST, port)))
 }
 
-/// Gives each connection a thread, so that a client that stalls holds up nobody else.
+/// Spawns a thread per connection, so that a stalled client cannot block others.
 fn accept(listener: &TcpListener, site: &Arc<Site>) {
     for stream in listener.incoming() {
         let site = Arc::clone(site);
-        // An error of a connection means that its client has gone.
+        // Errors from `serve` are ignored: they mean that the client has gone.
         let thread = stream.and_then(|stream| thread::Builder::new().spawn(move || serve(stream, &site)));
         if thread.is_err() {
-            // File descriptors or threads have run out. They come back as connections end.
+            // Out of file descriptors or threads. Wait for some connections to close.
             thread::sleep(Duration::from_millis(50));
         }
     }
@@ -204,7 +201,7 @@ mod tests {
     #[test]
     fn clients_that_stall_hold_up_nobody_else() {
         let (server, folder) = server("stalled");
-        // More than the buffers of a connection hold.
+        // Larger than the socket buffers, so that the server's write blocks.
         std::fs::write(folder.join("large.wasm"), vec![0; 16 << 20]).unwrap();
         let host = server.address().split('/').nth(2).unwrap();
         let stall = |_| {
@@ -232,7 +229,7 @@ mod tests {
         ] {
             let host = server.address().split('/').nth(2).unwrap();
             let mut stream = TcpStream::connect(host).unwrap();
-            // It may hang up before all of it is written.
+            // The server may close the connection before the write completes.
             let _ = stream.write_all(nonsense);
         }
         assert!(get(&server, "/").starts_with("HTTP/1.1 200"));

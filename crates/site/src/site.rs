@@ -1,4 +1,4 @@
-//! Which file answers which request: the part of the server that knows nothing of connections.
+//! Maps request paths to files, independently of connections.
 
 use std::borrow::Cow;
 use std::path::Path;
@@ -11,12 +11,12 @@ use crate::files::Files;
 pub struct Prefix(String);
 
 impl Prefix {
-    /// The site stands at the host's root.
     pub fn root() -> Prefix {
         Prefix("/".to_owned())
     }
 
-    /// Reads a path of plain words between slashes; the outer slashes may be left out.
+    /// Parses a path whose segments consist of ASCII letters, digits and `-_.`, and do not start with a dot. The outer
+    /// slashes are optional.
     pub fn parse(path: &str) -> Option<Prefix> {
         let words = path.trim_matches('/');
         let plain = |word: &str| {
@@ -37,55 +37,47 @@ impl Prefix {
     }
 }
 
-/// Files, and where they appear. Clones share the files.
+/// Files served under a path prefix. Clones share the files.
 #[derive(Clone, Debug)]
 pub struct Site {
-    /// The first layer that has a file answers for it.
+    /// Searched in order: the first layer that has a file wins.
     layers: Arc<RwLock<Vec<Files>>>,
     prefix: Prefix,
-    /// Makes a file that no layer has, given its path.
+    /// Generates a file that no layer has, given its path.
     make: fn(&str) -> Option<String>,
 }
 
-/// What a request is answered with.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// A file's content and its media type.
     File {
-        /// The content.
         bytes: Cow<'static, [u8]>,
-        /// Whether the content is compressed with gzip.
         is_gzip: bool,
-        /// The media type.
         media_type: &'static str,
     },
-    /// The folder is meant, whose address ends in a slash.
+    /// A redirect to a folder's URL, with its trailing slash.
     Elsewhere(String),
-    /// The address cannot be read, or tries to leave the folder.
+    /// The path is malformed, names a hidden file, or tries to escape the folder.
     Refused,
-    /// There is no such file.
     NotFound,
 }
 
 impl Site {
-    /// These files, below a path.
     pub fn new(files: impl Into<Files>, prefix: Prefix) -> Site {
         Site { layers: Arc::new(RwLock::new(vec![files.into()])), prefix, make: |_| None }
     }
 
-    /// The same site, where this function makes the files that are not there. It is given their paths, such as `lab/index.html`.
+    /// Sets a fallback that generates missing files from their paths, such as `lab/index.html`.
     #[must_use]
     pub fn making(self, make: fn(&str) -> Option<String>) -> Site {
         Site { make, ..self }
     }
 
-    /// Replaces the files, also while a server hands them out. The first layer that has a file answers for it, so a page that
-    /// is open still finds its parts in an older build behind the current one.
+    /// Replaces the files, even while the server is running. Layers are searched in order, so listing older builds last
+    /// lets open tabs keep loading their files.
     pub fn replace(&self, layers: Vec<Files>) {
         *self.layers.write().unwrap_or_else(PoisonError::into_inner) = layers;
     }
 
-    /// The path below which the files appear.
     pub fn prefix(&self) -> &Prefix {
         &self.prefix
     }
@@ -132,7 +124,7 @@ impl Site {
     }
 }
 
-/// The file that a request names, if it is one inside the folder: nothing hidden, no step upwards, no other root.
+/// Decodes a request path. Rejects hidden files, `..`, backslashes, drive letters and control characters.
 fn inside(path: &str) -> Option<String> {
     let decoded = percent_decoded(path)?;
     let words: Vec<&str> = decoded.split('/').filter(|word| !word.is_empty()).collect();
@@ -141,7 +133,7 @@ fn inside(path: &str) -> Option<String> {
     (!words.iter().any(is_bad)).then(|| words.join("/"))
 }
 
-/// The crate `percent-encoding` lets a broken escape such as `%zz` through. This refuses it.
+/// Rejects malformed escapes such as `%zz`, which the `percent-encoding` crate would accept.
 fn percent_decoded(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();
@@ -167,7 +159,7 @@ fn media_type(name: &str) -> &'static str {
         "html" => "text/html; charset=utf-8",
         "js" | "mjs" => "text/javascript; charset=utf-8",
         "css" => "text/css; charset=utf-8",
-        // Browsers compile WebAssembly while it arrives only under this very type.
+        // Browsers require exactly this type for streaming compilation.
         "wasm" => "application/wasm",
         "json" | "map" => "application/json",
         "webmanifest" => "application/manifest+json",

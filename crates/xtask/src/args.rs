@@ -9,61 +9,46 @@ use crate::failure::Failure;
 use crate::page::Quality;
 use crate::test::Stage;
 
-/// What to do.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Task {
-    /// Print this help.
     Help(String),
-    /// Build the page and serve it.
     Serve {
-        /// The port asked for; without one, the usual port or a free one.
+        /// If `None`, uses 8080 or a free port.
         port: Option<u16>,
-        /// How well the page is built first, if at all.
+        /// The quality to build. `None` serves the existing dist/.
         build: Option<Quality>,
         /// The path below which the page appears.
         under: Prefix,
     },
-    /// Build a draft of the page.
     BuildDraft,
-    /// Build the page.
     Build {
-        /// The address at which it will be published.
+        /// The URL at which the page will be published.
         address: Option<String>,
     },
-    /// Write what people install.
     Package {
         /// Whether the page is built first.
         build: bool,
     },
-    /// Build the page and pack it for the program.
+    /// Build the page and pack it for embedding in the `lightcone` binary.
     Pack {
-        /// Where it is written.
         folder: PathBuf,
-        /// How well the page is built first, if at all.
+        /// The quality to build. `None` packs the existing dist/.
         build: Option<Quality>,
     },
-    /// Run the checks.
     Test {
         /// The stages, in the order in which they run.
         stages: Vec<Stage>,
-        /// Whether what no later stage needs is removed.
+        /// Whether to delete build output that later stages do not need, if disk space is low.
         lean: bool,
     },
-    /// Check what changed, in little time.
+    /// Check only what changed since the last commit.
     TestQuickly,
-    /// Measure the page.
     Size,
-    /// Measure the simulation.
     Bench,
-    /// Measure the explorer.
     BenchExplore,
-    /// Measure the checkers of histories.
     BenchCheck,
-    /// Measure runs without a trace.
     BenchLoad,
-    /// Measure the page's frames.
     BenchWeb {
-        /// Whether the page is built first.
         build: bool,
         /// The folder of another built page, to be measured in turn.
         against: Option<PathBuf>,
@@ -91,7 +76,6 @@ const PLAIN: [(&str, Task, &str); 5] = [
     ),
 ];
 
-/// Reads the words after `cargo xtask`.
 pub fn parse(words: impl IntoIterator<Item = String>) -> Result<Task, Failure> {
     let matches = match command().try_get_matches_from(words) {
         Ok(matches) => matches,
@@ -139,7 +123,7 @@ fn stages(options: &ArgMatches) -> Vec<Stage> {
     Stage::ALL.into_iter().filter(wanted).collect()
 }
 
-/// Uses clap's builder: its derive macros would have to be compiled before every first start.
+/// Uses clap's builder API, because the derive macros would slow down xtask's first build.
 fn command() -> Command {
     let no_build = flag("no-build", "Uses the page in dist/ as it is");
     let draft = |help| flag("draft", help).overrides_with("no-build");

@@ -1,4 +1,4 @@
-//! How fast runs are, natively and in WebAssembly.
+//! Runs the benchmarks, natively and in WebAssembly.
 
 use std::fs;
 use std::path::PathBuf;
@@ -15,36 +15,36 @@ type Package = (&'static str, &'static str);
 
 /// The benchmark of runs and the explorer.
 const RUNS: Package = ("lightcone-bench", "bench");
-/// The benchmark of the checkers of histories, which needs no protocol.
+/// The benchmark of the history checkers, which needs no protocols.
 const CHECKERS: Package = ("lightcone-bench-check", "bench-check");
 /// The benchmark of runs without a trace.
 const LOAD: Package = ("lightcone-bench-load", "bench-load");
-/// The script with which node runs a package's library.
+/// The Node.js script that runs a benchmark's WebAssembly build.
 const SCRIPT: &str = "run.cjs";
 
-/// Compiles the simulation's work for WebAssembly, and has it measured in turn with the native one.
+/// Benchmarks the simulator.
 pub fn run(project: &Project) -> Result<(), Failure> {
     in_turn(project, RUNS, "engine")
 }
 
-/// The same of the explorer; then it is measured beside another one.
+/// Benchmarks the explorer, then compares it with Stateright.
 pub fn explore(project: &Project) -> Result<(), Failure> {
     in_turn(project, RUNS, "explore")?;
     println!("The explorer beside Stateright (some minutes).");
     let mut beside = command::cargo();
-    // Not locked: its lock file lists our crates' dependencies too, and no test notices when those change.
+    // No `--locked`: this workspace's lock file also lists our crates' dependencies, and no test keeps it up to date.
     beside.args(["run", "--release", "--manifest-path"]).arg(project.bench_explore());
-    // A workspace of its own keeps what it builds apart.
+    // This is a separate workspace, so give it its own target folder.
     beside.arg("--target-dir").arg(project.target().join("bench-explore"));
     command::run(beside.current_dir(project.root()))
 }
 
-/// The same of the checkers of histories, beside the straightforward way.
+/// Benchmarks the history checkers against naive implementations.
 pub fn check(project: &Project) -> Result<(), Failure> {
     in_turn(project, CHECKERS, "check")
 }
 
-/// The same of a queue that is only measured, beside a traced run and SimPy.
+/// Benchmarks an untraced queue simulation against a traced run and SimPy.
 pub fn load(project: &Project) -> Result<(), Failure> {
     in_turn(project, LOAD, "load")
 }
@@ -58,13 +58,13 @@ fn in_turn(project: &Project, package: Package, bench: &str) -> Result<(), Failu
     command::run(native.current_dir(project.root()))
 }
 
-/// Builds the benchmark for node, and tells the script that runs it.
+/// Builds the benchmark for Node.js and returns the path of the script that runs it.
 fn build(project: &Project, (name, folder): Package) -> Result<PathBuf, Failure> {
     println!("Building the benchmark for WebAssembly (the first time takes a minute or two).");
     let target = project.target();
     let mut library = command::cargo();
     library.args(["build", "--locked", "--release", "--lib", "-p", name, "--target", tools::WASM]);
-    // Said aloud, so that the library is where we look for it whatever cargo's own settings are.
+    // Set the target folder explicitly, so that cargo's configuration cannot move the output.
     library.arg("--target-dir").arg(&target);
     command::run(library.current_dir(project.root()))?;
 

@@ -1,4 +1,4 @@
-//! How fast the page is: from an input to the painted frame, beside an empty page.
+//! Measures the page's latency from input to painted frame, compared with an empty page.
 
 use std::path::PathBuf;
 
@@ -9,7 +9,8 @@ use crate::failure::Failure;
 use crate::project::Project;
 use crate::system::BrowserTools;
 
-/// Uses the built page in Chromium and prints how long it took. No figure fails it: they depend on the machine.
+/// Drives the built page in Chromium and prints timings. There are no thresholds, because timings depend on the
+/// machine.
 pub fn run(project: &Project, against: Option<PathBuf>) -> Result<(), Failure> {
     let tools = BrowserTools::get(project)?;
     let serve = |folder: PathBuf| Server::start(Site::new(folder, Prefix::root()), Some(0));

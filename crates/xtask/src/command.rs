@@ -7,12 +7,12 @@ use std::process::{Command, ExitStatus, Stdio};
 
 use crate::failure::Failure;
 
-/// The cargo that runs this task, so that all of it happens in one toolchain.
+/// Uses the cargo that launched xtask, so that all steps share one toolchain.
 pub fn cargo() -> Command {
     Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
 }
 
-/// A command of cargo's at low priority, so that the browser stays smooth. It prints only warnings and errors.
+/// Returns a quiet, low-priority copy of a cargo command, so that the browser stays responsive.
 pub fn in_background(cargo: &Command) -> Command {
     let mut command = match on_path("nice").filter(|_| cfg!(unix)) {
         Some(nice) => {
@@ -35,19 +35,19 @@ pub fn in_background(cargo: &Command) -> Command {
     command
 }
 
-/// Runs a command to its end, its output going where ours goes.
+/// Runs a command to completion. Fails if its exit status is not zero.
 pub fn run(command: &mut Command) -> Result<(), Failure> {
     let status = command.status().map_err(|source| not_started(command, source))?;
     succeeded(command, status)
 }
 
-/// Runs a command to its end like [`run`], and hands each line that it prints to `watch` as well.
+/// Like `run`, but also passes each line of stdout to `watch`.
 pub fn run_watched(command: &mut Command, mut watch: impl FnMut(&str)) -> Result<(), Failure> {
     let mut child = command.stdout(Stdio::piped()).spawn().map_err(|source| not_started(command, source))?;
     if let Some(output) = child.stdout.take() {
         for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
             let line = String::from_utf8_lossy(&line);
-            // Where nobody reads our output any more, the command's result still counts.
+            // Ignore a closed stdout: we still need the command's result.
             let _ = writeln!(std::io::stdout(), "{line}");
             watch(&line);
         }
@@ -61,23 +61,20 @@ pub fn succeeds(command: &mut Command) -> bool {
     command.stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
 }
 
-/// What a command prints, where it succeeds.
+/// Returns a command's stdout, or `None` if it fails.
 pub fn output(command: &mut Command) -> Option<String> {
     let output = command.stderr(Stdio::null()).output().ok().filter(|output| output.status.success())?;
     Some(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// The first program of this name on PATH.
 pub fn on_path(name: &str) -> Option<PathBuf> {
     path_folders().iter().find_map(|folder| in_folder(folder, name))
 }
 
-/// The folders on PATH.
 pub fn path_folders() -> Vec<PathBuf> {
     env::split_paths(&env::var_os("PATH").unwrap_or_default()).collect()
 }
 
-/// The program of this name in a folder.
 pub fn in_folder(folder: &Path, name: &str) -> Option<PathBuf> {
     let endings: &[&str] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };
     endings.iter().map(|ending| folder.join(format!("{name}{ending}"))).find(|program| program.is_file())
@@ -95,7 +92,6 @@ fn not_started(command: &Command, source: std::io::Error) -> Failure {
     Failure::NotStarted { command: as_typed(command), source }
 }
 
-/// The command in the words that one would type.
 fn as_typed(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_stem().unwrap_or(command.get_program());
     let words = std::iter::once(program).chain(command.get_args());

@@ -1,8 +1,7 @@
-//! The labs of the course as files beside the page that shows them: each is fetched when it is opened.
+//! Writes the course's labs next to the page, which fetches each on demand.
 //!
-//! They lie in a folder whose name holds a hash of all of them. So the service worker may keep them with the page's other
-//! parts, and a page of one build never reads the labs of another. Their names end in `.txt`: a program that makes a website of a
-//! folder would take `.md` for pages of its own.
+//! The folder's name contains a hash of all labs, so the service worker can cache them, and a page never loads another
+//! build's labs. The files end in `.txt`, because static site generators would render `.md` files as pages.
 
 use std::collections::hash_map::DefaultHasher;
 use std::fs;
@@ -12,9 +11,9 @@ use std::path::{Path, PathBuf};
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// Where a page is told the labs' folder.
+/// The placeholder in `index.html` for the path of the labs' folder.
 const UNBUILT: &str = "data-course=\"unbuilt\"";
-/// Where the page of the labs is told which there are.
+/// The placeholder in the labs' `index.html` for the list of lab ids.
 const NAMELESS: &str = "data-labs=\"\"";
 
 /// Puts the labs into dist/labs, and tells both pages where they are.
@@ -29,11 +28,11 @@ pub fn write(project: &Project) -> Result<(), Failure> {
         fs::write(&path, text).map_err(unwritten)?;
     }
     write_course_path(&dist, &folder)?;
-    // The sandbox shows a lab where others embed one.
+    // The sandbox page needs the labs too, because it renders those embedded in other sites.
     write_course_path(&project.dist(), &format!("labs/{folder}"))
 }
 
-/// Names the labs in their page, which shows their texts before its program has come (web/labs/first.js).
+/// Writes the lab ids into the labs page, so that web/labs/first.js can show a lab's text before the WebAssembly loads.
 pub fn write_names(project: &Project) -> Result<(), Failure> {
     let page = &project.dist().join("labs/index.html");
     let failed = |doing| move |source| Failure::File { doing, path: page.to_owned(), source };
@@ -64,7 +63,6 @@ fn write_course_path(dist: &Path, course: &str) -> Result<(), Failure> {
 /// A lab's file: its path within the course, and its text.
 pub type LabFile = (PathBuf, String);
 
-/// All labs of the course.
 pub fn labs(project: &Project) -> Result<Vec<LabFile>, Failure> {
     let mut labs = Vec::new();
     collect(&project.course(), Path::new(""), &mut labs)?;
@@ -72,7 +70,7 @@ pub fn labs(project: &Project) -> Result<Vec<LabFile>, Failure> {
     Ok(labs)
 }
 
-/// What the lab in this file is called: `raft/election`.
+/// Returns the lab id for a file, such as `raft/election`.
 pub fn id(path: &Path) -> String {
     let words: Vec<_> = path.iter().map(|word| word.to_string_lossy()).collect();
     words.join("/").trim_end_matches(".md").to_owned()

@@ -7,13 +7,14 @@ use std::process::Command;
 use crate::command;
 use crate::project::Project;
 
-/// With less than this free, in kB, a linker that died probably died of it: it gets a bus error and says no more.
+/// Below this much free space, in kB, a failure is probably due to the full disk. The linker then reports only a bus
+/// error.
 const LITTLE: u64 = 1_000_000;
 
-/// With less than this free, in kB, what no later stage uses is removed as soon as it can be.
+/// Below this much free space, in kB, `--lean` deletes build output that later stages do not need.
 const SCARCE: u64 = 25_000_000;
 
-/// Whether there is no room for all that the stages compile.
+/// Whether the disk may be too full for all stages' build output. True if the free space is unknown.
 pub fn is_scarce(project: &Project) -> bool {
     free(project).is_none_or(|free| free < SCARCE)
 }
@@ -22,7 +23,7 @@ fn free(project: &Project) -> Option<u64> {
     free_kb(&command::output(Command::new("df").arg("-Pk").arg(project.root()))?)
 }
 
-/// A sentence, if so little is free that something may have failed for it.
+/// Returns a warning if the disk is full enough to explain a failure.
 pub fn warning(project: &Project) -> Option<String> {
     let free = free(project)?;
     (free < LITTLE).then(|| {
@@ -33,19 +34,18 @@ pub fn warning(project: &Project) -> Option<String> {
     })
 }
 
-/// The fourth column of the last line of what `df -Pk` prints.
 fn free_kb(table: &str) -> Option<u64> {
     table.lines().last()?.split_whitespace().nth(3)?.parse().ok()
 }
 
-/// Removes folders with all that is in them; one that cannot be removed only takes room.
+/// Removes folders recursively. Errors are ignored, since a leftover only wastes space.
 pub fn remove(folders: impl IntoIterator<Item = PathBuf>) {
     for folder in folders {
         let _ = fs::remove_dir_all(folder);
     }
 }
 
-/// Removes the programs in a folder of cargo's, which have names without an ending (on Windows `.exe`).
+/// Removes the executables in a cargo output folder: files with no extension, or `.exe`.
 pub fn remove_programs(folder: &Path) {
     let files = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok).map(|file| file.path());
     for file in files.filter(|path| path.extension().is_none_or(|ending| ending == "exe")) {

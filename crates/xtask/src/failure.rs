@@ -4,46 +4,33 @@ use std::fmt;
 use std::io;
 use std::path::PathBuf;
 
-/// Why a task could not be done.
 #[derive(Debug)]
 pub enum Failure {
     /// The command line is wrong: clap's message.
     Usage(String),
-    /// Something that must be installed is not, and cannot be installed from here.
+    /// A required tool or file is missing.
     Missing {
-        /// What is missing.
         thing: String,
-        /// What would bring it.
         remedy: String,
     },
-    /// A command could not be started.
     NotStarted {
-        /// The command as one would type it.
         command: String,
-        /// The operating system's error.
         source: io::Error,
     },
-    /// A command ran and reported failure; what was wrong stands in its own output above.
+    /// A command exited with an error, and has already printed the details.
     Command {
-        /// The command as one would type it.
         command: String,
-        /// How it ended.
         status: String,
     },
-    /// A file or folder could not be read or written.
     File {
-        /// What was being done, as in "read".
+        /// The verb for the error message, such as "read".
         doing: &'static str,
-        /// The file or folder.
         path: PathBuf,
-        /// The operating system's error.
         source: io::Error,
     },
-    /// The page could not be put together.
     Page(String),
-    /// A part of the built page has a path that does not change with its content.
+    /// A built file lacks a content hash in its path.
     Unhashed(String),
-    /// The page could not be served.
     Serving(lightcone_site::Failure),
 }
 

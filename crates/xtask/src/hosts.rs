@@ -1,8 +1,8 @@
-//! Builds the assets that other sites use: the scripts that embed it, a figure of each step of the labs, and a card for
-//! each lab. The labs' texts as HTML, which their page shows before its program has come, are made here as well.
+//! Builds the assets that other sites use: the embed scripts, a figure for each lab step, and a preview card for each
+//! lab. Also builds the labs' HTML texts, which the page shows while its WebAssembly loads.
 //!
-//! Others link to these files, so their names stay the same from build to build, and the service worker leaves them to the
-//! network.
+//! Other sites link to these files, so their names are stable across builds, and the service worker does not cache
+//! them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -13,19 +13,18 @@ use crate::course;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// What draws figures and tells of labs: `lightcone`, natively.
+/// The native `lightcone` binary that generates the labs' figures, texts and cards.
 #[derive(Clone, Copy, Debug)]
 pub enum Artist {
-    /// The program that the tests of this very run have compiled.
+    /// The binary that this run's native tests already built.
     Tested,
-    /// One that is compiled for this, as quickly as can be.
+    /// A binary built on demand with the `quick` profile.
     Quick,
 }
 
-/// How cargo is told to compile it quickly.
 const QUICK: [&str; 5] = ["--locked", "--profile", "quick", "-p", "lightcone-cli"];
 
-/// Stands for a figure until that is drawn. Grey is legible on light and dark pages.
+/// Shown until the real figure is drawn. Grey is legible on light and dark pages.
 const PLACEHOLDER: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" width="960" height="540" viewBox="0 0 960 540">
 <text x="480" y="270" text-anchor="middle" font-family="sans-serif" font-size="28" fill="#808890">The diagram is on its way…</text>
 </svg>
@@ -43,27 +42,27 @@ impl Artist {
         }
     }
 
-    /// What compiles it, unless that has been done.
+    /// Returns the command that builds the binary, or `None` for `Tested`.
     pub fn compiler(self, project: &Project) -> Option<Command> {
         let mut cargo = command::cargo();
         cargo.arg("build").args(QUICK).current_dir(project.root());
         matches!(self, Artist::Quick).then_some(cargo)
     }
 
-    /// Where the tests leave it.
+    /// The path of the binary that the native tests build.
     pub fn tested(project: &Project) -> PathBuf {
         project.target().join("debug/lightcone").with_extension(env::consts::EXE_EXTENSION)
     }
 }
 
-/// Writes the labs' figures, texts and cards into dist/. This comes last: what is there before is what the service worker keeps.
+/// Writes the labs' figures, texts and cards into dist/. Call this after `offline::write`, so that the service worker
+/// does not cache them.
 pub fn write(project: &Project, artist: Artist) -> Result<(), Failure> {
     figures(project, artist)?;
     lab(project, artist, "texts", &project.dist().join("labs/text"), &[])?;
     cards(project, artist, None)
 }
 
-/// Writes the scripts that embed the page.
 pub fn scripts(project: &Project) -> Result<(), Failure> {
     let scripts = project.dist().join("embed");
     let unwritten = |source| Failure::File { doing: "write", path: scripts.clone(), source };
@@ -78,7 +77,6 @@ pub fn scripts(project: &Project) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Draws a figure of each lab, and of each step.
 pub fn figures(project: &Project, artist: Artist) -> Result<(), Failure> {
     lab(project, artist, "figures", &project.dist().join("figures"), &[])
 }
@@ -89,7 +87,7 @@ pub fn placeholders(project: &Project) -> Result<(), Failure> {
         let folder = project.dist().join("figures").join(course::id(&path));
         let unwritten = |source| Failure::File { doing: "write", path: folder.clone(), source };
         fs::create_dir_all(&folder).map_err(unwritten)?;
-        // A step begins with a heading. A placeholder too many does no harm, so no Markdown parser is needed.
+        // Each step starts with a heading. Extra placeholders are harmless, so no Markdown parser is needed.
         let steps = text.lines().filter(|line| line.trim_start().starts_with("##")).count();
         for name in (1..=steps).map(|step| step.to_string()).chain(["cover".to_owned()]) {
             fs::write(folder.join(name).with_extension("svg"), PLACEHOLDER).map_err(unwritten)?;
@@ -98,7 +96,7 @@ pub fn placeholders(project: &Project) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A classic script as a module. The one knows its address from its element, the other from its own scope.
+/// Converts a classic script into an ES module, which gets its own URL from `import.meta.url`.
 fn module(name: &str, script: &str) -> Result<String, Failure> {
     const ADDRESS: &str = "document.currentScript?.src";
     if !script.contains(ADDRESS) {
@@ -117,13 +115,13 @@ fn module(name: &str, script: &str) -> Result<String, Failure> {
     })
 }
 
-/// Draws the pictures that other sites show of a link to a lab.
 pub fn covers(project: &Project, artist: Artist) -> Result<(), Failure> {
     println!("Drawing the covers of the labs.");
     lab(project, artist, "covers", &project.dist().join("figures"), &[])
 }
 
-/// Writes the labs' cards, for the address at which dist/ is published: what they tell other sites has to be absolute.
+/// Writes the labs' preview cards. `address` is the public URL of dist/, needed because preview metadata uses absolute
+/// URLs.
 pub fn cards(project: &Project, artist: Artist, address: Option<&str>) -> Result<(), Failure> {
     let address = address.map(|address| ["--address", address]);
     lab(project, artist, "cards", &project.dist(), address.as_ref().map_or(&[], |words| words.as_slice()))

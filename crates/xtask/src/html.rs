@@ -1,8 +1,8 @@
-//! Puts a page together from its `index.html`: the tags marked `data-trunk` become links to files that carry a hash of their
-//! content in their names. Trunk does the same with the same files, in one piece; here the program comes in chunks as well.
+//! Builds a page from its `index.html`, replacing `data-trunk` tags with links to content-hashed files. Trunk can build
+//! the same sources, but without splitting the program into chunks.
 //!
-//! It reads our own two pages and their Trunk.toml line by line: a marked tag has a line to itself. A parser would be compiled
-//! before every first start: `toml` alone takes some 5 s, for the one line that is read here.
+//! The HTML and Trunk.toml are scanned line by line, so each marked tag must be on its own line. Real parsers would
+//! slow down xtask's first build: `toml` alone takes about 5 s.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -16,13 +16,12 @@ use crate::page;
 use crate::program::Program;
 use crate::project::Project;
 
-/// What a page's own file is called, in its source and in dist/.
 const INDEX: &str = "index.html";
 
-/// The mark of a tag that stands for a file of the source.
+/// The attribute that marks a tag to be replaced by a link to a built file.
 const MARK: &str = "data-trunk";
 
-/// Writes the sandbox and, below it, the labs into an empty folder. They share one program.
+/// Writes the sandbox page into an empty dist/, and the labs page into dist/labs. Both share one program.
 pub fn write(project: &Project, program: &Program, compression: Compression) -> Result<(), Failure> {
     let dist = &project.dist();
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
@@ -45,7 +44,8 @@ pub fn write(project: &Project, program: &Program, compression: Compression) -> 
     write_page(&project.labs(), &dist.join("labs"), |trunk| links(trunk, &format!("../{name}"), &chunks))
 }
 
-/// Writes one page: `source` holds its `index.html` and `Trunk.toml`, from which `links` makes the links to the program.
+/// Writes one page. `source` holds its `index.html` and `Trunk.toml`. `links` turns the text of `Trunk.toml` into the
+/// program's link tags.
 fn write_page(
     source: &Path,
     dist: &Path,
@@ -70,13 +70,13 @@ fn write_page(
     write_file(dist, INDEX, page.as_bytes())
 }
 
-/// The file name of a part of the program. `start.js` and `module.js` know it, too.
+/// Returns the file name of a part of the program. Must match `start.js` and `module.js`.
 fn part_name(name: &str, part: &str) -> String {
     if part == "main" { format!("{name}_bg.wasm") } else { format!("{name}-{part}.wasm") }
 }
 
-/// The links to the program, as Trunk.toml has Trunk write them, with the names of its chunks. `program` is the way to its files
-/// and how their names begin.
+/// Expands Trunk.toml's `pattern_preload` into link tags and adds the chunk names. `program` is the path prefix of the
+/// program's files.
 fn links(trunk: &str, program: &str, chunks: &str) -> Result<String, Failure> {
     let pattern = trunk.lines().find_map(|line| line.strip_prefix("pattern_preload = '")?.strip_suffix('\''));
     let pattern = pattern.ok_or_else(|| Failure::Page("Trunk.toml has no pattern_preload".to_owned()))?;
@@ -108,7 +108,8 @@ fn attribute<'tag>(tag: &'tag str, name: &str) -> Result<&'tag str, Failure> {
     value.map(|(value, _)| value).ok_or_else(|| Failure::Page(format!("`{}` has no {name}", tag.trim())))
 }
 
-/// Sixteen hexadecimal digits. They need not be safe from forgery: who could forge a part could as well change the page.
+/// Returns 16 hex digits. The hash need not be cryptographic: an attacker who could forge a file could also change the
+/// page.
 pub fn hash(value: &impl Hash) -> String {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);

@@ -9,7 +9,8 @@ use crate::failure::Failure;
 use crate::project::Project;
 use crate::{command, package};
 
-/// Writes the checkout, as it stands, to a repository, and returns its URL. Files that git does not know are left out.
+/// Pushes the checkout, including uncommitted edits, to a local repository and returns its URL. Untracked files are
+/// left out.
 pub fn repository(project: &Project) -> Result<String, Failure> {
     let folder = project.target().join("repositories");
     if folder.exists() {
@@ -24,7 +25,7 @@ pub fn repository(project: &Project) -> Result<String, Failure> {
         git.arg("-C").arg(folder);
         git
     };
-    // The commit of what has been edited, if anything has.
+    // `git stash create` prints a commit with the uncommitted edits, or nothing if there are none.
     let named = ["-c", "user.name=xtask", "-c", "user.email=xtask@localhost", "stash", "create"];
     let edited = command::output(git(project.root()).args(named)).filter(|commit| !commit.trim().is_empty());
     let commit = edited.or_else(|| command::output(git(project.root()).args(["rev-parse", "HEAD"])));
@@ -34,7 +35,7 @@ pub fn repository(project: &Project) -> Result<String, Failure> {
     command::run(
         Command::new("git").args(["init", "--quiet", "--bare", "--initial-branch=main"]).arg(&folder),
     )?;
-    // The checkout of a server that tests often lacks older commits.
+    // CI checkouts are often shallow.
     command::run(git(&folder).args(["config", "receive.shallowUpdate", "true"]))?;
     let push = ["push", "--quiet", "--no-verify"];
     command::run(git(project.root()).args(push).arg(&folder).arg(format!("{commit}:refs/heads/main")))?;
@@ -50,8 +51,8 @@ fn file_url(path: &str) -> String {
     }
 }
 
-/// Has cargo install the program from a repository, with the built page inside, and returns it. It is compiled as quickly as can
-/// be, with the libraries that were compiled for this checkout.
+/// Runs `cargo install` from `repository` with the built page embedded, and returns the binary's path. For speed, uses
+/// the `quick` profile and this checkout's target folder.
 pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> {
     let root = project.target().join("installed");
     let mut install = command::cargo();

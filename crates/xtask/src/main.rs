@@ -1,8 +1,8 @@
-//! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `size`, `bench`, `bench-explore`, `bench-check`,
-//! `bench-load` and `bench-web`.
+//! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `size`, `bench`, `bench-explore`,
+//! `bench-check`, `bench-load` and `bench-web`. Start with `run` in this file, which dispatches them.
 //!
-//! Each task installs what it needs and lacks, and otherwise says in one sentence what is missing. None of them looks
-//! into our other crates, except for the server: they call cargo and node, and read what those print.
+//! Each task installs the tools that it needs, or says what is missing. Apart from the server (`lightcone-site`), xtask
+//! links none of our crates: it runs cargo and node and reads their output.
 
 mod args;
 mod bench;
@@ -84,7 +84,7 @@ fn run() -> Result<ExitCode, Failure> {
         }
         Task::Pack { folder, build: None } => pack::write(&project, &folder)?,
         Task::Pack { folder, build: Some(quality) } => {
-            // Programs that write there run in other folders.
+            // Make the path absolute, because subprocesses run in other directories.
             let folder = std::path::absolute(&folder).unwrap_or(folder);
             let project = project.with_dist(folder.join("dist"));
             page::compile(&project, quality, None)?;

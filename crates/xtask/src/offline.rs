@@ -1,8 +1,7 @@
-//! Gives the service worker the list of its build's files to cache, once they all exist.
+//! Gives the service worker the list of files to cache.
 //!
-//! A part of the page must have a hash of its content in its path. The worker hands out its own copy of a part on any
-//! request for that path, and so would a host's cache: were the path the same in two builds, a page could get another's
-//! parts.
+//! Every script, style sheet and WebAssembly file must have a content hash in its path. The worker and HTTP caches
+//! serve by path, so a path shared by two builds could mix their files.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,25 +12,23 @@ use crate::html::hash;
 use crate::one;
 use crate::project::Project;
 
-/// The service worker's file, in web/ and in dist/.
 const WORKER: &str = "sw.js";
 
-/// The file that is meant by its folder's address.
 const PAGE: &str = "index.html";
 
-/// Where a page is told its build.
+/// The placeholder in `index.html` for the build's version.
 const UNBUILT: &str = "data-build=\"unbuilt\"";
 
-/// What the service worker keeps.
+/// The files that the service worker caches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keep {
     /// The pages and their parts.
     All,
-    /// Nothing: a browser would store a large draft after each edit.
+    /// For drafts: otherwise the browser would cache a large build after each edit.
     Nothing,
 }
 
-/// Writes dist/sw.js for all that lies in dist/, and into each page there which build it is of.
+/// Writes dist/sw.js for the current contents of dist/, and stamps each page with the build's version.
 pub fn write(project: &Project, keep: Keep) -> Result<(), Failure> {
     let dist = project.dist();
     let source = project.read("web/sw.js")?;
@@ -70,12 +67,11 @@ fn collect(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(),
 /// The build description passed to the worker.
 struct Build {
     version: String,
-    /// The parts of each page, in its folder or below, by the path of that folder.
+    /// Maps each page's folder to the files to cache, relative to that folder.
     pages: BTreeMap<String, Vec<String>>,
 }
 
 impl Build {
-    /// The build of these files and this worker.
     fn of(source: &str, files: &[BuiltFile]) -> Result<Build, Failure> {
         let version = hash(&(source, files));
         let names = || files.iter().map(|(name, _)| name.as_str());
@@ -85,10 +81,9 @@ impl Build {
         let folders = names().filter_map(|name| name.strip_suffix(PAGE));
         let folders = folders.filter(|folder| folder.is_empty() || folder.ends_with('/'));
         let mut pages: BTreeMap<_, _> = folders.map(|folder| (folder.to_owned(), Vec::new())).collect();
-        // What else has no hash in its path, such as words for search engines, is left to the network; and so is what holds all
-        // of a page once more.
+        // Do not cache unhashed files, or the single-script build, which duplicates the whole page.
         for name in names().filter(|name| has_hash(name) && !name.ends_with(one::ENDING)) {
-            // Of the folders around it the innermost one: it is the last in their order.
+            // The file belongs to the innermost enclosing page, whose folder sorts last.
             let mut around = pages.iter_mut().rev();
             let owner = around.find_map(|(folder, parts)| Some((name.strip_prefix(folder.as_str())?, parts)));
             if let Some((part, parts)) = owner {
@@ -105,7 +100,6 @@ impl Build {
     }
 }
 
-/// A page that says of which build it is.
 fn stamped(folder: &str, page: &str, version: &str) -> Result<String, Failure> {
     if !page.contains(UNBUILT) {
         return Err(Failure::Missing {
@@ -116,12 +110,12 @@ fn stamped(folder: &str, page: &str, version: &str) -> Result<String, Failure> {
     Ok(page.replace(UNBUILT, &format!("data-build=\"{version}\"")))
 }
 
-/// What runs, or decides how the page looks.
+/// Whether the file is code or a style sheet, and so needs a hashed path.
 fn is_part(name: &str) -> bool {
     [".js", ".mjs", ".wasm", ".css"].iter().any(|ending| name.ends_with(ending))
 }
 
-/// A word of the path is a hash in hexadecimal.
+/// Whether the path contains a word that looks like a hex hash.
 fn has_hash(name: &str) -> bool {
     name.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| {
         word.len() >= 8

@@ -1,7 +1,7 @@
-//! A page in one classic script, its WebAssembly inside. It starts where neither modules nor fetches are allowed: in a frame
-//! that is sandboxed, and in a file on a disk, of which it is the body (`lightcone_formats::page`).
+//! Builds the whole page as one classic script, with the WebAssembly inlined. This works where modules and fetches are
+//! forbidden: in sandboxed frames, and in saved HTML files (`lightcone_formats::page`).
 //!
-//! Its first line is its hash, by which the policy of such a file lets in this script and no other.
+//! The first line holds the script's hash, which a saved file's Content Security Policy uses to allow only this script.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -16,12 +16,10 @@ use crate::pack::gzip;
 use crate::program::Program;
 use crate::project::Project;
 
-/// What such a script is called: as the page's own, but for this ending. web/start.js knows it.
+/// The suffix of the script's file name. Must match web/start.js.
 pub const ENDING: &str = "-one.js";
-/// What stands at its beginning.
 const HEAD: &str = include_str!("one.js");
 
-/// The script of a page with this program and style sheet.
 pub fn script(
     project: &Project,
     program: &Program,
@@ -48,7 +46,7 @@ pub fn script(
 fn with_hash(script: &str) -> Result<String, Failure> {
     // Git on Windows checks files out with CRLF. A browser would drop the CR, and the hash would be wrong.
     let script = script.replace("\r\n", "\n");
-    // It stands in a page, where these would end it, or hide its end.
+    // The script is inlined in HTML, where these strings would break the `<script>` element.
     let lower = script.to_ascii_lowercase();
     if let Some(bad) = ["</script", "<script", "<!--", "\r"].into_iter().find(|bad| lower.contains(bad)) {
         return Err(Failure::Page(format!("its scripts contain {bad:?}")));
@@ -57,7 +55,7 @@ fn with_hash(script: &str) -> Result<String, Failure> {
     Ok(format!("//sha256-{hash}\n{script}"))
 }
 
-/// A value as a script has it, and as it may stand in a page: no tag can come of it.
+/// Formats a JavaScript literal with `<` escaped, so that it is safe to inline in HTML.
 fn literal(value: &Value) -> String {
     value.to_string().replace('<', "\\u003c")
 }

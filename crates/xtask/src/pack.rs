@@ -1,4 +1,4 @@
-//! The page as `crates/cli/build.rs` includes it into the program: each file compressed, and a list of them.
+//! Packs the page for `crates/cli/build.rs` to embed: gzipped files and an index of them.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -11,13 +11,13 @@ use flate2::write::GzEncoder;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// The list: a Rust expression.
+/// The index file, which holds a Rust expression.
 const LIST: &str = "page.rs";
 
-/// The folders of the labs' figures, texts and cards. The program makes these itself.
+/// The labs' figures, texts and cards are not packed, because `lightcone` generates them on demand.
 const ASSETS: [&str; 3] = ["figures/", "labs/text/", "lab/"];
 
-/// Writes the built page into a folder, packed. The folder must have no content, or an earlier page.
+/// Packs the built page into `folder`, replacing any earlier packed page.
 pub fn write(project: &Project, folder: &Path) -> Result<(), Failure> {
     let page = project.built_page()?;
     clear(folder)?;
@@ -29,7 +29,7 @@ pub fn write(project: &Project, folder: &Path) -> Result<(), Failure> {
         let bytes = fs::read(&path).map_err(|source| Failure::File { doing: "read", path, source })?;
         let packed = folder.join(format!("{number}.gz"));
         put(&packed, &gzip(&bytes, Compression::best()))?;
-        // Writing into a string cannot fail. Cargo reads the list where it stands, so that the paths may be short.
+        // Writing to a string cannot fail. `include_bytes!` resolves paths relative to the index file.
         let _ = writeln!(list, "    ({name:?}, include_bytes!(\"{number}.gz\")),");
     }
     put(&folder.join(LIST), (list + "]\n").as_bytes())
@@ -43,10 +43,10 @@ pub fn files(folder: &Path) -> Result<Vec<String>, Failure> {
     Ok(all.into_iter().filter(|name| !is_copy(name)).collect())
 }
 
-/// Compresses, with no time in the result: the same bytes always give the same.
+/// Compresses without a timestamp, so that the output is reproducible.
 pub fn gzip(bytes: &[u8], how: Compression) -> Vec<u8> {
     let mut packer = GzEncoder::new(Vec::new(), how);
-    // A vector takes whatever is written.
+    // Writing to a `Vec` cannot fail.
     packer.write_all(bytes).and_then(|()| packer.finish()).unwrap_or_default()
 }
 

@@ -17,10 +17,9 @@ use crate::page;
 use crate::project::Project;
 use crate::system::{self, Program};
 
-/// The licences, which go with every archive.
+/// The licence files in the binary's archive.
 const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
-/// Where the packages are.
 pub fn folder(project: &Project) -> PathBuf {
     project.target().join("packages")
 }
@@ -42,7 +41,7 @@ pub fn program(project: &Project) -> Result<PathBuf, Failure> {
     Ok(project.target().join("release/lightcone").with_extension(env::consts::EXE_EXTENSION))
 }
 
-/// Writes all packages, with this program.
+/// Writes all packages. `program` is the `lightcone` binary to ship.
 pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
     let (folder, version) = (folder(project), version(project)?);
     if folder.exists() {
@@ -67,7 +66,7 @@ pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The version of all packages. npm reads it in a file of its own.
+/// Returns the crate version, after checking that package.json has the same one.
 fn version(project: &Project) -> Result<String, Failure> {
     let version = env!("CARGO_PKG_VERSION");
     let npm: Value = serde_json::from_str(&project.read("package.json")?).unwrap_or_default();
@@ -80,7 +79,7 @@ fn version(project: &Project) -> Result<String, Failure> {
     Ok(version.to_owned())
 }
 
-/// What the program runs on, as Rust names it: `x86_64-unknown-linux-gnu`.
+/// Returns the host's target triple, such as `x86_64-unknown-linux-gnu`.
 fn machine() -> Result<String, Failure> {
     let rustc = env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
     let about = command::output(Command::new(rustc).arg("-vV")).unwrap_or_default();
@@ -91,7 +90,7 @@ fn machine() -> Result<String, Failure> {
     })
 }
 
-/// Writes files into an archive that unpacks into one folder. Nothing in it depends on when or by whom it is made.
+/// Writes a reproducible `.tar.gz`, without timestamps or owners, that unpacks into the folder `name`.
 fn archive(folder: &Path, name: &str, files: &[(String, PathBuf)]) -> Result<(), Failure> {
     let mut archive = tar::Builder::new(Vec::new());
     for (path, file) in files {
@@ -108,7 +107,7 @@ fn archive(folder: &Path, name: &str, files: &[(String, PathBuf)]) -> Result<(),
     fs::write(&path, pack::gzip(&bytes, Compression::best())).map_err(failed("write", &path))
 }
 
-/// Has npm pack the package whose files `package.json` names. The page is built already.
+/// Runs `npm pack`. Scripts are skipped, because the page is already built.
 fn npm(project: &Project, folder: &Path) -> Result<(), Failure> {
     let [npm] = system::get([Program::Npm])?;
     let mut pack = Command::new(npm);

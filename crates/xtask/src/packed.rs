@@ -1,5 +1,5 @@
-//! Compressed copies of the built files, each beside its file: `app.wasm.gz`. `cargo xtask serve` hands them out, and so does
-//! every host that looks for them.
+//! Writes a gzipped copy next to each built file, such as `app.wasm.gz`, for `cargo xtask serve` and hosts that serve
+//! precompressed files.
 
 use std::fs;
 use std::path::Path;
@@ -12,14 +12,14 @@ use crate::one;
 use crate::pack::gzip;
 use crate::project::Project;
 
-/// What gets smaller. Pages are left out: they are small, and written anew for each address.
+/// The file types to compress. HTML pages are excluded: they are small, and are rewritten when the site's address
+/// changes.
 const KINDS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".txt", ".json"];
-/// Where pages lie that are parts of another one.
+/// The labs' HTML fragments, which are compressed, unlike full pages.
 const TEXTS: &str = "labs/text/";
-/// A smaller file comes in one packet as it is.
+/// Files below this many bytes fit in one packet, and are not compressed.
 const LEAST: usize = 1_000;
 
-/// Compresses what is in dist/.
 pub fn write(project: &Project) -> Result<(), Failure> {
     let dist = project.dist();
     let unread = |source| Failure::File { doing: "read", path: dist.clone(), source };

@@ -21,17 +21,17 @@ use crate::project::Project;
 use crate::sources;
 use crate::tools::{self, WASM};
 
-/// The page's program, and what its files are called. Both index.html name it for Trunk.
+/// The page's cargo package. Both `index.html` files point Trunk to it.
 const PACKAGE: &str = "lightcone-web-page";
-/// See [`PACKAGE`].
+/// The name of the page's binary, and the prefix of its built files.
 pub const NAME: &str = "lightcone-web";
 
-/// How well a page is compiled.
+/// The page's build mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Quality {
-    /// Small and fast, in chunks: to publish.
+    /// Optimised and split into chunks, for publishing.
     Release,
-    /// Compiled in a fraction of the time: to begin with, and to look at an edit.
+    /// Quick to compile, for a first start and for previewing edits.
     Draft,
 }
 
@@ -43,7 +43,7 @@ pub fn build(project: &Project, artist: Artist) -> Result<(), Failure> {
     write(project, artist, &version)
 }
 
-/// Writes the whole page into dist/. It was compiled from this version of the sources.
+/// Writes the whole page into dist/, and records that it was built from `version` of the sources.
 pub fn write(project: &Project, artist: Artist, version: &str) -> Result<(), Failure> {
     sources::forget_built(project);
     write_without_assets(project, Quality::Release)?;
@@ -60,7 +60,7 @@ pub fn write_without_assets(project: &Project, quality: Quality) -> Result<(), F
     hosts::scripts(project)
 }
 
-/// Writes the compiled draft into dist/ for this machine: uncompressed, and without anything that needs the artist.
+/// Writes the compiled draft into dist/ for local use: uncompressed, and with placeholders for the figures.
 pub fn write_draft(project: &Project) -> Result<(), Failure> {
     write_pages(project, Quality::Draft)?;
     offline::write(project, Keep::Nothing)?;
@@ -81,20 +81,21 @@ fn write_pages(project: &Project, quality: Quality) -> Result<(), Failure> {
     course::write(project)
 }
 
-/// Starts to compile the page in silence, for a build that comes later. That build shows what goes wrong.
+/// Starts compiling the page silently in the background. The later build reports any errors.
 pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
     tools::wasm_target().ok()?;
     quality.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
-/// Compiles the page and, beside it, the bundler and perhaps the artist: the last steps of the page leave a core idle.
+/// Compiles the page, the bundler and optionally the `FigureTool`. They build in parallel, because the page's last
+/// steps leave a core idle.
 pub fn compile(project: &Project, quality: Quality, artist: Option<Artist>) -> Result<(), Failure> {
     tools::wasm_target()?;
     println!("{}", quality.time());
     let artist = || artist?.compiler(project);
     let tools = || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(artist());
     thread::scope(|scope| {
-        // In silence: two progress bars would overwrite each other.
+        // Discard the output: two progress bars would overwrite each other.
         scope.spawn(|| {
             tools().for_each(|mut tool| {
                 let _ = tool.stdout(Stdio::null()).stderr(Stdio::null()).status();
@@ -102,7 +103,7 @@ pub fn compile(project: &Project, quality: Quality, artist: Option<Artist>) -> R
         });
         command::run(&mut quality.compiler(project))
     })?;
-    // This does nothing for what has been compiled, and otherwise shows why not.
+    // Build the tools again to show any errors. This is a no-op if they compiled.
     tools().try_for_each(|mut tool| command::run(&mut tool))
 }
 
@@ -125,13 +126,12 @@ impl Quality {
         }
     }
 
-    /// The command that compiles the page.
     pub fn compiler(self, project: &Project) -> Command {
         let mut cargo = command::cargo();
         cargo.args(["build", "--locked", "--profile", self.profile(), "--target", WASM, "-p", PACKAGE]);
         if self == Quality::Release {
             cargo.args(["--features", "split"]);
-            // The hash of a run is a small thing: small code before fast.
+            // Hashing a run is cheap, so prefer the smaller SHA-2 implementation.
             let small = ["--cfg", "sha2_backend_soft=\"compact\""];
             cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(project.root(), &sources(), &small));
         }
@@ -139,16 +139,15 @@ impl Quality {
         cargo
     }
 
-    /// How the bundler treats the page.
     fn kind(self) -> Kind {
         if self == Quality::Release { Kind::Split } else { Kind::Whole }
     }
 
-    /// What was compiled, as a browser loads it.
+    /// Bundles the compiled WebAssembly and reads the result.
     fn program(self, project: &Project) -> Result<Program, Failure> {
         let compiled = project.target().join(WASM).join(self.profile()).join(NAME).with_extension("wasm");
         let folder = project.target().join("bundle").join(self.profile());
-        // An edit of a style sheet or a script leaves the program as it is.
+        // Skip bundling a draft whose WebAssembly is unchanged, as after editing only CSS or JavaScript.
         if self == Quality::Release || !program::is_bundled(&compiled, &folder) {
             program::bundle(project, self.kind(), &compiled, &folder)?;
         }
@@ -156,8 +155,8 @@ impl Quality {
     }
 }
 
-/// Flags for rustc in addition to the caller's: a program says where a panic came from, and that should name a crate and
-/// not the machine that built it.
+/// Returns the user's rustc flags, plus `more`, plus path remappings that keep the build machine's paths out of panic
+/// messages.
 pub fn flags(root: &Path, sources: &[PathBuf], more: &[&str]) -> OsString {
     let mut flags = match (env::var_os("CARGO_ENCODED_RUSTFLAGS"), env::var("RUSTFLAGS")) {
         (Some(encoded), _) => vec![encoded],
@@ -175,7 +174,7 @@ pub fn flags(root: &Path, sources: &[PathBuf], more: &[&str]) -> OsString {
     flags.join("\u{1f}".as_ref())
 }
 
-/// Where cargo unpacks what comes from registries.
+/// Returns the folders in which cargo unpacks registry crates.
 pub fn sources() -> Vec<PathBuf> {
     let home = env::var_os("CARGO_HOME").map(PathBuf::from);
     let home = home.or_else(|| env::home_dir().map(|home| home.join(".cargo")));

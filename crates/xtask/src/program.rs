@@ -1,4 +1,4 @@
-//! The program of a page: what `lightcone-bundle` makes of a compiled crate, and the scripts that load it.
+//! A page's program: the output of `lightcone-bundle`, and the scripts that load it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -13,24 +13,22 @@ use crate::project::Project;
 
 /// Fetches chunks when they are needed.
 const CHUNKS: &str = include_str!("chunks.js");
-/// Gets a file of the program that lies beside the script.
+/// Fetches a program file from the script's folder.
 const MODULE: &str = include_str!("module.js");
 
-/// How cargo is told of the bundler.
+/// The cargo arguments that select the bundler.
 pub const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
 
-/// How the bundler treats a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// For a page, in one piece.
     Whole,
-    /// For a page, with what the first view does without in chunks.
+    /// For a page, with code that the first view does not need split into chunks.
     Split,
-    /// For node.
     Node,
 }
 
-/// What compiles the bundler for this kind of program, unless that has been done.
+/// Returns the command that builds the bundler with the features needed for `kind`.
 pub fn compiler_of_bundler(project: &Project, kind: Kind) -> Command {
     cargo_on_bundler(project, "build", kind)
 }
@@ -42,7 +40,6 @@ fn cargo_on_bundler(project: &Project, subcommand: &str, kind: Kind) -> Command 
     cargo
 }
 
-/// Has a compiled program turned into what a browser or node loads.
 pub fn bundle(project: &Project, kind: Kind, compiled: &Path, folder: &Path) -> Result<(), Failure> {
     let word = match kind {
         Kind::Whole => "whole",
@@ -54,7 +51,7 @@ pub fn bundle(project: &Project, kind: Kind, compiled: &Path, folder: &Path) -> 
     )
 }
 
-/// Whether a folder holds the bundler's output for a program in one piece, as that was last compiled.
+/// Whether the unsplit bundle in `folder` is newer than `compiled`.
 pub fn is_bundled(compiled: &Path, folder: &Path) -> bool {
     let modified = |path: &Path| path.metadata().and_then(|about| about.modified()).ok();
     // The bundler writes the script last.
@@ -63,10 +60,9 @@ pub fn is_bundled(compiled: &Path, folder: &Path) -> bool {
         .is_some_and(|(compiled, bundled)| compiled < bundled)
 }
 
-/// A piece of a chunk: the name of a file, and where in it the piece begins and ends if it is not the whole file.
+/// The location of a chunk's piece, as `[file, start, end]`. Without a range, the piece is the whole file.
 type Piece = Vec<Value>;
 
-/// A page's program.
 #[derive(Debug, Default)]
 pub struct Program {
     /// The JavaScript side of the main module: a classic script that defines `wasm_bindgen`.
@@ -100,13 +96,14 @@ impl Program {
         Ok(program)
     }
 
-    /// Its script as a module. Its files lie beside it.
+    /// Returns the script as an ES module that loads its files from its own folder.
     pub fn module(&self) -> String {
         let module = if self.chunks.is_empty() { "" } else { MODULE };
         format!("{module}{}export default wasm_bindgen;\n", self.classic())
     }
 
-    /// Its script for any place where a function `bytes` gets its files.
+    /// Returns the script as a classic script. The surrounding code must define a function `bytes` that loads the
+    /// files.
     pub fn classic(&self) -> String {
         if self.chunks.is_empty() {
             return self.script.clone();
@@ -115,13 +112,13 @@ impl Program {
         format!("const CHUNKS = {chunks};\n{CHUNKS}{}", self.script)
     }
 
-    /// All its files: `main` and the parts.
+    /// Returns the WebAssembly files by name: `main`, then the parts.
     pub fn files(&self) -> impl Iterator<Item = (&str, &[u8])> {
         let parts = self.parts.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()));
         std::iter::once(("main", self.main.as_slice())).chain(parts)
     }
 
-    /// The names of its chunks, each with the other files that it needs: `paxos+shared`.
+    /// Lists the chunks, separated by spaces, each with the other files that it needs: `paxos+shared`.
     pub fn chunks(&self) -> String {
         let files = |name: &String, pieces: &[Piece]| {
             let files: BTreeSet<&str> = pieces.iter().filter_map(|piece| piece.first()?.as_str()).collect();

@@ -8,7 +8,6 @@ use serde_json::Value;
 use crate::command;
 use crate::failure::Failure;
 
-/// The checkout that the task works on.
 #[derive(Clone, Debug)]
 pub struct Project {
     root: PathBuf,
@@ -33,7 +32,6 @@ impl Project {
         }
     }
 
-    /// The checkout in a folder.
     fn at(root: &Path) -> Project {
         let target = root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()));
         Project { root: root.to_owned(), dist: root.join("dist"), target }
@@ -45,32 +43,27 @@ impl Project {
         Project { target: root.join("target"), ..Project::at(root) }
     }
 
-    /// The checkout's own folder.
     pub fn root(&self) -> &Path {
         &self.root
     }
 
-    /// The same checkout, with another place for the built page.
     pub fn with_dist(&self, dist: PathBuf) -> Project {
         Project { dist, ..self.clone() }
     }
 
-    /// Where the built page goes.
     pub fn dist(&self) -> PathBuf {
         self.dist.clone()
     }
 
-    /// Where the page of the labs is.
     pub fn labs(&self) -> PathBuf {
         self.root.join("web").join("labs")
     }
 
-    /// Where the labs of the course are.
     pub fn course(&self) -> PathBuf {
         self.root.join("crates").join("labs").join("labs")
     }
 
-    /// Where tools are installed: once for all checkouts of a person, or in this one if there is no such place.
+    /// Returns the folder for installed tools: the user's cache, shared by all checkouts, or else `.tools` in this one.
     pub fn tools(&self) -> PathBuf {
         let cache = std::env::var_os("XDG_CACHE_HOME").filter(|folder| !folder.is_empty()).map(PathBuf::from);
         let cache = cache.or_else(|| std::env::home_dir().map(|home| home.join(".cache")));
@@ -79,27 +72,24 @@ impl Project {
         shared.filter(is_ours).unwrap_or_else(|| self.root.join(".tools"))
     }
 
-    /// Where cargo builds: the folder that a variable names, or target/.
     pub fn target(&self) -> PathBuf {
         self.target.clone()
     }
 
-    /// Where the benchmarks of a folder of `tests` are.
     pub fn bench(&self, folder: &str) -> PathBuf {
         self.root.join("tests").join(folder)
     }
 
-    /// What the explorer is measured beside another one with.
+    /// The manifest of the benchmark that compares the explorer with Stateright.
     pub fn bench_explore(&self) -> PathBuf {
         self.root.join("tests").join("bench-explore").join("Cargo.toml")
     }
 
-    /// Where the browser tests are.
     pub fn browser_tests(&self) -> PathBuf {
         self.root.join("tests").join("browser")
     }
 
-    /// The built page's folder, once there is a page in it.
+    /// Returns dist/, or an error if the page has not been built.
     pub fn built_page(&self) -> Result<PathBuf, Failure> {
         let dist = self.dist();
         if dist.join("index.html").is_file() {
@@ -143,7 +133,6 @@ impl Project {
         Ok(names)
     }
 
-    /// A file of the checkout.
     pub fn read(&self, file: &str) -> Result<String, Failure> {
         let path = self.root.join(file);
         fs::read_to_string(&path).map_err(|source| Failure::File { doing: "read", path, source })

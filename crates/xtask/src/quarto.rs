@@ -1,4 +1,4 @@
-//! Quarto, for which there is an extension: the tests of the packages use it where it is, or can be had.
+//! Finds or installs Quarto, for the tests of our Quarto extension.
 
 use std::path::Path;
 use std::process::Command;
@@ -9,7 +9,8 @@ use crate::project::Project;
 /// The package to install if Quarto is missing.
 const PACKAGE: &str = "quarto=1.9";
 
-/// How Quarto is called, a word a line: the one on PATH, or one that micromamba installs once from conda-forge.
+/// Returns the command that runs Quarto, one argument per line. If Quarto is not on PATH, tries to install it from
+/// conda-forge with micromamba.
 pub fn called(project: &Project) -> Option<String> {
     if let Some(quarto) = command::on_path("quarto") {
         return Some(quarto.display().to_string());
@@ -20,7 +21,7 @@ pub fn called(project: &Project) -> Option<String> {
         println!("Installing Quarto into {} (once, 500 MB).", folder.display());
         let mut install = Command::new(&micromamba);
         install.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]);
-        // Without a network nobody waits for long.
+        // Fail fast when offline.
         install.envs([("MAMBA_REMOTE_MAX_RETRIES", "1"), ("MAMBA_REMOTE_CONNECT_TIMEOUT_SECS", "10")]);
         command::run(install.arg(&folder).arg(PACKAGE)).ok()?;
     }
@@ -29,7 +30,7 @@ pub fn called(project: &Project) -> Option<String> {
 }
 
 fn is_there(folder: &Path) -> bool {
-    // Conda installs into the second on Windows.
+    // On Windows, conda installs into `Library/bin`.
     ["bin", "Library/bin"]
         .iter()
         .any(|programs| command::in_folder(&folder.join(programs), "quarto").is_some())

@@ -10,23 +10,22 @@ use crate::command;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// What changed since the last commit, or in it if nothing has changed since.
+/// The uncommitted changes, or the last commit's if the working tree is clean.
 #[derive(Debug, Default)]
 pub struct Changes {
     /// The packages with a changed file, except for those of the page.
     pub packages: BTreeSet<String>,
-    /// The modules that changed, by package; none where more than modules changed.
+    /// The changed modules of each package. An empty set means that all of its tests must run.
     pub modules: BTreeMap<String, BTreeSet<String>>,
-    /// The native packages that use any of them, directly or not, for more than their tests.
+    /// The native packages that depend on `packages`, directly or transitively. Dev-dependencies do not count.
     pub dependents: BTreeSet<String>,
     /// The packages of the page with a changed file.
     pub page: BTreeSet<String>,
-    /// Changed JavaScript.
     pub scripts: Vec<PathBuf>,
 }
 
 impl Changes {
-    /// Asks git what changed, and cargo whose it is.
+    /// Lists the changed files with git and maps them to cargo packages.
     pub fn find(project: &Project) -> Result<Changes, Failure> {
         let mut files = git(project, &["diff", "--name-only", "-z", "HEAD"])?;
         files.extend(git(project, &["ls-files", "--others", "--exclude-standard", "-z"])?);
@@ -40,7 +39,6 @@ impl Changes {
     }
 }
 
-/// The files that git lists.
 fn git(project: &Project, words: &[&str]) -> Result<Vec<PathBuf>, Failure> {
     let listed = command::output(Command::new("git").args(words).current_dir(project.root()));
     let listed = listed.ok_or_else(|| Failure::Missing {
@@ -61,7 +59,6 @@ struct Package {
 struct Packages(BTreeMap<String, Package>);
 
 impl Packages {
-    /// Asks cargo for them.
     fn find(project: &Project) -> Result<Packages, Failure> {
         let mut metadata = command::cargo();
         metadata.args(["metadata", "--locked", "--no-deps", "--format-version", "1"]);
@@ -118,7 +115,7 @@ impl Packages {
         Changes { modules: changed.collect(), packages, dependents, page, scripts }
     }
 
-    /// The package of a file: the innermost folder around it.
+    /// Returns the innermost package that contains `file`.
     fn owner(&self, file: &Path) -> Option<String> {
         let around = self.0.iter().filter(|(_, package)| file.starts_with(&package.folder));
         let (name, _) = around.max_by_key(|(_, package)| package.folder.components().count())?;
@@ -126,10 +123,10 @@ impl Packages {
     }
 }
 
-/// The modules of a file that tests are named after: `consensus` and `raft` for `src/consensus/raft/log.rs`, and `raft` for
-/// `tests/all/raft.rs`. `None`: the file concerns the whole package, as `Cargo.toml` does.
+/// Returns the module names to use as test filters: `consensus` and `raft` for `src/consensus/raft/log.rs`, and `raft`
+/// for `tests/all/raft.rs`. Returns `None` if the file affects the whole package, like `Cargo.toml`.
 fn modules(file: &Path) -> Option<Vec<String>> {
-    // It lists the modules, so it changes with each one that is added. If nothing else has changed, all tests run.
+    // Ignore `lib.rs`, which changes whenever a module is added. If it is the only change, all tests run.
     if file == Path::new("src/lib.rs") {
         return Some(Vec::new());
     }
@@ -144,7 +141,7 @@ fn modules(file: &Path) -> Option<Vec<String>> {
     (!names.is_empty()).then_some(names)
 }
 
-/// The page is compiled for WebAssembly alone.
+/// Whether the package belongs to the page, which is compiled only for WebAssembly.
 fn is_of_page(package: &str) -> bool {
     package.starts_with("lightcone-web")
 }

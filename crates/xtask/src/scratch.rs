@@ -4,11 +4,11 @@ use std::fs;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
-/// A folder of a test's own.
+/// Deletes its folder on drop.
 pub struct Scratch(PathBuf);
 
 impl Scratch {
-    /// An empty folder; the name keeps tests that run side by side apart.
+    /// Creates the folder. `name` must be unique among tests that run in parallel.
     pub fn new(name: &str) -> Scratch {
         let folder = std::env::temp_dir().join(format!("lightcone-{name}-{}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();

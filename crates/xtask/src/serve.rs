@@ -17,7 +17,8 @@ use crate::project::Project;
 use crate::served::Served;
 use crate::sources;
 
-/// How often `--draft` looks for edits. A look takes some 10 ms, and a library that watches files would slow the first start.
+/// The interval at which `--draft` polls for edits. A scan takes about 10 ms, and a file-watching library would slow
+/// down xtask's first build.
 const POLL: Duration = Duration::from_millis(400);
 
 /// Serves until the program is stopped. `build` is the quality that the page reaches in the end.
@@ -69,10 +70,10 @@ fn optimise(project: &Project, served: &Served, address: &str) {
     );
     let version = sources::version(project);
     let compiled = thread::scope(|scope| {
-        // The last step of the page keeps one core busy for minutes, so the other one has time.
+        // The page's last build step uses only one core for minutes, so draw the figures in parallel.
         scope.spawn(|| {
             draw_figures(project, served, address);
-            // If this fails, writing the page shows why.
+            // Ignore a failure here: `page::write` will report it.
             command::succeeds(&mut command::in_background(&program::compiler_of_bundler(
                 project,
                 Kind::Split,
@@ -96,7 +97,7 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
     );
     let (shown, drafts) = mpsc::channel();
     thread::scope(|scope| {
-        // An unfinished edit may break the artist's build. The next draft that works starts it again.
+        // An unfinished edit may break the `FigureTool`'s build, so retry after each successful draft.
         scope.spawn(move || while !draw_figures(project, served, address) && drafts.recv().is_ok() {});
         loop {
             version = next_version(project, &version);
@@ -108,7 +109,7 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
             });
             if report(built, "The draft before this edit is still served.") {
                 println!("The draft is ready after {} s. Reload to see it.", start.elapsed().as_secs());
-                // Nobody listens once the figures are drawn.
+                // The receiver is dropped once the figures are drawn.
                 let _ = shown.send(());
             }
         }

@@ -1,5 +1,5 @@
-//! The builds that `cargo xtask serve` hands out. A build appears only when it is whole, and earlier ones stay behind it: an
-//! open tab still fetches the labs and scripts of its own build, whose paths hold their hashes.
+//! The builds that `cargo xtask serve` serves. A build becomes visible only when it is complete. Earlier builds stay as
+//! fallbacks, so that an open tab can still fetch its own hashed files.
 
 use std::cmp::Reverse;
 use std::fs;
@@ -9,24 +9,22 @@ use lightcone_site::{Files, Prefix, Site};
 
 use crate::failure::Failure;
 
-/// How the folder of a whole draft begins.
+/// The name prefix of a completed draft's folder.
 const DRAFT: &str = "draft-";
-/// How many drafts are kept. Each takes some 40 MB.
+/// The number of drafts to keep. Each takes about 40 MB.
 const KEPT: usize = 8;
 
-/// A site, and the folder with its drafts.
 pub struct Served {
     folder: PathBuf,
     site: Site,
 }
 
 impl Served {
-    /// A site that shows nothing yet. The folder may hold drafts of an earlier start.
+    /// Creates an empty site. `folder` may hold drafts from an earlier session.
     pub fn new(folder: PathBuf, under: Prefix) -> Served {
         Served { site: Site::new(folder.join("nothing"), under), folder }
     }
 
-    /// The site, for a server.
     pub fn site(&self) -> Site {
         self.site.clone()
     }
@@ -36,7 +34,8 @@ impl Served {
         self.folder.join("figures")
     }
 
-    /// Shows the draft of a version of the sources. Unless that exists, `write` first writes it into the folder that it is given.
+    /// Serves the draft for `version` of the sources. If it is not cached, first calls `write` with the folder to build
+    /// it in.
     pub fn show_draft(
         &self,
         version: &str,
@@ -57,7 +56,6 @@ impl Served {
         Ok(())
     }
 
-    /// Shows the optimised page in a folder.
     pub fn show_optimised(&self, dist: PathBuf) {
         self.show(std::iter::once(dist).chain(self.drafts()));
     }
@@ -66,7 +64,7 @@ impl Served {
         self.site.replace(folders.map(Files::from).collect());
     }
 
-    /// The whole drafts, the latest first.
+    /// Returns the completed drafts, newest first.
     fn drafts(&self) -> Vec<PathBuf> {
         let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
         let drafts = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(DRAFT));
@@ -146,7 +144,7 @@ mod tests {
         assert_eq!(get(&again.site(), "/").unwrap(), "first");
     }
 
-    // Windows opens no folder as a file.
+    // Windows cannot open a folder as a `File`.
     #[cfg(unix)]
     #[test]
     fn the_oldest_drafts_are_removed() {

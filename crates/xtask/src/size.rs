@@ -1,4 +1,4 @@
-//! How much the page's first view transfers.
+//! Measures the download size of the page's first view.
 
 use lightcone_site::{Prefix, Server, Site};
 

@@ -10,7 +10,7 @@ use crate::project::Project;
 
 /// The parts of the checkout that go into the page.
 const PARTS: [&str; 7] = ["crates", "web", "index.html", "Trunk.toml", "Cargo.toml", "Cargo.lock", ".cargo"];
-/// The folders of a package that do not.
+/// The folders of a package that do not affect the page.
 const UNUSED: [&str; 4] = ["tests", "benches", "examples", "target"];
 
 /// A hash that changes when a source file is edited, added or removed.
@@ -48,7 +48,7 @@ pub fn record_built(project: &Project, version: &str) -> Result<(), Failure> {
     written.map_err(|source| Failure::File { doing: "write", path, source })
 }
 
-/// Forgets what dist/ holds, before it is cleared: the build may be interrupted.
+/// Marks dist/ as out of date. Call this before rebuilding, in case the build is interrupted.
 pub fn forget_built(project: &Project) {
     // The first build has no record.
     let _ = fs::remove_file(record(project));
@@ -63,7 +63,7 @@ fn record(project: &Project) -> PathBuf {
     project.target().join("built-page.txt")
 }
 
-/// Includes the page itself, which a person or Trunk may remove or replace.
+/// Fingerprints a build. Includes dist/index.html, because the user or Trunk may remove or replace it.
 fn build(project: &Project, version: &str) -> String {
     let page = project.dist().join("index.html");
     hash(&(version, fs::read(&page).ok(), page))

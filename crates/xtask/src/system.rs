@@ -1,4 +1,4 @@
-//! Programs that come from the system: Chromium and its driver, Firefox, node, npm, and two that draw SVG and PDF.
+//! Finds and installs system programs: browsers, chromedriver, node, npm, and SVG and PDF renderers.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -9,26 +9,21 @@ use crate::command;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// The oldest node, major and minor version, on which the browser tests run.
+/// The minimum (major, minor) version of Node.js for the browser tests.
 const OLDEST_NODE: (u32, u32) = (20, 11);
 
-/// The program and its package.
+/// The name of both the binary and its Debian package.
 const HEADLESS_SHELL: &str = "chromium-headless-shell";
 
-/// A program that the checks need.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {
-    /// The browser.
     Chromium,
-    /// The same without any window: it opens a page in half the time.
+    /// Headless Chromium, which opens a page in half the time.
     HeadlessShell,
-    /// The browser's remote control, for tests compiled to WebAssembly.
+    /// Drives Chromium for the tests compiled to WebAssembly.
     Chromedriver,
-    /// Another browser, with an engine of its own.
     Firefox,
-    /// What runs the browser tests.
     Node,
-    /// What installs their library.
     Npm,
     /// librsvg, with which Pandoc and Quarto convert figures.
     RsvgConvert,
@@ -37,7 +32,6 @@ pub enum Program {
 }
 
 impl Program {
-    /// Where the program is, if it is installed.
     fn find(self) -> Option<PathBuf> {
         match self {
             Program::Chromium => browser(
@@ -64,7 +58,6 @@ impl Program {
         }
     }
 
-    /// What it is called in a sentence.
     fn words(self) -> String {
         match self {
             Program::Chromium => "Chromium".to_owned(),
@@ -78,7 +71,7 @@ impl Program {
         }
     }
 
-    /// The Debian packages that bring it.
+    /// The Debian packages to install for this program.
     fn packages(self) -> &'static [&'static str] {
         match self {
             // Without any font a browser draws no text.
@@ -94,7 +87,7 @@ impl Program {
     }
 }
 
-/// Finds programs, in the order asked for, and installs those that are missing where that can be done.
+/// Returns the programs' paths, in order. Installs missing ones if running as root on Debian.
 pub fn get<const N: usize>(wanted: [Program; N]) -> Result<[PathBuf; N], Failure> {
     let missing = missing(&wanted);
     if !missing.is_empty() && apt_is_ours() {
@@ -130,7 +123,7 @@ fn not_installed(program: Program) -> Failure {
     }
 }
 
-/// A browser: the one that a variable names, else one on PATH, else the one where macOS or Windows keeps programs.
+/// Looks for a browser in the environment variable, then on PATH, then in the usual macOS and Windows `places`.
 fn browser(variable: &str, names: &[&str], places: [&str; 2]) -> Option<PathBuf> {
     let on_path = || names.iter().find_map(|name| command::on_path(name));
     chosen(variable)
@@ -138,7 +131,6 @@ fn browser(variable: &str, names: &[&str], places: [&str; 2]) -> Option<PathBuf>
         .or_else(|| places.map(PathBuf::from).into_iter().find(|program| program.is_file()))
 }
 
-/// A program that a variable names.
 fn chosen(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).map(PathBuf::from).filter(|program| program.is_file())
 }
@@ -171,7 +163,6 @@ fn apt_install(packages: &[&str]) -> Result<(), Failure> {
     command::run(apt(&["install", "-q", "-y", "--no-install-recommends"]).args(packages))
 }
 
-/// What the browser tests run on.
 pub struct BrowserTools {
     node: PathBuf,
     /// Environment variables for the tests: which browser, and where it is.
@@ -183,14 +174,13 @@ impl BrowserTools {
     pub fn get(project: &Project) -> Result<BrowserTools, Failure> {
         let [chromium, node, npm] = get([Program::Chromium, Program::Node, Program::Npm])?;
         install_library(project, &npm)?;
-        // Not every system has it, and the whole browser does the same.
+        // The headless shell is optional: fall back to full Chromium.
         let shell = get([Program::HeadlessShell]).ok().map(|[shell]| shell);
         let environment =
             vec![("BROWSER", "chromium".into()), ("CHROMIUM", shell.unwrap_or(chromium).into())];
         Ok(BrowserTools { node, environment })
     }
 
-    /// The same with Firefox.
     pub fn with_firefox(project: &Project) -> Result<BrowserTools, Failure> {
         let [firefox, node, npm] = get([Program::Firefox, Program::Node, Program::Npm])?;
         install_library(project, &npm)?;
@@ -198,7 +188,6 @@ impl BrowserTools {
         Ok(BrowserTools { node, environment })
     }
 
-    /// Node, told where the browser is.
     pub fn node(&self) -> Command {
         let mut node = Command::new(&self.node);
         self.configure(&mut node);
@@ -223,7 +212,7 @@ pub fn tsc(project: &Project) -> Result<Command, Failure> {
     node_tool(project, "typescript/bin/tsc")
 }
 
-/// A script of a package that tests/browser/package-lock.json pins, to be run in the checkout's folder.
+/// Returns a command that runs `script` from tests/browser/node_modules, in the checkout's root.
 fn node_tool(project: &Project, script: &str) -> Result<Command, Failure> {
     let [node, npm] = get([Program::Node, Program::Npm])?;
     install_library(project, &npm)?;
@@ -232,12 +221,12 @@ fn node_tool(project: &Project, script: &str) -> Result<Command, Failure> {
     Ok(tool)
 }
 
-/// Installs what tests/browser/package-lock.json names, unless exactly that is installed already.
+/// Runs `npm ci` in tests/browser, unless the current lock file is already installed.
 fn install_library(project: &Project, npm: &Path) -> Result<(), Failure> {
     let folder = project.browser_tests();
     let lock = folder.join("package-lock.json");
     let wanted = fs::read(&lock).map_err(|source| Failure::File { doing: "read", path: lock, source })?;
-    // A copy of the lock file, written once its packages are all there: contents tell what times cannot.
+    // A copy of the lock file marks a completed install. Comparing contents is more reliable than timestamps.
     let installed = folder.join("node_modules").join(".lightcone-lock.json");
     if fs::read(&installed).is_ok_and(|installed| installed == wanted) {
         return Ok(());

@@ -1,28 +1,22 @@
-//! How many tests passed, failed and were skipped, read from what test programs print.
+//! Counts passed, failed and skipped tests by parsing test output.
 
 use std::fmt;
 use std::ops::AddAssign;
 
-/// How `lightcone-test-data` begins the line that reports a skipped test.
+/// The prefix with which `lightcone-test-data` reports a skipped test.
 const SKIPPED: &str = "SKIPPED ";
 
-/// A count of tests, or of whole stages where there are no single tests.
+/// Test counts. A step without individual tests counts as one test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// What passed.
     pub passed: u64,
-    /// What failed.
     pub failed: u64,
-    /// What did not run.
     pub skipped: u64,
 }
 
 impl Tally {
-    /// One thing that passed.
     pub const PASS: Tally = Tally { passed: 1, failed: 0, skipped: 0 };
-    /// One thing that failed.
     pub const FAIL: Tally = Tally { passed: 0, failed: 1, skipped: 0 };
-    /// One thing that did not run.
     pub const SKIP: Tally = Tally { passed: 0, failed: 0, skipped: 1 };
 }
 
@@ -31,12 +25,11 @@ impl Tally {
 pub struct Counter {
     /// The sum of all summaries so far.
     pub tally: Tally,
-    /// Tests of the running program that found no data. Its summary will count them as passed.
+    /// The current binary's tests that were skipped for lack of data. Its summary line counts them as passed.
     without_data: u64,
 }
 
 impl Counter {
-    /// Takes the next line of the output.
     pub fn read(&mut self, line: &str) {
         let line = without_colour(line);
         let line = line.trim();
@@ -52,7 +45,7 @@ impl Counter {
         } else if let Some(summary) = line.strip_prefix("ℹ ").or_else(|| line.strip_prefix("# ")) {
             match summary.split_once(' ') {
                 Some(("pass", count)) => self.tally.passed += number(count),
-                // A test that node cancels did not show what it should.
+                // A cancelled test has proved nothing, so count it as failed.
                 Some(("fail" | "cancelled", count)) => self.tally.failed += number(count),
                 Some(("skipped" | "todo", count)) => self.tally.skipped += number(count),
                 _ => {}

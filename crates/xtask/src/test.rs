@@ -1,4 +1,4 @@
-//! Every check, stage by stage. A later stage runs even where an earlier one failed, so that one run shows all there is.
+//! Runs all checks in stages. Later stages run even after a failure, so that one run reports every problem.
 
 mod browsers;
 mod native;
@@ -26,7 +26,6 @@ use crate::system::{self, BrowserTools};
 use crate::tally::{Counter, Tally};
 use crate::tools;
 
-/// One kind of check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// The native tests with the first seeds, and without the heavy ones.
@@ -35,13 +34,10 @@ pub enum Stage {
     Draft,
     /// The golden runs and the main stories on the draft, in Chromium.
     Stories,
-    /// Is the code formatted?
     Fmt,
-    /// ESLint's findings in the JavaScript.
     Eslint,
     /// TypeScript's check of the JavaScript's types.
     Types,
-    /// Has clippy anything to say?
     Clippy,
     /// The tests of all crates on this machine, doc tests included.
     Native,
@@ -49,27 +45,27 @@ pub enum Stage {
     Seeds,
     /// The tests compiled to WebAssembly, in Chromium.
     Wasm,
-    /// Does the page build?
+    /// Builds the page.
     Page,
-    /// What people install, each in an empty folder.
+    /// Installs and tests each release package in an empty folder.
     Packages,
-    /// The built page, used in Chromium.
+    /// The browser tests, in Chromium.
     Browser,
     /// The golden runs and the main stories in Firefox, where it is to be had.
     Firefox,
-    /// The same with all stories that Chromium has: it takes long, so it is run only where it is asked for.
+    /// The golden runs and all browser tests, in Firefox. Slow, so it runs only with `--firefox`.
     WholeFirefox,
 }
 
-/// The package that holds every run to its golden hash.
+/// The package that checks runs against their golden hashes.
 const DETERMINISM: &str = "lightcone-determinism";
 
-/// What leaves the page out where all is compiled for this machine.
+/// Cargo arguments that exclude the page from native builds.
 const NO_PAGE: [&str; 6] =
     ["--exclude", "lightcone-web", "--exclude", "lightcone-web-labs", "--exclude", "lightcone-web-page"];
 
-/// The browser tests that stand for all in Firefox: steps and edits of a run, keys, and frames in slides. Other protocols show
-/// nothing more of the browser.
+/// The browser tests that run in Firefox by default: keyboard input, stepping and editing a run, and frames in slides.
+/// Other protocols would exercise no further browser features.
 const MAIN_STORIES: [&str; 3] = ["keys", "raft", "slides"];
 
 /// The browser tests that run on the draft. They need no figures and no chunks.
@@ -105,7 +101,6 @@ impl Stage {
         Stage::WholeFirefox,
     ];
 
-    /// The stage with a name as on the command line.
     pub fn named(name: &str) -> Option<Stage> {
         Stage::ALL.into_iter().find(|stage| stage.name() == name)
     }
@@ -144,7 +139,7 @@ impl Stage {
         }
     }
 
-    /// What came of it, or why it is not run.
+    /// Runs the stage. `Err` means that it was skipped, not that it failed.
     fn check(self, project: &Project, earlier: &Report) -> Result<Outcome, Failure> {
         let has_run =
             |wanted| earlier.iter().any(|(stage, outcome, _)| *stage == wanted && outcome.is_some());
@@ -195,7 +190,6 @@ impl fmt::Display for Stage {
     }
 }
 
-/// What came of a stage.
 #[derive(Debug, Default)]
 pub struct Outcome {
     tally: Tally,
@@ -203,7 +197,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// A step without single tests: it counts as one.
+    /// Counts a step without individual tests as one test.
     fn of_step(result: Result<(), Failure>) -> Outcome {
         match result {
             Ok(()) => Outcome { tally: Tally::PASS, failures: Vec::new() },
@@ -211,8 +205,7 @@ impl Outcome {
         }
     }
 
-    /// Tests that were counted as they ran. What failed without any test to show for it, such as code that does not
-    /// compile, counts as one.
+    /// A failure without any failed test, such as a compile error, counts as one failed test.
     fn of_tests(mut tally: Tally, result: Result<(), Failure>) -> Outcome {
         if result.is_err() && tally.failed == 0 {
             tally += Tally::FAIL;
@@ -231,10 +224,9 @@ impl Outcome {
     }
 }
 
-/// What came of each stage, if it ran, and how long it took.
+/// Each stage with its result (`None` if skipped) and duration.
 type Report = Vec<(Stage, Option<Outcome>, Duration)>;
 
-/// Checks what changed since the last commit, in little time.
 pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
     let changes = Changes::find(project)?;
     let names = |packages: &BTreeSet<String>| packages.iter().cloned().collect::<Vec<_>>().join(", ");
@@ -269,7 +261,7 @@ pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
     Ok(summarise(&report))
 }
 
-/// The tests of a package whose names hold one of these modules; all of them if there are none such.
+/// Runs the package's tests whose names contain one of `modules`, or all its tests if none match.
 fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> Outcome {
     let scope = ["--locked", "--profile", "quick", "-p", package, "--"];
     let some: Vec<&str> = scope.into_iter().chain(modules.iter().map(String::as_str)).collect();
@@ -278,8 +270,8 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
     if is_empty && !modules.is_empty() { native_tests(project, &scope) } else { outcome }
 }
 
-/// Runs stages, tells about each, and ends with a line that counts what passed, failed and was skipped. On a disk with
-/// little room a lean run removes what was compiled for a stage as soon as hardly any later one uses it.
+/// Runs the stages and prints a summary. If `lean` is set and disk space is low, deletes unneeded build output after
+/// each stage.
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
     let mut compiler = None;
@@ -289,7 +281,7 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
             Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(Outcome::passed)
         });
         if page_failed {
-            // What lies in dist/ is an older page: its tests would tell nothing about this one.
+            // Any page in dist/ is stale, so testing it would be misleading.
             println!("not run: the page was not built");
             report.push((stage, None, Duration::ZERO));
             continue;
@@ -324,8 +316,8 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     summarise(&report)
 }
 
-/// Compiles the page and then the tests for WebAssembly, in silence, while earlier stages run. Those often leave a core idle:
-/// crates wait for each other, and a test program waits for its longest test. Errors show in the stage that they belong to.
+/// Compiles the page and the WebAssembly tests in the background, because the earlier stages often leave a core idle.
+/// Errors are reported later, by the stage that needs the build.
 fn compile_ahead(project: &Project, current: Stage, stages: &[Stage]) -> Option<JoinHandle<()>> {
     let quality = match current {
         Stage::Sample if stages.contains(&Stage::Draft) => Quality::Draft,
@@ -343,12 +335,12 @@ fn compile_ahead(project: &Project, current: Stage, stages: &[Stage]) -> Option<
     }))
 }
 
-/// Removes what was compiled for a stage and is used by no later one.
+/// Deletes a stage's build output that later stages do not need.
 fn tidy(project: &Project, stage: Stage) {
     let native = project.target().join("debug");
     match stage {
         Stage::Draft => disk::remove([project.target().join(tools::WASM).join("draft")]),
-        // The page's figures are drawn natively.
+        // Remove only the test binaries: the page stage still needs the native build to draw figures.
         Stage::Native | Stage::Seeds => disk::remove_programs(&native.join("deps")),
         Stage::Page => {
             disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
@@ -404,7 +396,7 @@ fn types_stage(project: &Project) -> Outcome {
 
 fn clippy_stage(project: &Project) -> Outcome {
     let native = clippy(project, &[&["--workspace"][..], &NO_PAGE].concat());
-    // The page is compiled for its own target alone, and some code exists only there.
+    // Lint for WebAssembly too: the page and some other code compile only for that target.
     let packages =
         ["lightcone-web", "lightcone-web-labs", "lightcone-web-page", "lightcone-bench", DETERMINISM];
     let packages: Vec<&str> = packages.into_iter().flat_map(|package| ["-p", package]).collect();
@@ -415,11 +407,10 @@ fn clippy_stage(project: &Project) -> Outcome {
     })
 }
 
-/// Has clippy look at these packages.
 fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
     Outcome::of_step(tools::component("clippy", "clippy").and_then(|()| {
         let mut clippy = command::cargo();
-        // With this profile it shares compiled macros and build scripts with the tests for WebAssembly.
+        // This profile shares compiled macros and build scripts with the WebAssembly tests.
         clippy.args(["clippy", "--locked", "--profile", "quick", "--all-targets"]);
         clippy.args(scope).args(["--", "-D", "warnings"]);
         command::run(clippy.current_dir(project.root()))

@@ -8,14 +8,12 @@ use crate::command;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// The target that the page is compiled for.
 pub const WASM: &str = "wasm32-unknown-unknown";
 
-/// What runs tests compiled for WebAssembly.
 const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 
-/// The test runner is compiled once and goes through a dozen programs of 30 MB and more: compiling it well would take a
-/// quarter of an hour, and unoptimised it would take three times as long for each of them.
+/// Light optimisation for the test runner, which processes a dozen binaries of over 30 MB. A fully optimised build
+/// would take 15 minutes, and an unoptimised runner is three times slower.
 const QUICK_PROFILE: [(&str, &str); 5] = [
     ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
@@ -24,12 +22,11 @@ const QUICK_PROFILE: [(&str, &str); 5] = [
     ("CARGO_PROFILE_RELEASE_STRIP", "true"),
 ];
 
-/// The program that runs tests compiled for WebAssembly: found on PATH or where it was installed before, else installed. The
-/// library in the tests and this program understand each other only in equal versions.
+/// Finds or installs the WebAssembly test runner. Its version must exactly match wasm-bindgen in Cargo.lock.
 pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
     wasm_target()?;
     let version = project.locked_version("wasm-bindgen")?;
-    // Other versions may be there for other checkouts.
+    // One folder per version, because other checkouts may need other versions.
     let root = project.tools().join(format!("wasm-bindgen-cli-{version}"));
     let mut folders = std::iter::once(root.join("bin")).chain(command::path_folders());
     if let Some(runner) = folders.find_map(|folder| runner_in(&folder, &version)) {
@@ -39,11 +36,11 @@ pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
     let build = project.target().join("tools");
     let mut install = command::cargo();
     install.args(["install", "--locked", "--no-default-features", "--bin", TEST_RUNNER]);
-    // What lies there does not work.
+    // Overwrite any existing install, which failed the check above.
     install.arg("--force").arg("--root").arg(&root).arg(format!("wasm-bindgen-cli@{version}"));
     install.env("CARGO_TARGET_DIR", &build).envs(QUICK_PROFILE).current_dir(project.root());
     command::run(&mut install)?;
-    // A rest of what it was compiled from harms nobody.
+    // Leftover build files are harmless, so ignore errors.
     let _ = fs::remove_dir_all(build);
     runner_in(&root.join("bin"), &version).ok_or_else(|| Failure::Missing {
         thing: TEST_RUNNER.to_owned(),
@@ -57,7 +54,7 @@ fn runner_in(folder: &Path, version: &str) -> Option<PathBuf> {
     (answer.split_whitespace().nth(1) == Some(version)).then_some(path)
 }
 
-/// A part of the Rust toolchain that some installations lack, such as clippy.
+/// Installs a rustup component, such as clippy, if it is missing.
 pub fn component(name: &str, subcommand: &str) -> Result<(), Failure> {
     if command::succeeds(command::cargo().args([subcommand, "--version"])) {
         return Ok(());
@@ -65,7 +62,7 @@ pub fn component(name: &str, subcommand: &str) -> Result<(), Failure> {
     rustup(&format!("cargo {subcommand}"), &["component", "add", name])
 }
 
-/// The standard library for WebAssembly, installed if it is missing.
+/// Installs the WebAssembly target if it is missing.
 pub fn wasm_target() -> Result<(), Failure> {
     let rustc = env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
     let libraries = command::output(Command::new(rustc).args(["--print", "target-libdir", "--target", WASM]));

@@ -1,4 +1,5 @@
-//! What the benchmark of the checkers judges.
+//! Generates and times the cases of the checker benchmark, natively and in WebAssembly. Start with `case` in this file;
+//! `benches/check/main.rs` prints the results.
 
 use lightcone_check::{Data, History, Model, Question, judge, read};
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,6 @@ mod wasm;
 
 use lists::Load;
 
-/// The histories, by name.
 pub const CASES: [&str; 5] = [
     "texts, 10,000 operations",
     "texts, 100,000 operations",
@@ -19,16 +19,14 @@ pub const CASES: [&str; 5] = [
     "registers, 10,000 transactions",
 ];
 
-/// What it took to judge a history.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Judged {
-    /// How many models hold, of how many.
+    /// The number of models that hold, and the number checked.
     pub holds: (usize, usize),
-    /// Milliseconds.
     pub ms: f64,
 }
 
-/// A history of a name, what it is about, and what it is held to.
+/// Generates the named history, with the data type and models to check.
 pub fn case(name: &str) -> Result<(History, Question), String> {
     let transactions = |data| (lists::history(Load { data, ..Load::default() }), Question::all(data));
     let texts = |operations, keys| {
@@ -58,7 +56,7 @@ pub fn check((history, question): &(History, Question), now: impl Fn() -> f64) -
     Ok(Judged { holds: (holds, report.verdicts.len()), ms })
 }
 
-/// Judges whether a file's registers with compare-and-set are linearizable. To read the file is not measured.
+/// Times a linearizability check of a compare-and-set register history. Parsing is not timed.
 pub fn check_file(file: &[u8], now: impl Fn() -> f64) -> Result<Judged, String> {
     let history = read::history(file, None).map_err(|bad| bad.to_string())?;
     let question = Question { models: vec![Model::Linearizable], ..Question::all(Data::CasRegister) };

@@ -1,4 +1,4 @@
-//! Long histories of transactions over lists or registers, as a strictly serializable store answers them.
+//! Generates long, strictly serializable histories of list or register transactions.
 
 use std::collections::VecDeque;
 
@@ -7,21 +7,17 @@ use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
 
-/// How many keys are in use at once.
+/// The number of keys in use at a time.
 const KEYS: usize = 10;
-/// After how many writes a key is left alone and another taken.
+/// A key is replaced by a fresh one after this many writes.
 const WRITES: usize = 64;
 
-/// What a history is like.
 #[derive(Clone, Copy, Debug)]
 pub struct Load {
-    /// Lists or registers.
     pub data: Data,
-    /// How many transactions.
     pub transactions: usize,
-    /// How many clients, each of which does one transaction after the other.
+    /// Each client runs one transaction at a time.
     pub clients: usize,
-    /// What is random.
     pub seed: u64,
 }
 
@@ -31,7 +27,7 @@ impl Default for Load {
     }
 }
 
-/// The history of a store that does one transaction at a time, at some moment between its beginning and its end.
+/// Generates a history in which each transaction executes atomically between its invocation and its completion.
 pub fn history(load: Load) -> History {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(load.seed);
     let mut lists: Vec<(usize, Vec<Value>)> = (0..KEYS).map(|name| (name, Vec::new())).collect();
@@ -40,7 +36,7 @@ pub fn history(load: Load) -> History {
     let processes = (0..load.clients).map(|client| client.to_string().into()).collect();
     let mut history = History { processes, ..History::default() };
     let mut idle: VecDeque<usize> = (0..load.clients).collect();
-    // Those under way: the place in the history, and whether the store has done it.
+    // The running transactions, as (operation index, already executed).
     let mut open: Vec<(usize, bool)> = Vec::new();
     let mut at = 0;
     while history.operations.len() < load.transactions || !open.is_empty() {
@@ -92,7 +88,6 @@ pub fn history(load: Load) -> History {
     history
 }
 
-/// Does one step.
 fn act(data: Data, step: &mut Value, lists: &mut [(usize, Vec<Value>)], next: &mut usize) {
     let place = step[1].as_u64().unwrap_or(0) as usize;
     let (name, list) = &mut lists[place];

@@ -1,17 +1,17 @@
-//! Long histories of texts by key, as a linearizable store answers them.
+//! Generates long, linearizable histories of a key-value store of strings.
 
 use lightcone_check::{History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};
 
-/// What clients of a store saw: each operation takes effect somewhere between its beginning and its end.
+/// Generates a history in which each operation takes effect between its invocation and its completion.
 pub fn history(operations: usize, clients: usize, keys: usize, seed: u64) -> History {
     let mut draw = SplitMix64::seed_from_u64(seed);
     let mut held = vec![String::new(); keys];
     let processes = (0..clients).map(|client| format!("c{client}").into()).collect();
     let mut history = History { processes, ..History::default() };
-    // By client: its call under way, of which key it is, and whether it has taken effect.
+    // Each client's outstanding call, as (operation index, key, has taken effect).
     let mut open: Vec<Option<(usize, usize, bool)>> = vec![None; clients];
     while history.operations.len() < operations || open.iter().any(Option::is_some) {
         let client = draw.random_range(0..clients);

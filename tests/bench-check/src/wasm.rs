@@ -1,22 +1,22 @@
-//! The door for JavaScript.
+//! JavaScript bindings.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// [`crate::check`] of a case, as JSON.
+/// Runs the named case. Returns the result as JSON, or an error message.
 #[wasm_bindgen]
 pub fn check(case: &str) -> String {
     let judged = crate::case(case).and_then(|case| crate::check(&case, clock()));
     judged.map_or_else(|error| error, |judged| serde_json::to_string(&judged).unwrap_or_default())
 }
 
-/// [`crate::check_file`], as JSON.
+/// Checks a history file. Returns the result as JSON, or an error message.
 #[wasm_bindgen]
 pub fn check_file(file: &[u8]) -> String {
     let judged = crate::check_file(file, clock());
     judged.map_or_else(|error| error, |judged| serde_json::to_string(&judged).unwrap_or_default())
 }
 
-/// Milliseconds, by `performance.now`.
+/// Returns a millisecond clock based on `performance.now`.
 fn clock() -> impl Fn() -> f64 {
     let performance = js_sys::Reflect::get(&js_sys::global(), &"performance".into()).unwrap_or_default();
     let now =

@@ -1,8 +1,8 @@
-//! The explorer beside [Stateright](https://www.stateright.rs), over the same protocols, on one thread each.
+//! Compares the explorer with [Stateright](https://www.stateright.rs) on the same protocols, on one thread each. Prints
+//! states per CPU second and bytes per state. Start with `measured.rs`.
 //!
-//! Both go through the same states: a node's step is one function for both (`lightcone_sim::single_step::step`), the networks are
-//! equivalent, and nothing is watched. Each measurement is a process of its own, in turn, so that memory can be told apart.
-//! It prints states per second of processor time and bytes per state, and the ratios of both.
+//! Both visit the same states: they share the step function (`lightcone_sim::single_step::step`), use equivalent
+//! networks, and check no properties. Each measurement runs in its own process, to isolate its memory use.
 
 mod measured;
 mod their_set;
@@ -12,7 +12,7 @@ use std::process::{Command, ExitCode};
 
 use measured::Measured;
 
-/// How often each is measured; the median counts.
+/// Repetitions per measurement. The median is used.
 const ROUNDS: usize = 3;
 
 fn main() -> ExitCode {

@@ -1,4 +1,4 @@
-//! One measurement.
+//! Runs one benchmark case and measures its CPU time and memory.
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
 use lightcone_protocols::consensus::paxos::Paxos;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 
 
-/// What is gone through; where all of it does not fit into memory, to a depth.
+/// The systems to explore. Those too large for memory have a depth limit.
 pub const CASES: &[&str] = &[
     "two-phase, 7 rms",
     "two-phase, 8 rms",
@@ -21,30 +21,27 @@ pub const CASES: &[&str] = &[
     "raft, 3 servers, depth 11",
 ];
 
-/// What it took.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Measured {
     /// Distinct states.
     pub states: u64,
-    /// Seconds of processor time.
     pub cpu_seconds: f64,
-    /// The most memory that the process had.
+    /// The process's peak resident memory.
     pub bytes: u64,
 }
 
-/// A system, whoever goes through it.
+/// A system to explore with either checker.
 pub struct Case<P: Protocol> {
     pub protocol: P,
     pub nodes: Nodes,
     pub network: Network,
     pub ops: Vec<Vec<P::Op>>,
-    /// Whether timers fire.
     pub timers: bool,
-    /// How many levels of states are met.
+    /// The maximum search depth.
     pub depth: Option<u32>,
 }
 
-/// Measures one case, ours or theirs: a system, its size, and how many levels of states are met.
+/// Measures one of `CASES`. `who` selects our explorer or Stateright.
 pub fn measure(who: &str, case: &str) -> Option<Measured> {
     let number = |what: &str| -> Option<u32> {
         let part = case.split(", ").find(|part| part.contains(what))?;
@@ -107,7 +104,7 @@ fn ours<P: Explored>(case: Case<P>) -> Option<u64> {
     Some(search.report().distinct)
 }
 
-/// Processor time of this process so far, all threads of it.
+/// The CPU time used so far by all threads of this process.
 fn cpu_seconds() -> Option<f64> {
     let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
     let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();

@@ -1,5 +1,5 @@
-//! A protocol on a network that only grows, as one of Stateright's models. Its own such network keeps the last message
-//! delivered as part of a state, which would make more states of the same system.
+//! A Stateright model of a protocol on a grow-only message set. Stateright's built-in equivalent stores the last
+//! delivered message in the state, which would inflate the state count.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -13,10 +13,9 @@ use stateright::{Checker, Expectation, Model, Property};
 use crate::measured::Case;
 use crate::theirs::{Hashed, State};
 
-/// A message: from, to, and what it says.
+/// A message as (sender, receiver, payload).
 type Letter<P> = (usize, usize, Hashed<<P as lightcone_sim::protocol::Protocol>::Msg>);
 
-/// The whole.
 pub struct Whole<P: Explored> {
     nodes: Vec<Arc<State<P>>>,
     sent: HashableHashSet<Letter<P>>,
@@ -47,7 +46,6 @@ impl<P: Explored> std::fmt::Debug for Whole<P> {
     }
 }
 
-/// What happens next.
 pub enum Action<P: Explored> {
     Deliver(Letter<P>),
     Fire(usize, P::Timer),
@@ -83,7 +81,6 @@ impl<P: Explored> std::fmt::Debug for Action<P> {
     }
 }
 
-/// The system.
 struct System<P: Explored>(Case<P>);
 
 impl<P: Explored> System<P> {
@@ -155,7 +152,7 @@ impl<P: Explored> Model for System<P> {
     }
 }
 
-/// How many distinct states Stateright meets, on one thread.
+/// Counts the distinct states that Stateright visits, on one thread.
 pub fn states<P: Explored>(case: Case<P>) -> u64 {
     System(case).checker().threads(1).spawn_bfs().join().unique_state_count() as u64
 }

@@ -15,11 +15,11 @@ use stateright::{Checker, Expectation, Model};
 
 use crate::measured::Case;
 
-/// A thing with a hash of it made once, by which it is ordered: Stateright sorts choices, and our messages have no order.
+/// A value that is compared by a precomputed hash. Stateright sorts its choices, but our messages do not implement
+/// `Ord`.
 pub struct Hashed<T>(pub u64, pub T);
 
 impl<T: Hash> Hashed<T> {
-    /// With its hash.
     pub fn new(what: T) -> Hashed<T> {
         let mut hasher = std::hash::DefaultHasher::new();
         what.hash(&mut hasher);
@@ -65,15 +65,14 @@ impl<T: fmt::Debug> fmt::Debug for Hashed<T> {
     }
 }
 
-/// One of the timers of a protocol, or the call that a client, by place, has still to make. (Stateright's fingerprint of a state
-/// does not tell whose timers are set if they have one name, and two states would be taken for one.)
+/// A Stateright timer: either a protocol timer or a client's pending call. `Call` holds the client's index, because
+/// Stateright's fingerprint does not distinguish equal timers on different actors.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 enum Wait<T> {
     Call(usize),
     Timer(T),
 }
 
-/// A node as an actor.
 struct Node<P: Explored> {
     protocol: Arc<P>,
     nodes: Nodes,
@@ -81,7 +80,6 @@ struct Node<P: Explored> {
     timers: bool,
 }
 
-/// A node's state.
 pub struct State<P: Explored>(pub Local<P>);
 
 impl<P: Explored> Clone for State<P> {
@@ -113,7 +111,8 @@ impl<P: Explored> Node<P> {
         self.nodes.at(usize::from(id))
     }
 
-    /// Takes a step, and tells Stateright what came of it. `set` are the timers that it knows to be set.
+    /// Steps the node and passes its sends and timer changes to Stateright. `set` lists the timers that Stateright
+    /// currently has set.
     fn step(
         &self,
         id: Id,
@@ -185,7 +184,7 @@ impl<P: Explored> Actor for Node<P> {
                 self.step(id, &mut local, Trigger::Op { id: id_of_op, op }, &set, out);
             }
             Wait::Timer(Hashed(_, timer)) => {
-                // Stateright has taken it out; the step may set it again.
+                // Stateright has already cleared the fired timer. The step may set it again.
                 set.retain(|other| other != timer);
                 self.step(id, &mut local, Trigger::Timer(timer), &set, out);
             }
@@ -196,7 +195,7 @@ impl<P: Explored> Actor for Node<P> {
     }
 }
 
-/// How many distinct states Stateright meets, on one thread.
+/// Counts the distinct states that Stateright visits, on one thread.
 pub fn states<P: Explored>(case: Case<P>) -> u64 {
     if case.network == Network::Set {
         return crate::their_set::states(case);

@@ -1,16 +1,16 @@
-//! Measures one queue in four ways, in turn. `cargo xtask bench-load` sets `LIGHTCONE_BENCH_WASM` for the run in WebAssembly.
-//! SimPy takes part if `python3`, or the program that `PYTHON` names, has it.
+//! Benchmarks a queue simulation natively, in WebAssembly, with a trace, and in SimPy. `cargo xtask bench-load` sets
+//! `LIGHTCONE_BENCH_WASM` for the WebAssembly run. SimPy is included if it is installed for `$PYTHON` (default
+//! `python3`).
 
 use std::process::Command;
 
 const ROUNDS: usize = 5;
 const REQUESTS: u32 = 1_000_000;
-/// A traced run and SimPy get fewer.
+/// The number of requests for the traced run and SimPy.
 const FEWER: u32 = 100_000;
 
 /// Requests, their mean latency in ms, events, and seconds.
 type Figures = Vec<f64>;
-/// One way to measure them.
 type Way<'a> = &'a dyn Fn() -> Result<Figures, String>;
 
 #[allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]

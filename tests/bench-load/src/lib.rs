@@ -1,4 +1,5 @@
-//! The M/M/1 queue at load 0.8: 80 requests a second for one worker that needs 10 ms on average. Its mean latency is 50 ms.
+//! The load benchmark's model: an M/M/1 queue at utilisation 0.8, with 80 requests per second and a mean service time
+//! of 10 ms. The expected mean latency is 50 ms. Start with `benches/load.rs`, which times it.
 
 use lightcone_measure::{Query, Recorder};
 use lightcone_production::services::Services;
@@ -6,10 +7,11 @@ use lightcone_sim::measured::Measured;
 use lightcone_sim::registry;
 use serde_json::json;
 
-/// Measures about so many requests. Returns their count, their mean latency in ms, and the count of events.
+/// Simulates about `requests` requests. Returns the actual count, the mean latency in ms, and the number of events.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen::prelude::wasm_bindgen)]
 pub fn queue(requests: u32, is_traced: bool) -> Result<Vec<f64>, String> {
-    // Ten times as fast, so that the longest run fits into an hour. Latencies are scaled back below.
+    // Run the queue ten times faster, so that the longest run fits in one simulated hour. Latencies are scaled back
+    // below.
     let work = json!({ "exponential": { "min": 0, "mean": 1_000_000 } });
     let scenario = json!({
         "version": 1, "protocol": "services", "nodes": 1, "seed": 1, "until": u64::from(requests) * 1_250_000,

@@ -1,5 +1,5 @@
-//! Prints how fast runs are. With `LIGHTCONE_BENCH_WASM` naming a script that runs the same work in wasm (as
-//! `cargo xtask bench` does), native and wasm are measured in turn and compared.
+//! Benchmarks the simulator. If `LIGHTCONE_BENCH_WASM` names a script that runs the WebAssembly build, as with `cargo
+//! xtask bench`, that build is measured too.
 
 use std::process::Command;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use lightcone_bench::{Figures, measure, timed};
 
 /// Lengths of the runs, in events.
 const LENGTHS: [u64; 3] = [1_000, 100_000, 1_000_000];
-/// How often each is measured; medians are printed.
+/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 #[allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]
@@ -79,7 +79,6 @@ fn main() -> Result<(), String> {
     every_model()
 }
 
-/// Runs with every model on, in turn with the usual ones.
 fn every_model() -> Result<(), String> {
     let (events, now) = (LENGTHS[2], clock());
     let (mut ratios, mut rates) = (Vec::new(), Vec::new());
@@ -133,7 +132,6 @@ fn print_row(name: &str, figures: &Figures, first: &Figures) {
     );
 }
 
-/// What a run of a million events keeps in memory, as the process grows.
 fn memory() -> Result<(), String> {
     let mut run = lightcone_sim::run::Run::<lightcone_protocols::consensus::raft::Raft>::start(
         lightcone_bench::scenario(),

@@ -1,12 +1,12 @@
-//! Prints how fast the explorer is on one thread. With `LIGHTCONE_BENCH_WASM` naming a script that does the same work in wasm
-//! (as `cargo xtask bench-explore` does), native and wasm are measured in turn and compared.
+//! Benchmarks the explorer on one thread. If `LIGHTCONE_BENCH_WASM` names a script that runs the WebAssembly build, as
+//! with `cargo xtask bench-explore`, that build is measured too.
 
 use std::process::Command;
 use std::time::Duration;
 
 use lightcone_bench::explore::{Gone, SYSTEMS, explore};
 
-/// How often each is measured; medians are printed.
+/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 #[allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]

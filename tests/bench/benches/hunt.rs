@@ -1,7 +1,8 @@
-//! Prints how soon a hunt finds each planted variant on one thread, and how far it shrinks the run, beside blind runs.
+//! Measures how soon a single-threaded hunt finds each deliberately broken variant, and how far it shrinks the run.
 //!
-//! The baseline is what a plain script does: cuts back to back, and 5 to 30 % of messages up to 2 s late. It gets as many runs
-//! as the hunt needed, and at least 100. Arguments choose protocols or variants by name; `HUNT_SECONDS` replaces the limit of 60.
+//! The baseline injects faults blindly: back-to-back partitions, and 5 to 30 % of messages delayed by up to 2 s. It
+//! gets as many runs as the hunt needed, clamped to between 100 and 500. Arguments select protocols or variants by
+//! name. `HUNT_SECONDS` overrides the 60 s limit.
 
 #![expect(clippy::disallowed_types, reason = "a benchmark reads a real clock")]
 
@@ -15,10 +16,9 @@ use lightcone_sim::scenario::{Action, Reorder, Scenario};
 use lightcone_sim::time::Ns;
 use serde_json::json;
 
-/// The baseline gets at most so many runs.
 const MOST_BLIND_RUNS: u64 = 500;
 
-/// A protocol's variants but the correct one. It lists them when it refuses an unknown one.
+/// Returns a protocol's non-default variants, parsed from its error message for an unknown variant.
 fn variants(entry: &ProtocolEntry) -> Vec<String> {
     let Some(correct) = (entry.default_params)().get("variant").cloned() else { return Vec::new() };
     let refusal = (entry.check_params)(json!({ "variant": "?" }), (entry.scenario)(None).node_set());

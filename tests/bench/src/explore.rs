@@ -1,4 +1,4 @@
-//! What the explorer's benchmark goes through.
+//! The systems that the explorer benchmark searches.
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
 use lightcone_protocols::consensus::paxos::Paxos;
@@ -10,19 +10,16 @@ use lightcone_sim::ids::Nodes;
 use lightcone_sim::protocol::Protocol;
 use serde::{Deserialize, Serialize};
 
-/// The systems, by name.
 pub const SYSTEMS: [&str; 3] = ["two-phase, 7 rms", "paxos, 2 clients, depth 9", "raft, 3 servers, depth 10"];
 
-/// What going through a system took.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Gone {
     /// Distinct states.
     pub states: u64,
-    /// Milliseconds.
     pub ms: f64,
 }
 
-/// Goes through a system on one thread; `now` is a clock in milliseconds.
+/// Explores a system on one thread. `now` is a clock in milliseconds.
 pub fn explore(system: &str, now: impl Fn() -> f64) -> Result<Gone, String> {
     let begin = now();
     let states = match system {

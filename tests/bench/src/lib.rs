@@ -1,4 +1,5 @@
-//! The benchmark's work, the same natively and in wasm; only the clock comes from outside.
+//! The workloads of the simulator and explorer benchmarks. The same code runs natively and in WebAssembly, with a clock
+//! passed in. Start with `measure` in this file; the programs in `benches/` print the results.
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;
@@ -16,11 +17,10 @@ pub mod explore;
 #[cfg(target_arch = "wasm32")]
 mod wasm;
 
-/// How often playheads are moved for one figure.
 const MOVES: usize = 5_000;
 
-/// The run that is measured: five Raft servers and eight clients that write without pause, one message in a hundred
-/// lost, and a server that stands still for 400 ms every 1.5 s, each in its turn, so that leaders change.
+/// The benchmark scenario: five Raft servers, eight clients that write continuously, and 1 % message loss. Every 1.5 s
+/// the next server pauses for 400 ms, which forces leader changes.
 pub fn scenario() -> Scenario {
     let mut scenario = Scenario::new("raft", 5);
     scenario.until = Ns::s(3_600);
@@ -50,8 +50,8 @@ pub fn scenario() -> Scenario {
     scenario
 }
 
-/// The same with every model of the engine on: latencies with a long tail, messages doubled, held back and altered, narrow
-/// links with queues, clocks of every kind, a slow server, and faults by chance, lies among them.
+/// The benchmark scenario with all engine models enabled: long-tailed latency, duplicated, reordered and corrupted
+/// messages, limited bandwidth, clock errors, a slow server, and random faults, including Byzantine ones.
 pub fn every_model() -> Scenario {
     let mut scenario = scenario();
     let network = &mut scenario.network;
@@ -74,8 +74,8 @@ pub fn every_model() -> Scenario {
     let (min, max, step) = (Ns::ms(50), Some(Ns::ms(400)), Ns::ZERO);
     let fault = |what, every| Fault { what, every: Ns::s(every), min, max, step };
     scenario.faults = vec![
-        // A server that comes back executes its whole log again, which is Raft's work and grows with the run: with a crash
-        // a minute that would be half of what is measured.
+        // Keep crashes rare: a restarted server replays its whole log. At one crash per minute, that would be half the
+        // measured time.
         fault(RandomFaultKind::Crash, 600),
         fault(RandomFaultKind::Pause, 30),
         fault(RandomFaultKind::Cut, 60),
@@ -86,7 +86,7 @@ pub fn every_model() -> Scenario {
     scenario
 }
 
-/// How many events a scenario's run has, at most so many, and the milliseconds to compute it.
+/// Runs at most `events` events. Returns the actual number and the elapsed milliseconds.
 pub fn timed(scenario: Scenario, events: u64, now: &impl Fn() -> f64) -> Result<(u64, f64), String> {
     let mut run = Run::<Raft>::start(scenario).map_err(|error| error.to_string())?;
     let begin = now();
@@ -94,35 +94,31 @@ pub fn timed(scenario: Scenario, events: u64, now: &impl Fn() -> f64) -> Result<
     Ok((run.trace().order().len() as u64, now() - begin))
 }
 
-/// What one run of so many events showed.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Figures {
-    /// Events of the run.
     pub events: u64,
-    /// Milliseconds to compute it, with full trace, clocks and monitors.
+    /// The time to compute the run, with full trace, clocks and monitors.
     pub run_ms: f64,
-    /// One event in so many was a client's write.
     pub events_per_write: f64,
-    /// Entries of the longest log at the end.
+    /// The length of the longest log at the end.
     pub log: u64,
-    /// How often a new leader was elected.
     pub elections: u64,
-    /// The share of messages that chance lost, in percent.
+    /// The percentage of messages dropped by random loss.
     pub lost_percent: f64,
     /// SHA-256 of the trace, in hex.
     pub hash: String,
-    /// Microseconds from an event to the next one, all nodes' states in hand.
+    /// The time to step the playhead forward by one event, updating all nodes' states.
     pub step_us: f64,
-    /// Microseconds from an event to the one before.
+    /// The time to step the playhead back by one event.
     pub back_us: f64,
-    /// Microseconds from anywhere to anywhere.
+    /// The time to seek to a random event.
     pub seek_us: f64,
 }
 
-/// Computes runs of so many events each, and moves playheads about in them. `now` is a clock in milliseconds.
+/// Computes one run for each of `lengths`, in events, and times playhead moves in it. `now` is a clock in milliseconds.
 ///
-/// The runs are kept side by side and their playheads moved in turn, one move in each: so drift of the machine meets
-/// all alike, and no run has the processor's caches for itself, as none has in a page that draws between two moves.
+/// Moves alternate between the runs, so that changes in machine speed affect all equally. This also keeps the CPU
+/// caches cold, as they are when the page renders between moves.
 pub fn measure(lengths: &[u64], now: impl Fn() -> f64) -> Result<Vec<Figures>, String> {
     let mut runs = Vec::new();
     for &events in lengths {
@@ -174,7 +170,7 @@ fn describe(run: &Run<Raft>) -> Figures {
     }
 }
 
-/// Microseconds a move, run by run: a step on, a step back, a seek; at playheads spread over the run as if at random.
+/// Returns each run's mean microseconds for `[step, step back, seek]`, at pseudo-random positions.
 fn moves(runs: &[(Run<Raft>, f64)], now: &impl Fn() -> f64) -> Vec<[f64; 3]> {
     let mut movers: Vec<Mover<'_>> = runs.iter().map(|(run, _)| Mover::new(run)).collect();
     for turn in 1..=MOVES {
@@ -185,7 +181,7 @@ fn moves(runs: &[(Run<Raft>, f64)], now: &impl Fn() -> f64) -> Vec<[f64; 3]> {
     movers.into_iter().map(|mover| mover.spent.map(|ms| ms * 1_000.0 / MOVES as f64)).collect()
 }
 
-/// A playhead that is moved about in a run, and the milliseconds that its moves took.
+/// A playhead in a run, with the total milliseconds spent on `[step, step back, seek]`.
 struct Mover<'a> {
     run: &'a Run<Raft>,
     cursor: Cursor<Raft>,
@@ -197,11 +193,11 @@ impl<'a> Mover<'a> {
         Mover { run, cursor: Cursor::new(run), spent: [0.0; 3] }
     }
 
-    /// A seek, then a step on and a step back from there.
+    /// Seeks, then steps forward and back.
     fn turn(&mut self, turn: usize, now: &impl Fn() -> f64) {
         let trace = self.run.trace();
         let order = trace.order();
-        // Multiples of a large odd number, modulo the length, visit the run in no order.
+        // Multiplying by a large odd number scatters the positions over the run.
         let place = turn.wrapping_mul(0x9E37_79B9) % (order.len() - 1);
         let key = |place: usize| trace.event(order[place]).map_or(Key::START, |event| event.key);
         let goals = [key(place), key(place + 1), key(place)];

@@ -1,4 +1,4 @@
-//! The door for JavaScript.
+//! JavaScript bindings.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -21,7 +21,7 @@ pub fn explore(system: &str) -> String {
     }
 }
 
-/// Milliseconds, by `performance.now`.
+/// Returns a millisecond clock based on `performance.now`.
 fn clock() -> impl Fn() -> f64 {
     let performance = js_sys::Reflect::get(&js_sys::global(), &"performance".into()).unwrap_or_default();
     let now =

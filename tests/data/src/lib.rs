@@ -1,5 +1,5 @@
-//! Files of others that some tests read: histories, logs and etcd's scripts. They are not part of the repository. They lie beside
-//! it in `../shared/data`, or in the folder that the variable `LIGHTCONE_TEST_DATA` names.
+//! Locates third-party test data: histories, logs and etcd's scripts. The data is not in the repository, but in
+//! `../shared/data`, or in the folder named by `LIGHTCONE_TEST_DATA`. The only function is `find`.
 
 use std::cell::Cell;
 use std::io::{self, Write};
@@ -11,9 +11,10 @@ thread_local! {
     static IS_SKIPPED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// A file or folder of the data. If it is missing, the test is reported as skipped, and should return.
+/// Returns the path of a data file or folder. If it is missing, reports the test as skipped, and the caller should
+/// return.
 ///
-/// Rust's test harness cannot skip a test that has begun, and counts it as passed. `cargo xtask test` reads the report and
+/// Rust's test harness cannot skip a running test, and counts it as passed. `cargo xtask test` reads the report and
 /// corrects the count.
 pub fn find(name: &str) -> Option<PathBuf> {
     let beside = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
@@ -23,7 +24,7 @@ pub fn find(name: &str) -> Option<PathBuf> {
     }
     if !IS_SKIPPED.replace(true) {
         let test = thread::current().name().unwrap_or_default().to_owned();
-        // The harness hides what a passing test prints with `println!`.
+        // Write to stdout directly, because the harness captures `println!`.
         let _ = writeln!(io::stdout(), "\nSKIPPED {test}: the test data has no {name}");
     }
     None

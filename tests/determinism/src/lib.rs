@@ -1,7 +1,8 @@
-//! Named runs and their hashes, which must match natively and in WebAssembly, and across releases.
+//! Named runs and their hashes, which must match natively, in WebAssembly, and across releases. Start with `cases` in
+//! this file.
 //!
-//! `golden.txt` has a line for each. **A changed run means that links of earlier releases change**: they open to another
-//! run than the one that was saved. Where that is meant, and only then, the file is renewed with
+//! `golden.txt` has a line per run. **Changing a run breaks links from earlier releases**: they open a different run
+//! from the one that was saved. Only if that is intended, regenerate the file with
 //!
 //! ```text
 //! RENEW_GOLDEN=1 cargo test -p lightcone-determinism
@@ -22,35 +23,30 @@ use lightcone_sim::trace::MessageRecord;
 use lightcone_tests::models::chance;
 use lightcone_tests::random::Random;
 
-/// What the runs came to when the file was last renewed.
 pub const GOLDEN: &str = include_str!("../golden.txt");
 
-/// How many random scenarios of each protocol there are.
+/// The number of random scenarios per protocol.
 const RANDOM: u64 = 10;
-/// How many random scenarios of each protocol have all models of the engine together.
+/// The number of scenarios per protocol with all engine models enabled.
 const EVERYTHING: u64 = 2;
-/// How many have these, and servers that are slow or suspended by chance.
+/// The number of scenarios per protocol with all engine models, plus random slowdowns and suspensions.
 const BY_CHANCE: u64 = 2;
-/// How many random scenarios there are of each protocol over connections.
+/// The number of random scenarios per protocol that use the connection transport.
 const OVER_CONNECTIONS: u64 = 3;
-/// How many single latencies are held fast.
+/// The number of individual message latencies in the golden file.
 const LATENCIES: usize = 32;
-/// No run of these is longer.
+/// A run with more events counts as non-terminating.
 const MOST_EVENTS: u64 = 1_000_000;
 
-/// A scenario with a name.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// What the golden file calls it.
     pub name: String,
-    /// Its protocol.
     pub protocol: &'static ProtocolEntry,
-    /// The scenario.
     pub scenario: Scenario,
 }
 
 impl Case {
-    /// Its run up to the end, computed at most so many events at a time, as a page does between two frames.
+    /// Runs to the end in batches of `stride` events, as the page does between frames.
     pub fn run(&self, stride: u64) -> Result<Box<dyn Session>, String> {
         let mut run = (self.protocol.start)(self.scenario.clone()).map_err(|error| self.wrong(&error))?;
         let mut strides = MOST_EVENTS / stride;
@@ -60,8 +56,8 @@ impl Case {
         Ok(run)
     }
 
-    /// What a run of it came to, as in the golden file. The scenario has a hash of its own, to tell another scenario
-    /// from another run of the same one.
+    /// Formats the run's entry in the golden file. The scenario is hashed separately, to distinguish changed input from
+    /// changed behaviour.
     pub fn outcome(&self, run: &dyn Session) -> Result<String, String> {
         let json = serde_json::to_string(&self.scenario).map_err(|error| self.wrong(&error))?;
         let mut scenario = PortableHasher::default();
@@ -83,8 +79,8 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Every case: each protocol as it opens, with a long tail of latencies, its examples, and random ones with faults; and those
-/// that connections can carry over connections.
+/// Returns all cases. Each protocol has its default scenario, one with exponential latency, its examples, and random
+/// scenarios with faults. Protocols that support connections also run over them.
 pub fn cases() -> Result<Vec<Case>, String> {
     let mut cases = Vec::new();
     for protocol in all() {
@@ -129,7 +125,7 @@ fn over_connections(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// A distribution that is sampled with floating-point numbers, over every protocol.
+/// The default scenario with exponential latency, which exercises floating-point sampling.
 fn exponential(protocol: &ProtocolEntry) -> Scenario {
     let mut scenario = (protocol.scenario)(None);
     scenario.network.latency = Latency::Exponential { min: Ns::ms(3), mean: Ns::ms(20) };
@@ -149,7 +145,7 @@ fn random(
     Ok(scenario)
 }
 
-/// Networks, clocks, lies and faults of every kind at once; with slowness and suspended machines by chance or without.
+/// A random scenario with all network, clock and fault models. `by_chance` adds random slowdowns and suspensions.
 fn everything(
     protocol: &'static ProtocolEntry,
     seed: u64,
@@ -169,7 +165,7 @@ fn everything(
     Ok(scenario)
 }
 
-/// The first latencies of a run, so that a sample that differs is seen as such and not only as a hash.
+/// Lists a run's first latencies, so that a sampling difference is visible directly, not only as a changed hash.
 pub fn latencies(run: &dyn Session) -> Vec<(String, String)> {
     let latency = |(id, message): (MsgId, &MessageRecord)| {
         let took = message.natural.0.since(message.sent.0);
@@ -178,7 +174,7 @@ pub fn latencies(run: &dyn Session) -> Vec<(String, String)> {
     run.trace().messages().take(LATENCIES).map(latency).collect()
 }
 
-/// All that the golden file says, computed anew: pairs of a name and what it comes to.
+/// Computes the golden file's lines as (name, result) pairs.
 pub fn computed() -> Result<Vec<(String, String)>, String> {
     let mut lines = Vec::new();
     for case in cases()? {
@@ -191,7 +187,6 @@ pub fn computed() -> Result<Vec<(String, String)>, String> {
     Ok(lines)
 }
 
-/// The protocols that a golden file says nothing about.
 pub fn unrecorded(golden: &str) -> Vec<&'static str> {
     let is_recorded = |name: &str| {
         golden.lines().any(|line| line.strip_prefix(name).is_some_and(|rest| rest.starts_with(", ")))
@@ -199,7 +194,6 @@ pub fn unrecorded(golden: &str) -> Vec<&'static str> {
     all().iter().map(|protocol| protocol.name).filter(|name| !is_recorded(name)).collect()
 }
 
-/// How these lines differ from those of a golden file, a sentence for each difference.
 pub fn differences(golden: &str, lines: &[(String, String)]) -> Vec<String> {
     let mut golden: BTreeMap<&str, &str> = golden.lines().filter_map(|line| line.rsplit_once(": ")).collect();
     let mut differences = Vec::new();
@@ -214,7 +208,6 @@ pub fn differences(golden: &str, lines: &[(String, String)]) -> Vec<String> {
     differences
 }
 
-/// Lines as a golden file.
 pub fn written(lines: &[(String, String)]) -> String {
     lines.iter().map(|(name, is)| format!("{name}: {is}\n")).collect()
 }

@@ -1,4 +1,4 @@
-//! Lies and chance: nodes that are byzantine, messages that are rewritten or corrupted, and random faults with rates.
+//! Generates Byzantine nodes, rewritten and corrupted messages, and random fault rates.
 
 use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -24,7 +24,7 @@ fn nodes(scenario: &Scenario) -> Vec<NodeId> {
     scenario.node_set().iter().collect()
 }
 
-/// A network that corrupts messages, and random faults: each in half of all scenarios.
+/// Enables message corruption and random faults, each with probability 1/2.
 pub fn add_settings(rng: &mut SplitMix64, scenario: &mut Scenario) {
     if one_in(rng, 2) {
         scenario.network.corrupt_ppm = below(rng, 150_000) as u32;
@@ -52,7 +52,6 @@ pub fn add_settings(rng: &mut SplitMix64, scenario: &mut Scenario) {
     }
 }
 
-/// What a person might do of this model to a run.
 pub fn add_deeds(rng: &mut SplitMix64, scenario: &mut Scenario, run: &dyn Session) {
     for _ in 0..1 + below(rng, 5) {
         for (at, action) in intervention(rng, scenario, run) {
@@ -105,7 +104,7 @@ fn byzantine(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Ve
     deeds
 }
 
-/// Another script for the same run: one more intervention of this model, any entry removed, or any entry at another time.
+/// Edits the script at random: adds a Byzantine intervention, or removes or moves any entry.
 pub fn edit(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Scenario {
     let mut edited = scenario.clone();
     let count = edited.script.len() as u64;
@@ -129,7 +128,7 @@ pub fn edit(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Sce
     edited
 }
 
-/// Takes away an entry's end: it may have come to begin after it.
+/// Clears `until`, because the moved entry may start after it.
 fn unbound(entry: &mut Entry) {
     if let Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } =
         &mut entry.action

@@ -1,4 +1,4 @@
-//! Chance that slows servers down and suspends their machines.
+//! Generates random slowdowns and machine suspensions.
 
 use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::scenario::Scenario;
@@ -6,7 +6,8 @@ use lightcone_sim::time::Ns;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// Random faults of one of these kinds, or of both. (What follows from a seed of another generator stays as it was.)
+/// Adds random slowdowns, suspensions or both. Uses its own generator, so that the caller's random sequence is
+/// unaffected.
 pub fn add_settings(seed: u64, scenario: &mut Scenario) {
     let mut rng = SplitMix64::seed_from_u64(seed);
     let mut between = |least: u64, most: u64| rng.random_range(least..=most);

@@ -1,11 +1,11 @@
-//! Random clocks: skewed, stepped, slewed, stopped and running backward, with bounds that are honest or not, and machines
-//! that are suspended.
+//! Generates random clocks (skewed, stepped, slewed, stopped or running backward, with right or wrong uncertainty
+//! bounds) and machine suspensions.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, ClockSpec, Scenario};
 use lightcone_sim::time::Ns;
 
-/// A number from 0 up to, and without, its bound.
+/// Returns a random number in `0..bound`.
 pub type Below<'a> = &'a mut dyn FnMut(u64) -> u64;
 
 fn around_zero(most: u64, below: Below<'_>) -> i64 {
@@ -16,7 +16,7 @@ fn maybe<T>(below: Below<'_>, value: impl FnOnce(Below<'_>) -> T) -> Option<T> {
     (below(2) == 0).then(|| value(below))
 }
 
-/// Gives some nodes clocks that do not run true from the beginning.
+/// Gives about a third of the nodes an inaccurate initial clock.
 pub fn add_settings(scenario: &mut Scenario, below: Below<'_>) {
     for node in scenario.node_set().iter() {
         if below(3) == 0 {
@@ -32,7 +32,7 @@ pub fn add_settings(scenario: &mut Scenario, below: Below<'_>) {
     }
 }
 
-/// What a person might do to a clock, or to the machine of a node, with what undoes it.
+/// Returns script entries that change a random node's clock or suspend its machine.
 pub fn intervention(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let node = nodes[below(nodes.len() as u64) as usize];
@@ -40,7 +40,7 @@ pub fn intervention(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> 
     let later = Ns((at.0 + 1 + below(400_000_000)).min(scenario.until.0));
     match below(4) {
         0 => vec![(at, Action::Pause { node, vm: true }), (later, Action::Resume { node })],
-        // Nobody resumes this one, unless by chance.
+        // Sometimes leave the machine suspended.
         1 if below(4) == 0 => vec![(at, Action::Pause { node, vm: true })],
         _ => vec![(at, set(node, below))],
     }
@@ -59,7 +59,6 @@ fn set(node: NodeId, below: Below<'_>) -> Action {
     }
 }
 
-/// Adds this many interventions to the script.
 pub fn add_deeds(scenario: &mut Scenario, count: u64, below: Below<'_>) {
     for _ in 0..count {
         for (at, action) in intervention(scenario, below) {

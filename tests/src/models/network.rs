@@ -1,18 +1,17 @@
-//! Networks of every kind: all distributions, held back messages, narrow links with short queues, rounds and bounds on
-//! time, and nodes whose steps take time.
+//! Generates random networks (latency distributions, reordering, bandwidth and queue limits, timing models) and slow
+//! nodes.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Reorder, Scenario, Timing};
 use lightcone_sim::time::Ns;
 
-/// Numbers below a bound.
+/// Returns a random number in `0..bound`.
 pub type Below<'a> = &'a mut dyn FnMut(u64) -> u64;
 
 fn ms(below: Below<'_>, least: u64, most: u64) -> Ns {
     Ns(least * 1_000_000 + below((most - least) * 1_000_000 + 1))
 }
 
-/// A distribution of latencies of some milliseconds.
 pub fn latency(below: Below<'_>) -> Latency {
     let min = ms(below, 1, 8);
     match below(6) {
@@ -29,7 +28,6 @@ fn reorder(below: Below<'_>) -> Reorder {
     Reorder { ppm: below(200_000) as u32, by: ms(below, 0, 40) }
 }
 
-/// Makes a scenario's network one of another kind.
 pub fn settings(scenario: &mut Scenario, below: Below<'_>) {
     let network = &mut scenario.network;
     network.latency = latency(below);
@@ -58,7 +56,7 @@ pub fn settings(scenario: &mut Scenario, below: Below<'_>) {
     }
 }
 
-/// A node that is slow for a while, or to the end.
+/// Returns script entries that slow a random node, temporarily or for good.
 pub fn entries(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let node = nodes[below(nodes.len() as u64) as usize];

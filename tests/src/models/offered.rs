@@ -1,4 +1,4 @@
-//! The node actions that the page offers, applied at any time. Any kind of entry with such an offer is tested
+//! Applies the node actions that the page offers, at random times. Any action added to the page is covered
 //! automatically.
 
 use lightcone_sim::ids::NodeId;
@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// Does two to six of these things, none of them a lie. (What follows from a seed of another generator stays as it was.)
+/// Adds two to six non-Byzantine actions. Uses its own generator, so that the caller's random sequence is unaffected.
 pub fn add_entries(seed: u64, scenario: &mut Scenario) {
     let mut rng = SplitMix64::seed_from_u64(!seed);
     let mut below = |bound: u64| rng.random_range(0..bound.max(1));

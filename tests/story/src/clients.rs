@@ -1,4 +1,4 @@
-//! What clients call, what they are told, and what a checker says of it.
+//! Helpers that script client calls and check the resulting histories.
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_kit::chapter::Registered;
@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 
 use crate::{Story, play};
 
-/// Whether what clients were told is as a model allows; `None`: it takes too long to find out.
+/// Whether the run's register-map history satisfies `model`. Returns `None` if the checker exhausts its budget.
 pub fn is(story: &Story, model: Model) -> Option<bool> {
     let session = story.session();
     let told = runs::history_of(session, Key::end_of(session.scenario().until));
@@ -28,12 +28,12 @@ pub fn cut(from: u64, groups: [&[NodeId]; 2], until: u64) -> (Ns, Action) {
     (Ns::ms(from), Action::Partition { groups, until: Some(Ns::ms(until)), one_way: false })
 }
 
-/// What clients were told, in the order of their calls.
+/// Returns the results of all calls, client by client, with "nothing yet" for pending ones.
 pub fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "nothing yet".to_owned())).collect()
 }
 
-/// What a checker says of what clients saw in a run, which is all that it knows; `None`: it does not know.
+/// Whether the run's client history satisfies `model`. Returns `None` if the verdict is unknown.
 pub fn holds(story: &Story, data: Data, model: Model) -> Option<bool> {
     let session = story.session();
     let history = runs::history_of(session, Key::end_of(session.scenario().until)).history;
@@ -42,7 +42,7 @@ pub fn holds(story: &Story, data: Data, model: Model) -> Option<bool> {
     report.verdicts[0].1.holds()
 }
 
-/// Whether a model is violated in some run without faults, in which four clients make these transactions on lists.
+/// Whether any of 50 fault-free runs violates `model`, with four clients running the list transactions `ops`.
 pub fn can_violate<P: Registered>(mut usual: Scenario, ops: &[&str], model: Model) -> bool {
     usual.script.clear();
     usual.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(40) };

@@ -7,7 +7,6 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::seeds;
 
-/// A hunt that keeps these parameters of a scenario.
 pub fn hunt_of(entry: &ProtocolEntry, scenario: Scenario, params: &[&str]) -> Hunt {
     let params = params.iter().map(|&name| name.to_owned()).collect();
     Hunt::new(entry, scenario, FixedParts { params, ..FixedParts::default() }).unwrap()
@@ -27,12 +26,11 @@ pub fn failure(story: &crate::Story) -> Option<(Guarantee, bool)> {
     judge(story.session()).failure.map(|failure| (failure.guarantee, failure.is_promised()))
 }
 
-/// Why a guarantee of a run cannot be judged, if one cannot.
 pub fn unjudged(story: &crate::Story) -> Option<String> {
     judge(story.session()).unjudged
 }
 
-/// Asserts that so many runs of a hunt break nothing.
+/// Asserts that the hunt finds no failure in `runs` runs, and leaves at most 5 % unjudged.
 pub fn keeps_its_promises(entry: &ProtocolEntry, hunt: Hunt, runs: u64) {
     let protocol = entry.name;
     let outcome = hunt.search(seeds(runs), 1, &mut |_| true);

@@ -1,4 +1,5 @@
-//! Shared test helpers: plays a scenario, answers questions about what happened, and makes trouble.
+//! Shared helpers for protocol tests: run a scenario, query the result, and inject random faults. Start with `play` and
+//! `Story` in this file.
 
 #![allow(clippy::unwrap_used)] // Only tests use it.
 
@@ -23,22 +24,19 @@ pub const A: NodeId = NodeId::server(0);
 pub const B: NodeId = NodeId::server(1);
 pub const C: NodeId = NodeId::server(2);
 
-/// A scenario with this parameter set otherwise.
 pub fn with(mut scenario: Scenario, name: &str, value: impl Into<Value>) -> Scenario {
     scenario.params.insert(name.to_owned(), value.into());
     scenario
 }
 
-/// The example of this title.
 pub fn example<P: Protocol>(title: &str) -> Scenario {
     let found = P::examples().into_iter().find(|(name, _)| *name == title);
     found.unwrap_or_else(|| panic!("no example is called `{title}`")).1
 }
 
-/// A run that is over.
+/// A completed run.
 pub struct Story(Box<dyn Session>);
 
-/// Runs a scenario to its end.
 pub fn play<P: Registered>(scenario: Scenario) -> Story {
     let until = scenario.until;
     let mut run = P::start_run(scenario).expect("the scenario makes sense");
@@ -46,7 +44,6 @@ pub fn play<P: Registered>(scenario: Scenario) -> Story {
     Story(Box::new(run))
 }
 
-/// Runs a scenario to its end with this protocol, or says what is wrong with it.
 pub fn open_with(entry: &ProtocolEntry, scenario: Scenario) -> Result<Story, String> {
     let until = scenario.until;
     let mut run = (entry.start)(scenario).map_err(|bad| bad.to_string())?;
@@ -59,31 +56,30 @@ impl Story {
         &*self.0
     }
 
-    /// The monitors that found something, each named once.
+    /// Returns the names of the violated monitors, without consecutive duplicates.
     pub fn broken(&self) -> Vec<&'static str> {
         let mut names: Vec<_> = self.0.trace().violations().iter().map(|found| found.monitor).collect();
         names.dedup();
         names
     }
 
-    /// What was found, for the message of a failing test.
     pub fn findings(&self) -> Vec<&str> {
         self.0.trace().violations().iter().map(|found| found.text.as_str()).collect()
     }
 
-    /// What clients were told, in the order of their calls; `None` where a call has not returned.
+    /// Returns the results of all calls, client by client. `None` means that a call has not returned.
     pub fn answers(&self) -> Vec<Option<String>> {
         self.0.trace().ops().map(|op| self.0.op(op.id).and_then(|(_, answer)| answer)).collect()
     }
 
-    /// A field of a node's view at a moment, each time that it occurs.
+    /// Returns the values of all fields called `name` in a node's view at time `at`.
     pub fn field(&self, node: NodeId, at: Ns, name: &str) -> Vec<String> {
         let view = self.0.node(node, Key::end_of(at)).and_then(|node| node.view);
         let fields = view.into_iter().flat_map(|view| view.fields);
         fields.filter(|field| field.name == name).map(|field| field.value).collect()
     }
 
-    /// What a node's picture of this name shows at a moment, in words: `milk A:1`, `[tentative]`, `-gone`, `1 of 2`.
+    /// Renders a node's picture `name` at time `at` as text: `milk A:1`, `[tentative]`, `-gone`, `1 of 2`.
     pub fn drawn(&self, node: NodeId, at: Ns, name: &str) -> Vec<String> {
         let word = |item: Item| {
             let text = format!("{} {}", item.text, item.version).trim_end().to_owned();
@@ -116,7 +112,6 @@ impl Story {
         said.filter(|(_, msg)| msg.kind == kind).map(|(node, msg)| (node, msg.label)).collect()
     }
 
-    /// Whether a node said, in a note of its own, something with these words in it.
     pub fn noted(&self, node: NodeId, words: &str) -> bool {
         let mine = self.0.trace().order().iter().filter(|event| event.node == node);
         mine.filter_map(|&event| self.0.explain(event))
@@ -125,7 +120,7 @@ impl Story {
     }
 }
 
-/// A protocol's usual scenario with nothing in it: true clocks, messages that take 10 ms, and nobody who asks.
+/// Returns the protocol's default scenario with no script or workload, perfect clocks, and 10 ms latency.
 pub fn quiet<P: Protocol>() -> Scenario {
     let mut scenario = P::scenario(None);
     scenario.script.clear();
@@ -136,7 +131,6 @@ pub fn quiet<P: Protocol>() -> Scenario {
     scenario
 }
 
-/// A scenario in which this is done, too.
 pub fn with_script(mut scenario: Scenario, script: impl IntoIterator<Item = (Ns, Action)>) -> Scenario {
     script.into_iter().for_each(|(at, action)| {
         scenario.push(at, action);
@@ -144,7 +138,7 @@ pub fn with_script(mut scenario: Scenario, script: impl IntoIterator<Item = (Ns,
     scenario
 }
 
-/// Numbers below a bound, the same for the same seed.
+/// A seeded random number generator.
 pub struct Dice {
     chance: Chance,
     rolls: u32,
@@ -155,7 +149,7 @@ impl Dice {
         Dice { chance: Chance::new(seed), rolls: 0 }
     }
 
-    /// A number that is no further from zero than this.
+    /// Returns a number in `-most..=most`.
     pub fn around_zero(&mut self, most: u64) -> i64 {
         self.roll(2 * most + 1) as i64 - most as i64
     }
@@ -165,22 +159,22 @@ impl Dice {
         self.chance.pick(NodeId::client(99), self.rolls, 0, bound)
     }
 
-    /// A span from `min` to `max` milliseconds, not a whole number of them.
+    /// Returns a duration between `min` and `max` milliseconds, at nanosecond resolution.
     fn ms(&mut self, min: u64, max: u64) -> Ns {
         Ns(min * 1_000_000 + self.roll((max - min) * 1_000_000))
     }
 }
 
-/// How many random runs a story has: the usual number, or as many as `LONG_SEEDS` says.
+/// Returns the number of random runs for a test: `LONG_SEEDS` if set, otherwise `usual`.
 pub fn seeds(usual: u64) -> u64 {
     std::env::var("LONG_SEEDS").ok().and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
 
-/// When all trouble is over: everybody is up, and every link is whole.
+/// The time at which `trouble` heals all links and stops scripting faults.
 pub const CALM: Ns = Ns::s(3);
 
-/// Puts a scenario into trouble until [`CALM`]: crashes between activations and inside them, partitions, pauses, clocks
-/// that run fast or slow, and messages that are lost, late, or come twice. Disks survive.
+/// Adds random faults until [`CALM`]: crashes between and inside activations, partitions, pauses and clock drift. Disks
+/// survive. Messages are lost, delayed and duplicated throughout the run.
 pub fn trouble(seed: u64, usual: Scenario, until: Ns) -> Scenario {
     let mut scenario = Scenario { seed, until, ..usual };
     let mut dice = Dice::new(seed ^ 0x5eed);
@@ -196,7 +190,7 @@ pub fn trouble(seed: u64, usual: Scenario, until: Ns) -> Scenario {
     scenario.push(CALM, Action::Heal { from: None, to: None });
     for node in (0..scenario.nodes).map(NodeId::server) {
         scenario.push(CALM, Action::Resume { node });
-        // A crash inside an activation waits for that activation: a crashed node is soon restarted.
+        // A `CrashInside` fires only when its event occurs, which may be after `CALM`, so keep restarting the node.
         let mut now = CALM;
         while now < until - Ns::s(3) {
             scenario.push(now, Action::Recover { node });
@@ -206,7 +200,7 @@ pub fn trouble(seed: u64, usual: Scenario, until: Ns) -> Scenario {
     scenario
 }
 
-/// Puts servers up again for two seconds more. A crash inside a step waits for that step, and a server that has little to do takes few.
+/// Keeps restarting servers for two seconds after `CALM`. On an idle server, a `CrashInside` can fire that late.
 pub fn with_late_recoveries(mut scenario: Scenario) -> Scenario {
     for (node, at) in (0..scenario.nodes).flat_map(|node| (0..5).map(move |at| (node, at))) {
         scenario.push(CALM + Ns::ms(at * 500), Action::Recover { node: NodeId::server(node) });

@@ -10,8 +10,8 @@ use serde_json::Value;
 
 use crate::{Story, open_with, with};
 
-/// A scenario that is written in the order of time, in milliseconds. It names timers by purpose and messages by kind, and panics
-/// if there is no such timer or message.
+/// Builds a scenario in chronological order, with times in milliseconds. Timers are looked up by purpose and messages
+/// by kind, and a failed lookup panics.
 pub struct Script(pub Scenario, ProtocolEntry);
 
 impl Script {
@@ -72,7 +72,6 @@ impl Script {
         next.unwrap_or_else(|| panic!("{from} sends no {kind} after {since} ms")).0 / 1_000_000 + 1
     }
 
-    /// Holds a message that is under way.
     pub fn hold(&mut self, at: u64, from: NodeId, to: NodeId, kind: &str) -> MsgId {
         let story = self.play(at);
         let is_of_kind = |id| story.session().message(id).is_some_and(|view| view.kind == kind);
@@ -95,7 +94,7 @@ impl Script {
     }
 }
 
-/// What clients were told, client by client; `–` for no answer.
+/// Returns the results of all calls, client by client, with `–` for pending ones.
 pub fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "–".to_owned())).collect()
 }

@@ -1,4 +1,4 @@
-//! Shared test helpers for protocols with one log: whether clients are served after trouble, and scripted runs.
+//! Test helpers for replicated log protocols: liveness after faults, and scripted runs.
 
 use std::marker::PhantomData;
 
@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 
 use crate::{A, B, C, CALM, Story, play, quiet, with};
 
-/// How many calls are answered when the trouble has been over for two seconds.
+/// Counts the calls that return more than two seconds after `CALM`.
 pub fn served(story: &Story) -> usize {
     let trace = story.session().trace();
     let answers =
@@ -17,8 +17,8 @@ pub fn served(story: &Story) -> usize {
     answers.filter(|event| event.at() > CALM + Ns::s(2)).count()
 }
 
-/// The same. If that is less than three, the run goes on for three times as long: where messages are lost, a group that can spare
-/// nobody needs some luck before it serves again.
+/// Like `served`, but retries with a run three times as long if the count is below three. Under message loss, a group
+/// with no spare server can take long to recover.
 pub fn served_at_last<P: Registered>(story: &Story) -> usize {
     let scenario = story.session().scenario();
     match served(story) {
@@ -27,7 +27,7 @@ pub fn served_at_last<P: Registered>(story: &Story) -> usize {
     }
 }
 
-/// Three times as long, with recoveries: a crash inside a step can come late.
+/// Triples the run's length, and restarts servers every second in case a `CrashInside` fires late.
 fn longer(scenario: &Scenario) -> Scenario {
     let mut longer = Scenario { until: Ns(scenario.until.0 * 3), ..scenario.clone() };
     for second in scenario.until.0 / 1_000_000_000..longer.until.0 / 1_000_000_000 {
@@ -38,14 +38,13 @@ fn longer(scenario: &Scenario) -> Scenario {
     longer
 }
 
-/// A run of three servers that is put together step by step: messages are found in what has happened so far.
+/// Builds a three-server scenario step by step. Messages are looked up by running the script so far.
 pub struct Stage<P> {
     pub scenario: Scenario,
     protocol: PhantomData<P>,
 }
 
 impl<P: Registered> Stage<P> {
-    /// So many clients, which wait to be asked.
     pub fn new(variant: &str, clients: u16) -> Stage<P> {
         let mut scenario = with(quiet::<P>(), "variant", variant);
         scenario.workload.clients = clients;
@@ -57,7 +56,6 @@ impl<P: Registered> Stage<P> {
         self
     }
 
-    /// A client asks a server for something.
     pub fn ask(&mut self, at: Ns, client: u16, text: &str, node: NodeId) -> &mut Stage<P> {
         self.at(at, Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) })
     }
@@ -66,7 +64,6 @@ impl<P: Registered> Stage<P> {
         self.at(start, Action::Cut { from, to, until: Some(end) })
     }
 
-    /// No other server hears this one, nor the other way round.
     pub fn cut_off(&mut self, node: NodeId, span: (Ns, Ns)) -> &mut Stage<P> {
         for other in [A, B, C].into_iter().filter(|other| *other != node) {
             self.cut(node, other, span).cut(other, node, span);
@@ -78,7 +75,7 @@ impl<P: Registered> Stage<P> {
         self.at(at, Action::Crash { node }).at(at + Ns::ms(1), Action::Recover { node })
     }
 
-    /// The first message of a kind on a link that is sent after a moment, and when that is.
+    /// Returns the id and send time of the first `kind` message on a link, sent no earlier than `after`.
     pub fn message(&self, kind: &str, (from, to): (NodeId, NodeId), after: Ns) -> (MsgId, Ns) {
         let story = play::<P>(self.scenario.clone());
         let session = story.session();
@@ -91,13 +88,12 @@ impl<P: Registered> Stage<P> {
         (id, message.sent.0)
     }
 
-    /// Such a message stands still on its way, and arrives only at this moment.
+    /// Finds a message as `message` does, and delays its delivery until `arrives`.
     pub fn late(&mut self, kind: &str, link: (NodeId, NodeId), after: Ns, arrives: Ns) -> &mut Stage<P> {
         let (message, sent) = self.message(kind, link, after);
         self.at(sent + Ns::ms(4), Action::Hold { message }).at(arrives, Action::Deliver { message })
     }
 
-    /// The same run with another variant.
     pub fn play(&self, variant: &str) -> Story {
         play::<P>(with(self.scenario.clone(), "variant", variant))
     }

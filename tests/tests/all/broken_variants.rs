@@ -1,5 +1,5 @@
-//! Every monitor can fail: for each there is a variant of its protocol that lacks one rule, and the same random testing
-//! that finds nothing in the right protocol finds that the invariant is broken.
+//! Checks that monitors can fail. Each test removes one rule from a protocol, and expects random testing to find the
+//! violation.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +7,12 @@ use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;
 use lightcone_tests::random::Random;
 
-/// How many random scenarios a variant is given to show itself.
 const TRIES: u64 = 100_000;
 
-/// A monitor that was violated in so many runs has shown itself.
+/// The search stops once the monitor was violated in this many runs.
 const ENOUGH: u64 = 3;
 
-/// In how many runs each monitor was violated, until the one asked for has shown itself.
+/// Counts the runs that violate each monitor, until `monitor` reaches `ENOUGH`.
 fn violations(
     protocol: &str,
     servers: std::ops::RangeInclusive<u64>,
@@ -60,7 +59,7 @@ fn caught(protocol: &str, servers: std::ops::RangeInclusive<u64>, params: &[(&st
 
 #[test]
 fn heavy_a_vote_that_is_not_on_disk_breaks_election_safety() {
-    // Time-outs close together: more than one candidate in a term.
+    // A narrow timeout range produces several candidates per term.
     let params = [("variant", "vote-not-persisted"), ("election_timeout_max", "160000000")];
     caught("raft", 3..=5, &params, "election safety");
 }

@@ -19,7 +19,6 @@ use lightcone_tests::run::{in_turn, json, run};
 use rand::SeedableRng;
 use rand_xoshiro::SplitMix64;
 
-/// How many scenarios of all protocols, and how often each is edited.
 const SCENARIOS: u64 = 800;
 const EDITS: u64 = 3;
 
@@ -88,7 +87,6 @@ fn faulty(what: RandomFaultKind, every: Ns) -> Scenario {
     scenario
 }
 
-/// What chance did to each node, and when.
 fn chances(run: &dyn Session) -> Vec<(NodeId, EventKind, Key)> {
     let happened = run.trace().order().iter().filter_map(|&id| Some((id.node, run.trace().event(id)?)));
     let by_chance =
@@ -119,7 +117,7 @@ fn random_faults_come_at_their_rates() {
                 *at_each.entry(node).or_insert(0) += u32::from(happened == kind);
             }
         }
-        // Ten seconds at one in two seconds; a fault that falls into another one of its kind shows as none.
+        // Expect five faults per node or link in 10 s. The tolerance allows for overlapping faults, which count as one.
         let expected = 40.0 * places * 5.0;
         let off = (f64::from(count) - expected).abs();
         assert!(off < 4.0 * f64::sqrt(expected) + 0.003 * expected, "{what:?}: {count} of {expected}");

@@ -1,5 +1,5 @@
-//! Happens-before, cones and cuts as the run's vector clocks tell them, held against plain reachability: a graph of all
-//! events, with an edge along each line and one for each message that was handled.
+//! Checks happens-before, cones and cuts, as computed from vector clocks, against reachability in the event graph. The
+//! graph has an edge between a node's consecutive events, and one per handled message.
 
 use lightcone_protocols::all;
 use lightcone_sim::causality::logical::LogicalClocks;
@@ -12,9 +12,8 @@ use lightcone_tests::run::{in_turn, protocol_and_seed, run, seeds};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// How many random runs of all protocols.
 const RUNS: u64 = 300;
-/// Of longer runs, so many events are looked at pair by pair.
+/// The maximum number of events per run to compare pairwise.
 const MOST: usize = 220;
 
 /// A random run with random faults: crashes, pauses, cuts, copies, clocks that are set.
@@ -26,7 +25,7 @@ fn random_run(entry: &ProtocolEntry, seed: u64) -> Box<dyn Session> {
     run(&scenario)
 }
 
-/// The graph, closed: for each event, by its place in the order, the places of all in its past.
+/// The transitive closure of the event graph: `pasts[i][j]` is true if event `j` happens before event `i`.
 struct Graph<'a> {
     trace: &'a Trace,
     pasts: Vec<Vec<bool>>,
@@ -53,7 +52,7 @@ impl<'a> Graph<'a> {
     }
 }
 
-/// What leads to an event at once: the one before it on its line, and the one that sent the message that it handled.
+/// Returns an event's direct predecessors: the node's previous event, and the sending of the message that it handled.
 fn edges(trace: &Trace, event: EventId) -> Vec<EventId> {
     let before = (event.index > 1).then(|| EventId { index: event.index - 1, ..event });
     let sent = match trace.event(event).map(|record| record.cause) {
@@ -109,7 +108,7 @@ fn one_event_happens_before_another_exactly_if_it_can_be_reached() {
     println!(
         "{before} pairs in order, {concurrent} concurrent, {outside} from a crash, pause or cut to another node"
     );
-    // Lamport: order is kept, and a smaller number does not make an order.
+    // A smaller Lamport timestamp does not imply happens-before: expect many counterexamples.
     assert!(converse > 10_000, "{converse}");
     assert!(before > 80_000 && concurrent > 40_000 && outside > 200, "{before} {concurrent} {outside}");
 }
@@ -124,7 +123,7 @@ fn seeded_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
                     graph.events().filter(|&(other, id)| id.node == node && graph.pasts[other][place]);
                 let expected = after.next().map(|(_, id)| id.index);
                 let found = graph.trace.first_after(event, node);
-                // What lies behind the events that the graph has is not compared.
+                // The graph holds only the first `MOST` events, so it cannot confirm later results.
                 if expected.is_some() || graph.trace.order().len() <= MOST {
                     assert_eq!(found, expected, "seed {seed}: from {event} to {node}");
                 }
@@ -133,7 +132,7 @@ fn seeded_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
     });
 }
 
-/// SPEC: entry-wise the greater of the node's own and the cause's, and one more of its own.
+/// SPEC: take the entry-wise maximum of the node's and the sender's clocks, then increment the node's own entry.
 #[test]
 fn seeded_a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
     every_run(|run, seed| {
@@ -162,7 +161,7 @@ fn seeded_a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
     });
 }
 
-/// A message that the cut has received and not sent.
+/// Returns the messages that are received inside the cut but sent outside it.
 fn orphans(trace: &Trace, cut: &[u32]) -> Vec<MsgId> {
     let count = |node: NodeId| trace.nodes().index(node).and_then(|lane| cut.get(lane)).copied().unwrap_or(0);
     let orphan = |&id: &EventId| match trace.event(id)?.cause {
@@ -174,7 +173,7 @@ fn orphans(trace: &Trace, cut: &[u32]) -> Vec<MsgId> {
     trace.order().iter().filter_map(orphan).collect()
 }
 
-/// The latest consistent cut by hand: as long as a message is received and not sent, its receipt is taken out.
+/// Computes the latest consistent cut naively, by removing orphan receipts until none remain.
 fn pushed_back(trace: &Trace, mut cut: Vec<u32>) -> Vec<u32> {
     while let Some(&message) = orphans(trace, &cut).first() {
         let receipt = trace
@@ -197,7 +196,7 @@ fn a_cut_is_consistent_exactly_if_no_message_is_received_and_not_sent() {
         let trace = run.trace();
         let mut random = SplitMix64::seed_from_u64(seed);
         for _ in 0..12 {
-            // Near a moment of the run, so that many are consistent and many are not.
+            // Perturb a real-time cut slightly, to get a mix of consistent and inconsistent cuts.
             let place = random.random_range(0..trace.order().len());
             let now = trace.event(trace.order()[place]).expect("it is in the order").key;
             let moved =
@@ -247,7 +246,7 @@ fn seeded_every_clock_that_can_be_shown_tells_the_same_order() {
         let trace = run.trace();
         let mut ghosts = LogicalClocks::new();
         let ids: Vec<EventId> = trace.order().iter().copied().take(MOST / 2).collect();
-        // Asked for in any order, they are the same.
+        // Query the last event first, to check that the query order does not matter.
         if let Some(&last) = ids.last() {
             ghosts.of(trace, last);
         }

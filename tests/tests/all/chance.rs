@@ -1,5 +1,5 @@
-//! Servers that are slow by chance, and machines that are suspended by chance: they do what their entries of a script
-//! would, keep the light-cone law, and a run that goes on after an edit is the run from the beginning.
+//! Tests of random slowdowns and suspensions: they match the equivalent script entries, obey the light-cone law, and
+//! give the same run when resumed after an edit.
 
 use std::collections::BTreeMap;
 
@@ -16,15 +16,13 @@ use lightcone_tests::models::chance::add_settings;
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{in_turn, run};
 
-/// How many scenarios of all protocols, and how many edits of each.
 const SCENARIOS: u64 = 400;
 const EDITS: u64 = 3;
 
-/// What was seen in all runs and edits.
 #[derive(Default)]
 struct Census {
     by_chance: BTreeMap<&'static str, u64>,
-    /// Pauses by chance with which the clocks stood still.
+    /// The number of random pauses that also stopped the node's clock.
     suspended: u64,
     shares: BTreeMap<Share, u64>,
     reused: u64,
@@ -70,7 +68,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     }
 }
 
-/// The same, and a person wakes a node, or crashes it: a machine that is suspended goes on by either.
+/// Adds five resumes or five crashes of one node. Either one ends a suspension.
 fn woken(scenario: &Scenario, seed: u64) -> Scenario {
     let mut edited = scenario.clone();
     let node = NodeId::server((seed % u64::from(scenario.nodes)) as u16);
@@ -106,7 +104,7 @@ fn fault(what: RandomFaultKind, step: Ns) -> Fault {
     Fault { what, every: Ns::s(2), min: Ns::ms(100), max: Some(Ns::ms(300)), step }
 }
 
-/// What chance did, as script entries of a calm scenario.
+/// Returns the run's scenario with its random faults replaced by equivalent script entries.
 fn as_script(run: &dyn Session, step: Ns) -> Scenario {
     let mut scenario = run.scenario().clone();
     scenario.faults.clear();
@@ -127,7 +125,7 @@ fn as_script(run: &dyn Session, step: Ns) -> Scenario {
     scenario
 }
 
-/// What each node did and when, but for what it was named after.
+/// Lists events as (node, kind, true time, monotonic clock, wall clock), ignoring their ids and causes.
 fn lines(run: &dyn Session) -> Vec<(NodeId, EventKind, Ns, u64, i64)> {
     let trace = run.trace();
     let events = trace.order().iter().filter_map(|&id| Some((id.node, trace.event(id)?)));

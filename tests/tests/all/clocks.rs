@@ -1,5 +1,5 @@
-//! Clocks of every kind keep the light-cone law, and a run that goes on after an edit is the run from the beginning; a past
-//! that is derived again reads the same clocks.
+//! Tests with random clocks: edits obey the light-cone law, a resumed run equals a fresh one, and replayed events read
+//! the same clocks.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -13,9 +13,7 @@ use lightcone_tests::run::{in_turn, json, run};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// How many scenarios of all protocols.
 const SCENARIOS: u64 = 400;
-/// How many edits of each.
 const EDITS: u64 = 3;
 
 fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
@@ -23,7 +21,6 @@ fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     move |bound| if bound <= 1 { 0 } else { rng.random_range(0..bound) }
 }
 
-/// A clock is set, taken back or set at another time.
 fn edit(scenario: &Scenario, below: &mut impl FnMut(u64) -> u64) -> Scenario {
     let mut edited = scenario.clone();
     let count = edited.script.len() as u64;
@@ -46,7 +43,6 @@ fn edit(scenario: &Scenario, below: &mut impl FnMut(u64) -> u64) -> Scenario {
     edited
 }
 
-/// A session whose past is derived again says of each node what it says of it now.
 fn same_everywhere(one: &dyn Session, other: &dyn Session) -> bool {
     let end = Key::end_of(one.scenario().until);
     one.trace().order().iter().step_by(17).all(|&event| {

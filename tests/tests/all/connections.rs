@@ -1,5 +1,5 @@
-//! Connections under random faults: within one, everything comes in order and once, with nothing missing in between; and
-//! an edit changes nothing outside its light cone.
+//! Tests of connections under random faults: each connection delivers in order, without duplicates or gaps, and edits
+//! obey the light-cone law.
 
 use std::collections::BTreeMap;
 
@@ -33,23 +33,22 @@ fn random(protocol: &str, seed: u64, set: impl Fn(&mut Scenario)) -> (Random, Sc
     (random, scenario)
 }
 
-/// What one run did.
 #[derive(Debug, Default)]
 struct Census {
     applied: u64,
     connections: u64,
-    /// Places at which the deposits of a client, by one connection, do not follow each other.
+    /// The number of times that a connection's deposits were not consecutive.
     disorder: u64,
     /// Runs in which a deposit was applied twice.
     twice: u64,
 }
 
-/// Plays a scenario, and looks by which connection each deposit came.
+/// Runs a scenario and checks the sequence of deposits on each connection.
 fn look(scenario: &Scenario, census: &mut Census) {
     let mut run = Run::<Stream>::start(scenario.clone()).expect("random scenarios are valid");
     assert_eq!(run.run_until(scenario.until, 1_000_000), Progress::Done);
     let mut cursor = Cursor::new(&run);
-    // By client, where its connection stood before, and what came by each connection last.
+    // `pairs` holds each client's connection before the event, and `last` each connection's latest deposit.
     let mut pairs: BTreeMap<NodeId, Pair> = BTreeMap::new();
     let mut last: BTreeMap<(NodeId, Option<Pair>), u32> = BTreeMap::new();
     let mut seen = 0;
@@ -94,7 +93,7 @@ fn within_one_connection_nothing_is_out_of_order_twice_or_left_out() {
     assert!(census.twice >= 10, "what is sent again on a new connection is applied twice: {census:?}");
 }
 
-/// The same look at datagrams finds what connections prevent.
+/// A control: over datagrams, the same survey must find anomalies.
 #[test]
 fn datagrams_are_out_of_order_twice_and_left_out() {
     let census = survey("datagrams");

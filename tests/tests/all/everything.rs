@@ -9,7 +9,6 @@ use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, in_turn, whole};
 
-/// How many scenarios of all protocols, and how many edits of each.
 const SCENARIOS: u64 = 900;
 const EDITS: u64 = 2;
 

@@ -1,4 +1,4 @@
-//! Imports run one way: between the diagram's stages, and in the page.
+//! Enforces the layering of imports in the diagram crate and in the page.
 
 use std::fs;
 use std::path::Path;
@@ -57,7 +57,7 @@ fn imports_are_found_in_lists_and_in_code_but_not_in_comments() {
 #[test]
 fn a_stage_of_the_diagram_uses_only_earlier_stages() {
     for (place, stage) in STAGES.iter().enumerate() {
-        // This also refuses the names that `lib.rs` exports, which would hide their stage.
+        // This also rejects re-exports from `lib.rs`, which would hide an item's stage.
         let found = find(format!("crates/diagram/src/{stage}"), &|root| !STAGES[..=place].contains(&root));
         assert!(found.is_empty(), "{found:#?}");
     }

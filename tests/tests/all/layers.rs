@@ -1,5 +1,5 @@
-//! A layer that does nothing changes nothing: over datagrams, a protocol inside [`Connected`] takes the same steps as
-//! alone, event for event, crashes inside activations included. And one over connections keeps its promises.
+//! Tests of the `Connected` layer. Over datagrams, a wrapped protocol must behave exactly like the bare one, even with
+//! crashes inside activations. Over connections, it must keep its guarantees.
 
 use lightcone_protocols::avoiding_consensus::gossip::Gossip;
 use lightcone_protocols::consensus::raft::Raft;
@@ -25,7 +25,6 @@ fn over(scenario: &Scenario, transport: &str) -> Scenario {
     scenario
 }
 
-/// A random scenario with random faults.
 fn random<P: Protocol>(seed: u64) -> Scenario {
     let entry = find(P::NAME).expect("the protocol is registered");
     let mut random = Random::new(seed);
@@ -35,7 +34,6 @@ fn random<P: Protocol>(seed: u64) -> Scenario {
     scenario
 }
 
-/// The first thing in which two runs differ; `None` if there is none.
 fn difference(one: &dyn Session, other: &dyn Session) -> Option<String> {
     let (a, b) = (one.trace(), other.trace());
     if a.order() != b.order() {
@@ -70,7 +68,8 @@ fn difference(one: &dyn Session, other: &dyn Session) -> Option<String> {
     differs.map(|node| format!("the log of {node}"))
 }
 
-/// Compares so many runs, and tells in how many a node crashed inside an activation, and how many violated something.
+/// Compares bare and layered runs. Returns the number of runs with a crash inside an activation, and the number with a
+/// violation.
 fn compare<P: Protocol>(runs: u64, variant: Option<&str>) -> (u64, u64) {
     let (mut crashed, mut violated) = (0, 0);
     for seed in 0..runs {

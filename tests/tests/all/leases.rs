@@ -1,7 +1,7 @@
-//! Raft that answers reads by lease, under the same random faults: time decides what it answers, and still a run is the same
-//! however it is computed, and an edit changes nothing outside its light cone.
+//! Tests of Raft's lease reads under random faults. Although replies depend on clocks, runs must be deterministic and
+//! obey the light-cone law.
 //!
-//! What a lease promises is not asked here: clocks differ in these runs by more than it allows.
+//! Lease safety is not checked, because clocks in these runs differ by more than leases allow.
 
 use lightcone_protocols::find;
 use lightcone_sim::order::Key;
@@ -13,18 +13,17 @@ use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, whole};
 
-/// How many scenarios, and how many edits of each.
 const SCENARIOS: u64 = 300;
 const EDITS: u64 = 2;
 
-/// How often a leader answered by itself.
 fn reads_by_lease(run: &dyn Session) -> usize {
     let notes =
         run.trace().order().iter().filter_map(|&event| run.explain(event)).flat_map(|told| told.notes);
     notes.filter(|note| note.contains("lease holds by its own clock")).count()
 }
 
-/// A scenario with a lease from far too short to longer than any election timeout, in which clients read more than they write.
+/// Returns a read-heavy scenario. Depending on the seed, the lease ranges from far too short to longer than any
+/// election timeout.
 fn scenario(random: &mut Random, entry: &ProtocolEntry, seed: u64) -> Scenario {
     let mut scenario = random.scenario(entry, 3..=5);
     let lease = [20, 60, 120, 400][seed as usize % 4];

@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use lightcone_tests::law::{assert_kept, assert_resumes, law_of};
 use lightcone_tests::run::run;
 
-/// One Raft server, whose two clients call this 400 times a second.
+/// One Raft server and two clients, which together call `op` 400 times per second.
 fn scenario(op: &str) -> Scenario {
     let mut scenario = (find("raft").unwrap().scenario)(Some(1));
     scenario.script.clear();
@@ -20,7 +20,6 @@ fn scenario(op: &str) -> Scenario {
     scenario
 }
 
-/// When each call was made, and its words.
 fn calls(run: &dyn Session) -> Vec<(Ns, String)> {
     let ops = run.trace().lanes().flat_map(|(_, lane)| &lane.ops);
     let at = |node, index| run.trace().event(EventId { node, index }).unwrap().at();
@@ -29,7 +28,7 @@ fn calls(run: &dyn Session) -> Vec<(Ns, String)> {
     calls
 }
 
-/// A count of random events lies within four standard deviations of what is expected.
+/// Asserts that a Poisson count is within four standard deviations of `expected`.
 #[track_caller]
 fn is_about(count: usize, expected: f64) {
     assert!((count as f64 - expected).abs() <= 4.0 * expected.sqrt(), "{count}, and not about {expected}");

@@ -1,4 +1,4 @@
-//! Cargo skips no test in silence.
+//! Checks that cargo does not silently skip any test.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ fn has_line(file: &Path, wanted: &str) -> bool {
     fs::read_to_string(file).is_ok_and(|text| text.lines().any(|line| line.trim() == wanted))
 }
 
-/// A library without unit tests says `test = false`, which saves compiling it once more.
+/// Libraries without unit tests set `test = false` to save a compilation, so a test added there would never run.
 #[test]
 fn no_unit_test_stands_in_a_library_that_runs_none() {
     let all = files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates"));
@@ -26,7 +26,7 @@ fn no_unit_test_stands_in_a_library_that_runs_none() {
     assert!(skipped.is_empty(), "remove `test = false` from the manifest of {skipped:?}");
 }
 
-/// The page's tests run as WebAssembly alone, where `#[test]` does nothing.
+/// The page's tests run only as WebAssembly, where `#[test]` does nothing.
 #[test]
 fn no_test_of_the_page_is_marked_for_this_machine_only() {
     let web = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web");

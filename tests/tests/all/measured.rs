@@ -1,4 +1,5 @@
-//! A run that is only measured has the events of a traced one: the same calls end at the same times in the same way.
+//! Checks that an untraced, measured run matches a traced one: the same calls end at the same times with the same
+//! results.
 
 use lightcone_sim::faults::RandomFaultKind;
 use lightcone_sim::ids::NodeId;
@@ -14,7 +15,6 @@ use lightcone_tests::run::{begin, in_turn, whole};
 
 const SCENARIOS: u64 = 700;
 
-/// All that an observer is told.
 #[derive(Debug, Default, PartialEq)]
 struct Observed {
     begun: Vec<Call>,
@@ -42,7 +42,8 @@ fn observe(run: &mut Measured) -> Observed {
     observed
 }
 
-/// Random settings, faults and edits. Of four scenarios, one keeps its slow disks and lies, which need a trace.
+/// Returns a scenario with random settings and faults. Only one in four keeps slow disks and Byzantine faults, which
+/// require a trace.
 fn hostile(entry: &ProtocolEntry, seed: u64, number: u64) -> Scenario {
     let mut random = Random::new(number);
     let mut scenario = random.scenario(entry, 3..=5);

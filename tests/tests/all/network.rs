@@ -1,5 +1,4 @@
-//! The light-cone law on networks of every kind, with slow nodes: an edit changes nothing outside its cone, and a run that
-//! takes over what it cannot have changed is the run from the beginning.
+//! Tests with random networks and slow nodes: edits obey the light-cone law, and a resumed run equals a fresh one.
 
 use lightcone_protocols::find;
 use lightcone_sim::registry::ProtocolEntry;
@@ -14,10 +13,8 @@ use lightcone_tests::run::run;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
-/// How many scenarios for each protocol.
 const SCENARIOS: u64 = 120;
 
-/// What happened in the runs.
 #[derive(Debug, Default)]
 struct Census {
     overflowed: usize,
@@ -26,7 +23,7 @@ struct Census {
     overtaken: usize,
     partial: u64,
     reused: u64,
-    /// Edits of slowness whose cone is neither empty nor whole.
+    /// The number of edits to a slowdown whose cone covers part of the run.
     partly_slowed: u64,
 }
 
@@ -47,7 +44,7 @@ impl Census {
     }
 }
 
-/// Another script in which some node is slow at another time or no longer, or something else is done.
+/// Adds, moves or removes a slowdown, or makes another random edit.
 fn edited(
     scenario: &Scenario,
     run: &dyn Session,

@@ -1,10 +1,12 @@
-//! Mutual exclusion, the bank and the counter under random faults: what they promise holds, and an edit changes nothing
-//! outside its light cone.
+//! Tests of mutual exclusion, the bank and the counter under random faults, including the light-cone law.
 //!
-//! What they promise in spite of delays, reordering, copies, losses, cuts, pauses, clocks, and crashes that leave the disk:
-//! at most one process is inside, and requests are granted in their order; a snapshot that is finished is consistent and
-//! counts all the money; the counter counts nothing twice. (Those who lost their disk stay down in these scenarios.) That
-//! anything gets done at all they promise only while nobody crashes.
+//! Despite network faults, pauses, clock errors and crashes that keep the disk:
+//!
+//! - at most one process holds the lock, and requests are granted in order;
+//! - a completed snapshot is consistent and counts all the money;
+//! - the counter counts nothing twice.
+//!
+//! Nodes that lose their disk stay down. Progress is promised only without crashes.
 
 use std::ops::RangeInclusive;
 
@@ -13,10 +15,8 @@ use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;
 
-/// How many scenarios for each protocol.
 const SCENARIOS: u64 = 300;
 
-/// What a protocol's scenarios did.
 #[derive(Debug, Default)]
 struct Census {
     answered: u64,
@@ -24,7 +24,7 @@ struct Census {
     violated: u64,
 }
 
-/// Random scenarios of a protocol with these parameters, and for each a random edit; half of them where messages repeat.
+/// Runs random scenarios and one random edit of each. Half of them enable `resend`, except for the counter.
 fn survey(name: &str, servers: RangeInclusive<u64>, params: &[(&str, serde_json::Value)]) -> Census {
     let entry = find(name).expect("the protocol is registered");
     let mut census = Census::default();
@@ -53,7 +53,6 @@ fn survey(name: &str, servers: RangeInclusive<u64>, params: &[(&str, serde_json:
     census
 }
 
-/// In how many of the scenarios something promised was broken: in none.
 fn keeps(name: &str, servers: RangeInclusive<u64>) {
     let census = survey(name, servers, &[]);
     assert_eq!(census.violated, 0, "{name}");

@@ -1,4 +1,4 @@
-//! The test of the light-cone law is worth something: engines with the flaws of other simulators are caught by it.
+//! Checks that the light-cone test catches engines with deliberate flaws, modelled on other simulators.
 
 use std::ops::Range;
 
@@ -11,7 +11,6 @@ use lightcone_tests::law::broken;
 use lightcone_tests::random::Random;
 use lightcone_tests::run::seeds;
 
-/// How many edits an engine is given to show its flaw.
 const TRIES: u64 = 1_500;
 
 fn run(scenario: &Scenario, flaw: Option<Flaw>) -> Run<Raft> {
@@ -24,7 +23,7 @@ fn run(scenario: &Scenario, flaw: Option<Flaw>) -> Run<Raft> {
     run
 }
 
-/// The first of the tries in which the law is seen to be broken.
+/// Returns the first seed whose edit breaks the light-cone law.
 fn caught(flaw: Option<Flaw>, mut tries: Range<u64>) -> Option<u64> {
     let entry = lightcone_protocols::find("raft").expect("raft is registered");
     let is_broken = |seed: u64| {

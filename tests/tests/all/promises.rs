@@ -1,4 +1,4 @@
-//! What programs could rely on in the first release, beside names and hashes.
+//! Tests of API guarantees from the first release, beyond names and hashes.
 
 use std::iter::FusedIterator;
 
@@ -8,7 +8,7 @@ use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::run::Run;
 use lightcone_sim::sorted::Map;
 
-/// A protocol whose parameters are no JSON object.
+/// A protocol whose parameters are not a JSON object.
 struct Plain(u32);
 
 impl Protocol for Plain {
@@ -46,7 +46,7 @@ fn the_iterator_of_a_map_is_fused() {
     assert!(twice_past_the_end(Map::from([(1, 2)]).iter()));
 }
 
-// The compiler checks this.
+// A compile-time check that these types stay `Send + Sync`.
 const _: () = {
     const fn crosses_threads<T: Send + Sync>() {}
     crosses_threads::<Ctx<'static, Plain>>();

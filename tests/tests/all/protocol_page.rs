@@ -1,4 +1,4 @@
-//! `docs/protocols.md` shows a protocol of one's own. It is the text that is compiled, and it runs.
+//! Checks that the example in `docs/protocols.md` matches the compiled source, and that it runs.
 
 use lightcone_protocols::find;
 use lightcone_sim::order::Key;
@@ -6,7 +6,6 @@ use lightcone_sim::order::Key;
 const PAGE: &str = include_str!("../../../docs/protocols.md");
 const MODULE: &str = include_str!("../../../crates/chapters/avoiding/src/gossip.rs");
 
-/// The page's block of Rust that begins like this.
 fn block(beginning: &str) -> Option<&'static str> {
     let blocks =
         PAGE.split("```rust\n").skip(1).filter_map(|rest| rest.split_once("```").map(|(block, _)| block));

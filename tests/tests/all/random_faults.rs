@@ -11,12 +11,10 @@ use lightcone_tests::models::offered;
 use lightcone_tests::random::{Random, kind};
 use lightcone_tests::run::{json, run};
 
-/// How many scenarios for each protocol.
 const SCENARIOS: u64 = 2_500;
-/// Each kind of fault acts at least so often in them.
+/// The minimum number of times that each kind of fault must take effect.
 const ACTED: u64 = 60;
 
-/// What a protocol's scenarios did.
 #[derive(Debug, Default)]
 struct Census {
     runs: u64,
@@ -78,7 +76,6 @@ fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64,
     }
 }
 
-/// Runs all scenarios, on as many threads as there are processors.
 fn survey(name: &str, servers: std::ops::RangeInclusive<u64>) -> Census {
     let entry = find(name).expect("the protocol is registered");
     let threads = std::thread::available_parallelism().map_or(1, std::num::NonZero::get) as u64;

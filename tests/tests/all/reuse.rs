@@ -18,15 +18,14 @@ use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::{Random, kind};
 use lightcone_tests::run::{begin, in_turn, json, whole};
 
-/// How many scenarios for each protocol of which a variant breaks something, and how many of all protocols. Each is edited three
-/// times.
+/// The number of scenarios for each of Raft, Paxos and 2PC, and the number spread over all protocols. Each is edited
+/// three times.
 const SCENARIOS: (u64, u64) = (100, 900);
 
 fn from_beginning(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
     whole(begin(entry, scenario))
 }
 
-/// A sentence for the first thing in which two runs of one scenario differ; `None` if they are the same.
 fn difference(one: &dyn Session, other: &dyn Session, random: &mut u64) -> Option<String> {
     let (a, b) = (one.trace(), other.trace());
     let end = Key::end_of(one.scenario().until);
@@ -47,7 +46,7 @@ fn difference(one: &dyn Session, other: &dyn Session, random: &mut u64) -> Optio
     if one.hash(end) != other.hash(end) {
         return Some("the hash".to_owned());
     }
-    // The records as they are, with all that no hash looks at.
+    // Compare the raw records too, because the hash omits some fields.
     let mut lanes = a.lanes().zip(b.lanes());
     if let Some(((node, _), _)) = lanes.find(|((_, was), (_, is))| !is_same(was, is)) {
         return Some(format!("the line of {node}"));
@@ -87,7 +86,6 @@ fn is_same(was: &Lane, is: &Lane) -> bool {
         && was.clock == is.clock
 }
 
-/// The same at one playhead.
 fn different_at(one: &dyn Session, other: &dyn Session, event: EventId, now: Key) -> Option<String> {
     for node in one.trace().nodes().iter() {
         if one.node(node, now) != other.node(node, now) {
@@ -109,7 +107,7 @@ fn different_at(one: &dyn Session, other: &dyn Session, event: EventId, now: Key
     (ops(one) != ops(other)).then(|| "what operations were told".to_owned())
 }
 
-/// How much was taken over, in all.
+/// Statistics on how much of the runs was reused.
 #[derive(Default)]
 struct Taken {
     edits: u64,
@@ -131,7 +129,7 @@ impl Taken {
     }
 }
 
-/// Every other run is of a protocol that lacks a rule, if there is such a variant: its monitors have something to tell.
+/// For Raft, Paxos and 2PC, even seeds use a broken variant, so that there are violations to compare.
 fn scenario(entry: &ProtocolEntry, seed: u64, random: &mut Random) -> Scenario {
     let mut scenario = random.scenario(entry, 3..=5);
     let variant = match entry.name {
@@ -146,7 +144,7 @@ fn scenario(entry: &ProtocolEntry, seed: u64, random: &mut Random) -> Scenario {
     scenario
 }
 
-/// Edits a random run again and again, each time from the run before; each is held to the one from the beginning.
+/// Edits a random run three times in a row, and compares each resumed run with a fresh one.
 fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
     let mut random = Random::new(seed);
     let mut scenario = scenario(entry, seed, &mut random);
@@ -188,7 +186,7 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
         }
         let cone = |new: &dyn Session| Cone::of_edit((&scenario, run.trace()), (&edited, new.trace()));
         assert_eq!(cone(&*fresh), cone(&*again));
-        // The next edit takes over from what was itself taken over.
+        // The next edit resumes from this resumed run.
         (scenario, run) = (edited, again);
     }
 }
@@ -199,7 +197,7 @@ fn heavy_what_is_taken_over_is_what_would_be_computed() {
     let theirs = with_variants.into_iter().flat_map(|entry| (0..SCENARIOS.0).map(move |seed| (entry, seed)));
     let scenarios: Vec<_> = theirs.chain(in_turn(SCENARIOS.1)).collect();
     let mut all = Taken::default();
-    // No other test takes so long: by itself it would leave the other processors with nothing to do.
+    // This is the slowest test, so split it across two threads.
     std::thread::scope(|scope| {
         let halves = [0, 1].map(|half| {
             let scenarios = scenarios.iter().skip(half).step_by(2);
@@ -219,13 +217,13 @@ fn heavy_what_is_taken_over_is_what_would_be_computed() {
         all.violated
     );
     assert!(all.reused * 4 >= all.edits && all.violated >= 10);
-    // The tests of written scenarios, in the command line's crate, take runs over across `end-faults`, and `load.rs` across `load`.
+    // `end-faults` is covered by the CLI's `written.rs` tests, and `load` by `load.rs`.
     for kind in KINDS.into_iter().filter(|kind| !["end-faults", "load"].contains(kind)) {
         assert!(all.kinds.contains(kind), "no edit with an entry of kind {kind} took anything over");
     }
 }
 
-/// The first of so many edits by which it is seen that a run was taken over wrongly.
+/// Returns the first seed below `edits` that exposes the planted reuse bug.
 fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
     let entry = find("raft").expect("raft is registered");
     let is_caught = |&seed: &u64| {

@@ -1,4 +1,4 @@
-//! A node's past, derived again, is what the node was when the run passed there.
+//! Checks that a node's reconstructed past state equals the state that it had during the run.
 
 use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::paxos::Paxos;

@@ -1,5 +1,5 @@
-//! Protocols over connections, as scenarios ask for them, under random faults: an edit changes nothing outside its light
-//! cone, a run that takes over from the one before is the run from the beginning, and monitors see through the layer.
+//! Tests of protocols with `transport=connections` under random faults: edits obey the light-cone law, a resumed run
+//! equals a fresh one, and monitors work through the layer.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,6 @@ use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;
 
-/// A random scenario over connections, which are drawn from the seed as well.
 fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 3..=5);
@@ -31,7 +30,6 @@ fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
     (random, scenario)
 }
 
-/// What the edits of a protocol's runs came to.
 #[derive(Debug, Default)]
 struct Census {
     edits: u64,

@@ -1,5 +1,5 @@
-//! Some hundred random scenarios with random faults, and edits of them, for the protocols that are clocks: stamps and
-//! siblings tell the truth, and an edit changes nothing outside its light cone.
+//! Tests of the logical clock protocols under random faults: timestamps and siblings reflect causality, and edits obey
+//! the light-cone law.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +9,12 @@ use lightcone_tests::random::Random;
 use lightcone_tests::run::{json, run};
 use serde_json::Value;
 
-/// How many scenarios for each protocol as it is.
 const SCENARIOS: u64 = 400;
-/// How many with a clock that is wrong.
+/// The number of scenarios with a deliberately broken clock.
 const WRONG: u64 = 60;
 
-/// `set`: parameters that differ. With a clock that is wrong, what goes wrong stays within the cone as well.
+/// Runs and edits random scenarios. `set` overrides parameters to break the clock: violations are then allowed, but the
+/// light-cone law must still hold.
 fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
     let entry = find(name).expect("the protocol is registered");
     let mut cones: BTreeMap<Share, u64> = BTreeMap::new();

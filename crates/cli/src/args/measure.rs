@@ -79,12 +79,12 @@ pub(crate) struct MeasureArgs {
     pub(crate) progress: bool,
 }
 
-/// A number, or else the text.
+/// Parses `text` as a JSON number, falling back to a string.
 fn value(text: &str) -> Value {
     text.trim().parse().map_or_else(|_| text.trim().into(), Value::Number)
 }
 
-/// Reads `goodput:within=1s,is=get`.
+/// Parses a quantity such as `goodput:within=1s,is=get`.
 pub(crate) fn quantity(text: &str) -> Result<Query, String> {
     let (name, keys) = text.split_once(':').unwrap_or((text, ""));
     let key = |pair: &str| {

@@ -8,7 +8,6 @@ use lightcone_explore::Network;
 use lightcone_formats::export::Format as Export;
 use lightcone_formats::schema::Schema;
 
-/// Words and their values.
 pub(super) type Choices<T> = &'static [(&'static str, T)];
 
 pub(super) const SCHEMAS: Choices<Schema> = &[
@@ -43,13 +42,12 @@ pub(super) const STAMPS: Choices<Stamps> = &[
     ("tree", Stamps::Tree),
 ];
 
-/// Reads `--density`.
 pub(super) fn density(given: &str) -> Result<f32, String> {
     let density = given.parse().ok().filter(|density| (0.1..=16.0).contains(density));
     density.ok_or_else(|| "give a number from 0.1 to 16, such as 2".to_owned())
 }
 
-/// A parser for these words only, so that help and errors can list them.
+/// Returns a parser that accepts only these words, which clap then lists in help and errors.
 pub(super) fn choice<T: Copy + Send + Sync + 'static>(
     choices: Choices<T>,
 ) -> impl TypedValueParser<Value = T> {
@@ -60,12 +58,10 @@ pub(super) fn choice<T: Copy + Send + Sync + 'static>(
     })
 }
 
-/// A parser that takes the names of data alone.
 pub(super) fn data() -> impl TypedValueParser<Value = Data> {
     PossibleValuesParser::new(Data::all().map(Data::name)).try_map(|name| name.parse())
 }
 
-/// A parser that takes the names of formats for other tools.
 pub(super) fn export() -> impl TypedValueParser<Value = Export> {
     PossibleValuesParser::new(Export::ALL.map(Export::name)).map(|name| {
         let format = Export::ALL.into_iter().find(|format| format.name() == name);

@@ -18,10 +18,10 @@ use crate::Streams;
 use crate::args::CheckArgs;
 use crate::failure::{Code, Failure, count, unless_closed};
 
-/// So many operations are shown one by one; `--json` has all.
+/// Long lists of evidence are cut to this many operations. `--json` prints them all.
 const SHOWN: usize = 10;
 
-/// What nobody did is as every model allows, and says nothing.
+/// The error for an empty history, which would trivially satisfy every model.
 const NOTHING: &str = "it has no client operations: an operation begins with an event of the type `invoke` whose process is a number";
 
 #[expect(clippy::disallowed_types, reason = "how long judging takes is no part of a run")]
@@ -69,7 +69,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     })
 }
 
-/// What there is to choose from where the operations do not tell what they are about.
+/// Returns the error message for a history whose data type cannot be inferred.
 fn data_choices(history: &History) -> String {
     let names: BTreeSet<&str> =
         history.operations.iter().map(|operation| &*operation.f).take(1_000).collect();
@@ -121,7 +121,7 @@ fn question(
     Ok(question)
 }
 
-/// What is in the file, up to a little more than will be read of it.
+/// Reads at most one byte more than `MAX_BYTES`, so that the parser can detect oversized input.
 fn bytes(file: &str, input: &mut dyn Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     let most = read::MAX_BYTES as u64 + 1;
@@ -132,12 +132,11 @@ fn bytes(file: &str, input: &mut dyn Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// What an error calls the file.
 fn named(file: &str) -> &str {
     if file == "-" { "stdin" } else { file }
 }
 
-/// Where in the file the operation stands that cannot be judged.
+/// Formats the error with the line number of the offending operation, if known.
 fn on_line(file: &read::File, error: &BadHistory) -> String {
     let place = file.history.operations.iter().position(|operation| Some(operation.index) == error.index);
     match place.and_then(|place| file.lines.get(place)) {
@@ -146,9 +145,9 @@ fn on_line(file: &read::File, error: &BadHistory) -> String {
     }
 }
 
-/// Which type a history is about that cannot be judged as this one, if its operations tell.
+/// Returns a hint that names a better `--data` type, or an empty string if none fits.
 fn fitting(history: &History, data: Data) -> String {
-    // Whether it can be judged is wanted, not how.
+    // A tiny budget is enough: we only need to know that the checker accepts the history.
     let budget = Budget { steps: 1_000, bytes: 1 << 20 };
     let fits =
         |&other: &Data| other != data && judge(history, &Question { budget, ..Question::all(other) }).is_ok();
@@ -156,7 +155,6 @@ fn fitting(history: &History, data: Data) -> String {
     other.map_or(String::new(), |other| format!("; its operations fit --data {other}"))
 }
 
-/// An answer, and what it was given for.
 struct Answer<'a> {
     history: &'a History,
     report: &'a Report,
@@ -168,7 +166,7 @@ impl Answer<'_> {
         self.history.operations.get(place as usize)
     }
 
-    /// What a file calls the operation at a place of the history.
+    /// Maps a position in `history.operations` to the operation's index in the input file.
     fn index(&self, place: u32) -> u64 {
         self.operation(place).map_or(0, |operation| operation.index)
     }
@@ -202,7 +200,7 @@ impl Answer<'_> {
         })
     }
 
-    /// Why a model does not hold, or why nobody knows.
+    /// Explains a violated or unknown verdict. Returns `None` if the model holds.
     fn why(&self, verdict: &Verdict) -> Option<Value> {
         let edge = |edge: &Edge| {
             json!({
@@ -238,7 +236,7 @@ impl Answer<'_> {
         )?;
         let width = self.report.verdicts.iter().map(|(model, _)| model.name().len()).max().unwrap_or(0);
         for (place, (model, verdict)) in self.report.verdicts.iter().enumerate() {
-            // What breaks a model often breaks stronger ones in the same way.
+            // One anomaly often violates several models, so print its evidence only once.
             let earlier = &self.report.verdicts[..place];
             match earlier.iter().find(|(_, other)| other == verdict && other.holds() == Some(false)) {
                 Some((other, _)) => writeln!(out, "{model:width$}  violated, as {other} is")?,
@@ -267,7 +265,7 @@ impl Answer<'_> {
             writeln!(out, "    {from} -> {to}  {}: {}", edge.relation.name(), edge.text)?;
         }
         let alone = if evidence.cycle.is_empty() { &evidence.operations[..] } else { &[] };
-        // What came last shows best what is wrong.
+        // Show the last operations, which explain the violation best.
         let earlier = if alone.len() > SHOWN + 1 { alone.len() - SHOWN } else { 0 };
         if earlier > 0 {
             writeln!(out, "    {earlier} operations, and then:")?;
@@ -278,7 +276,7 @@ impl Answer<'_> {
         Ok(())
     }
 
-    /// `12  process 3: write x 1, ok`
+    /// Formats an operation, such as `12  process 3: write x 1, ok`.
     fn sentence(&self, operation: &Operation) -> String {
         let Operation { index, process, f, key, asked, told, outcome, .. } = operation;
         let process = self.history.processes.get(*process as usize).map_or("", |name| name);

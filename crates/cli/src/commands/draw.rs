@@ -16,19 +16,18 @@ use crate::args::Picture;
 use crate::failure::{Code, Failure};
 use crate::simulation::Simulation;
 
-/// A picture is called long from so many px on.
+/// Above this length, the command suggests ways to shorten the picture.
 const LONG_PX: f64 = 1_600.0;
-/// Smaller text is hard to read, in px.
+/// Text below this height is hard to read.
 const SMALL_PX: f64 = 7.0;
 
-/// The most pixels of a GIF's frame. To make the GIF takes five frames of memory, with four bytes a pixel.
+/// The maximum number of pixels in a GIF frame. Encoding holds five frames in memory, at four bytes per pixel.
 const MOST_GIF_PX: f64 = 64e6;
-/// A GIF with more pixels a frame takes seconds.
+/// Above this many pixels per frame, encoding a GIF takes seconds.
 const SLOW_GIF_PX: f64 = 2e6;
-/// The most pixels a side of a GIF: as many as `--size` allows.
+/// The maximum width and height of a GIF, equal to the limit of `--size`.
 const MOST_GIF_SIDE_PX: f64 = 20_000.0;
 
-/// What a file is written as.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Svg,
@@ -38,11 +37,10 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// As the name of the file ends.
     pub(super) fn of(path: &Path) -> Result<Kind, Failure> {
         let ending = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
         match ending.as_str() {
-            // What ends with nothing is SVG: stdout, pipes, devices.
+            // Paths without an extension (stdout, pipes, devices) get SVG.
             "svg" | "" => Ok(Kind::Svg),
             "png" => Ok(Kind::Png),
             "pdf" => Ok(Kind::Pdf),
@@ -93,7 +91,7 @@ pub(super) fn run(
     Ok(simulation.conclude(streams.err)?)
 }
 
-/// Writes a GIF of the whole run. One that is too large is refused before its frames are drawn.
+/// Writes a GIF of the whole run. Checks the size limits before rendering any frame.
 fn write_film(
     layout: &PictureLayout,
     session: &dyn Session,
@@ -119,7 +117,7 @@ fn write_film(
     write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
-/// What could be done for a picture that is too long, or too small to be read.
+/// Prints a hint if the picture is very long or its text is too small to read.
 fn advise(layout: &PictureLayout, picture: &Picture, streams: &mut Streams<'_>) -> Result<(), Failure> {
     if picture.size.is_some() && layout.text_px() < SMALL_PX {
         writeln!(
@@ -137,7 +135,7 @@ fn advise(layout: &PictureLayout, picture: &Picture, streams: &mut Streams<'_>) 
     Ok(())
 }
 
-/// What to draw: as the link or file says, unless a flag says otherwise.
+/// Returns the view stored in the link or file, overridden by the flags.
 fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Failure> {
     let Document { view, quiz, .. } = &simulation.document;
     let mut drawing = Drawing::of(view, *quiz).map_err(|error| Failure::BadInput(error.to_string()))?;
@@ -160,13 +158,13 @@ fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Fa
             .map_err(|error| Failure::BadInput(error.to_string()))?;
         view.focus = Some(named);
     } else if picture.from.or(picture.to).is_some() {
-        // The part that was asked for takes the place of a link's focus.
+        // `--from` and `--to` override the link's focus.
         view.focus = None;
     }
     Ok(drawing)
 }
 
-/// The names of `--state`, if the run has all of them.
+/// Trims the names given to `--state` and checks that the run has each of them.
 fn offered(session: &dyn Session, names: &[String]) -> Result<Vec<String>, Failure> {
     let names: Vec<String> =
         names.iter().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty()).collect();
@@ -196,7 +194,7 @@ fn write(path: &Path, file: Result<Vec<u8>, lightcone_raster::PaintError>) -> Re
     fs::write(path, file).or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))
 }
 
-/// `steps.svg` as `steps-0007.svg`.
+/// Turns `steps.svg` into, for example, `steps-0007.svg`.
 fn numbered(path: &Path, number: u32) -> PathBuf {
     let [stem, ending] =
         [path.file_stem(), path.extension()].map(|part| part.unwrap_or_default().to_string_lossy());

@@ -21,7 +21,7 @@ use crate::failure::{Code, Failure};
 use crate::memory::{MemoryLimits, resident};
 use crate::settings;
 
-/// States to go on from at a time.
+/// The number of states to expand between checks for Ctrl+C and low memory.
 const SLICE: u64 = 1 << 17;
 
 pub(super) fn run(
@@ -58,7 +58,7 @@ pub(super) fn run(
         answer.print(story.as_ref(), streams.out)?;
     }
     if interrupt.has_come() {
-        // Ctrl+C also ends the reader of a pipe.
+        // Ignore errors: Ctrl+C may also have killed the process that reads our output.
         let _ = streams.out.flush();
         interrupt.end_process();
     }
@@ -114,7 +114,6 @@ fn list(out: &mut dyn Write) -> Result<Code, Failure> {
     Ok(Code::Fine)
 }
 
-/// What was found, as it can be handed on.
 struct Story {
     property: &'static str,
     text: String,
@@ -150,13 +149,11 @@ impl Story {
     }
 }
 
-/// An answer, and what it was given for.
 struct Answer<'a> {
-    /// The model's name, spelled as it was asked for.
     name: &'a str,
     query: &'a Query,
     report: &'a Report,
-    /// If the system was too large to finish: which parts of a state keep growing.
+    /// The parts of the state that keep growing. `Some` only if the system was too large to finish.
     growing: Option<Vec<Growth>>,
     seconds: f64,
 }
@@ -257,7 +254,6 @@ impl Answer<'_> {
         }
     }
 
-    /// What to do where there was no room to finish.
     fn print_growing(&self, out: &mut dyn Write) -> std::io::Result<()> {
         let Some(growing) = &self.growing else { return Ok(()) };
         for part in growing {
@@ -278,7 +274,6 @@ impl Answer<'_> {
     }
 }
 
-/// What is wrong where something that should be so sometimes never is.
 fn never(name: &str) -> String {
     format!("There is no schedule in which {name}.")
 }

@@ -37,7 +37,8 @@ pub(super) fn run(
     Ok(simulation.conclude(streams.err)?)
 }
 
-/// About how much memory an export takes for each event and each message. A text doubles its room as it grows.
+/// Estimates an export's memory use as (bytes per event, bytes per message). Allows for the output buffer doubling as
+/// it grows.
 fn bytes(format: Format, nodes: u64) -> (u64, u64) {
     // A vector clock has an entry for each node.
     let clock = 24 * nodes;

@@ -21,18 +21,16 @@ use crate::simulation::Simulation;
 use crate::source::{self, Source};
 use crate::{Streams, settings};
 
-/// The number of runs without `--runs` and `--time`.
 const USUAL_RUNS: u64 = 5_000;
 
-/// A story shows at most so many lines beside its faults: the last ones.
+/// The maximum number of non-fault lines in a printed story. The earliest are dropped.
 const MOST_LINES: usize = 30;
 
-/// What a hunt or a replay has to tell.
 struct Report<'a> {
     entry: &'a ProtocolEntry,
     promises: Promises,
     tally: Tally,
-    /// Until the first failure, or the end of the hunt. `None` in a replay.
+    /// The time until the first failure or the end of the hunt. `None` in a replay.
     seconds: Option<f64>,
     found: Option<(Scenario, lightcone_hunt::Failure)>,
 }
@@ -74,7 +72,7 @@ pub(super) fn run(
     };
     if let Some((path, (scenario, _))) = args.output.as_ref().zip(report.found.as_ref()) {
         let json = serde_json::to_string_pretty(scenario).map_err(io::Error::from)?;
-        // The story is worth printing also if the file cannot be written.
+        // Print the report even if the file cannot be written.
         if let Err(error) = std::fs::write(path, json + "\n") {
             unless_closed(print(registry, &report, args.json, streams.out))?;
             return Failure::bad(format!("cannot write {}: {error}", path.display()));
@@ -90,7 +88,8 @@ fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
     keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect()
 }
 
-/// A file or a link fixes all that it states. With a protocol's name, only the flags fix something.
+/// Returns the parts that the hunt must not vary: those stated in a file or link, or, given a protocol's name, those
+/// set by flags.
 fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> FixedParts {
     if args.source.scenario != source.entry.name {
         return FixedParts::all(&source.document.scenario);
@@ -110,7 +109,7 @@ fn replay<'a>(source: Source<'a>, hunt: &Hunt, is_beyond: bool) -> Result<Report
     (tally.runs, tally.events) = (1, simulation.session.trace().order().len() as u64);
     let unfinished = (!simulation.is_finished()).then(|| "the run has too many events".to_owned());
     tally.unjudged.extend(unfinished.or(judgement.unjudged).map(|reason| (reason, 1)));
-    // A model that these parameters never promise is no failure of this run.
+    // Without `--beyond`, ignore a violation of a model that the protocol never promises with these parameters.
     let failure = judgement.failure.filter(|failure| is_beyond || failure.beyond.is_some());
     let found = failure.map(|failure| (simulation.document.scenario, failure));
     Ok(Report { entry: simulation.entry, promises: hunt.promises().clone(), tally, seconds: None, found })
@@ -139,7 +138,6 @@ fn search<'a>(
     let mut show = |text: &dyn Fn() -> String| {
         if is_terminal && begin.elapsed() >= shown + Duration::from_millis(250) {
             shown = begin.elapsed();
-            // A progress that cannot be shown is no reason to stop.
             let _ = write!(io::stderr(), "\r\x1b[K{:.0} s: {}", shown.as_secs_f64(), text());
         }
     };

@@ -12,7 +12,7 @@ use crate::log::{self, Log};
 use crate::source;
 use crate::{Streams, clients};
 
-/// Tells what a log holds as it is read, and of each line that holds nothing, why.
+/// Prints the events parsed from a log, and the reason why each other line was skipped.
 pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -> Result<Code, Failure> {
     let args = &source::with_files_of_folder(args);
     let Text { text: content, notes } = source::content(args, streams)?;
@@ -32,7 +32,6 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
     Ok(Code::Fine)
 }
 
-/// What a file is that is no log.
 fn why_no_log(content: &str) -> String {
     let begin = content.trim_start();
     if clients::is_history(content) {
@@ -71,7 +70,7 @@ fn is_json(text: &str) -> bool {
 
 struct Listing<'a> {
     log: &'a Log<'a>,
-    /// How many events of each execution are shown.
+    /// The number of events to show per execution.
     events: usize,
 }
 
@@ -105,7 +104,7 @@ impl Listing<'_> {
         if let Some(about) = trace.about() {
             writeln!(out, "about: {}", plain(about))?;
         }
-        // Whether clocks have to be moved is seen where they are put in order.
+        // Notes on clock adjustments only appear once the events are ordered, so open the trace.
         let opened = log::opened(trace, "").ok().and_then(Result::ok);
         for note in opened.map_or(trace.notes().to_vec(), |opened| opened.notes) {
             writeln!(out, "{note}")?;
@@ -127,7 +126,6 @@ impl Listing<'_> {
     }
 }
 
-/// What a log says, on one line.
 fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

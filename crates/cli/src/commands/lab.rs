@@ -17,7 +17,7 @@ use crate::args::LabCommand;
 use crate::failure::{Code, Failure};
 use crate::{Streams, log};
 
-/// The size of a lab's cover, in px: what sites ask of the picture of a link (the Open Graph protocol's usual 1.91 : 1).
+/// The size of a lab's cover in px: the usual 1.91:1 of Open Graph link previews.
 const COVER: (u32, u32) = (1200, 630);
 
 pub(super) fn run(
@@ -75,7 +75,7 @@ fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> 
     labs::read(source, &text, registry).map_err(bad)
 }
 
-/// Checks one lab, and says whether all that it claims is so.
+/// Checks one lab and returns whether all its claims hold.
 fn check(
     registry: &[ProtocolEntry],
     source: &str,
@@ -98,7 +98,6 @@ fn check(
     Ok(checked.holds())
 }
 
-/// Writes a file, and the folders around it.
 fn put(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failure> {
     let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, content));
     written.or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))

@@ -37,7 +37,7 @@ pub(crate) enum LectureCommand {
     },
 }
 
-/// A lecture, and the place of each item for error messages.
+/// A lecture, and each item's source location for error messages.
 type Opened = (Lecture, Vec<String>);
 
 pub(super) fn run(
@@ -79,7 +79,7 @@ fn summary(lecture: &Lecture) -> String {
 fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> Result<Opened, Failure> {
     let linked = source.split_once(&format!("#{ROUTE}")).and_then(|(_, rest)| rest.split('/').next());
     let address = linked.or(source.starts_with("course-").then_some(source));
-    // By item, the number of lines in the file before the text of its sketch.
+    // For each item, the number of lines in the file before its sketch text.
     let mut offsets = Vec::new();
     let (lecture, places): Opened = if let Some(address) = address.filter(|_| !Path::new(source).exists()) {
         let lecture = Lecture::at_address(address).map_err(Failure::BadInput)?;

@@ -32,7 +32,7 @@ pub(super) fn run(
     Ok(simulation.conclude(streams.err)?)
 }
 
-/// What opens a run, at this moment or at its own, without `#`.
+/// Returns the URL fragment, without `#`, that opens the run at `at`, or else at the document's playhead.
 pub(super) fn fragment(
     registry: &[ProtocolEntry],
     simulation: &mut Simulation<'_>,

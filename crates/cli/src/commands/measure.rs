@@ -42,12 +42,11 @@ const SUMMARY: [&str; 16] = [
 ];
 const CURVES: [&str; 4] = ["load", "goodput", "median", "p99"];
 
-/// A computed chart.
 struct Figure {
     plot: Plot,
-    /// The same lines and points, with the number of undecided calls for each value. A histogram or a CDF has no lines here.
+    /// A copy of `plot` whose values are the numbers of undecided calls. Has no lines for a histogram or CDF.
     undecided: Plot,
-    /// A sentence on these calls.
+    /// A sentence about the undecided calls.
     note: Option<String>,
 }
 
@@ -81,7 +80,7 @@ pub(super) fn run(
             .map_err(Failure::BadInput)?;
         let readings = compute(&plan, args.threads, args.progress, streams.err)?;
         let readings: Vec<_> = readings.iter().collect();
-        // The summary also asks for what only some protocols have.
+        // The default summary includes quantities that only some protocols have, so missing data is not an error there.
         let gaps = plan.gaps(&readings).into_iter().next().filter(|_| !is_summary || !args.plot.is_empty());
         gaps.map_or_else(|| Ok((Figure::new(chart, &plan, &readings), plan)), Failure::bad)
     };
@@ -96,7 +95,7 @@ pub(super) fn run(
         _ => print::text(&printed, is_summary, streams.out),
     })?;
     unless_closed(streams.out.flush())?;
-    // The rows of a summary carry their own counts.
+    // A summary already shows the undecided calls in each row, except in CSV.
     let note = printed.note.filter(|_| !is_summary || args.csv);
     let warning = plan.moved_target().map(|text| format!("warning: {text}"));
     source::warn(&warning.into_iter().chain(note).collect::<Vec<_>>(), &args.source, streams)?;
@@ -163,7 +162,7 @@ fn quantities(names: &[impl AsRef<str>]) -> Result<Vec<Query>, Failure> {
     names.iter().map(|name| quantity(name.as_ref()).map_err(Failure::BadInput)).collect()
 }
 
-/// A chart from JSON, or from the file of this name.
+/// Parses a chart from `text`, which is either JSON or the path of a JSON file.
 fn read(text: &str) -> Result<Chart, Failure> {
     let json =
         if text.trim_start().starts_with('{') { Ok(text.to_owned()) } else { fs::read_to_string(text) };
@@ -171,7 +170,6 @@ fn read(text: &str) -> Result<Chart, Failure> {
     serde_json::from_str(&json).or_else(|error| Failure::bad(format!("--chart: {error}")))
 }
 
-/// The chart that the flags describe.
 fn chart(args: &MeasureArgs, source: &Source<'_>, is_summary: bool) -> Result<Chart, Failure> {
     let given = args.chart.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut chart = Chart {
@@ -207,7 +205,7 @@ fn chart(args: &MeasureArgs, source: &Source<'_>, is_summary: bool) -> Result<Ch
     Ok(chart)
 }
 
-/// Each gauge that nodes publish when they have started, by tier.
+/// Returns a query, split by tier, for each gauge that the nodes publish at time zero.
 fn gauges(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Vec<Query>, Failure> {
     struct NoObserver;
     impl Observer for NoObserver {}

@@ -20,7 +20,7 @@ pub(super) fn run(
         folder @ Files::Folder(_) => Site::new(folder, Prefix::root()),
     };
     let server = Server::start(site, port).or_else(|failure| Failure::bad(failure.to_string()))?;
-    // The address alone, for scripts.
+    // Print only the address to stdout, for scripts.
     unless_closed(writeln!(streams.out, "{}", server.address()).and_then(|()| streams.out.flush()))?;
     writeln!(streams.err, "Lightcone is at this address, for this machine only. Ctrl+C stops it.")?;
     if opens && let Err(error) = open::that_detached(server.address()) {

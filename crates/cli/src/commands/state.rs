@@ -30,7 +30,7 @@ pub(super) fn run(
         ));
     }
     let simulation = Simulation::up_to(source, budget, at)?;
-    // An earlier state would be taken for the one that was asked for.
+    // If the run stopped early, its state could be mistaken for the state at `at`.
     if simulation.is_finished() {
         let run = simulation.session.as_ref();
         let moment = Moment { run, now: Key::end_of(at), pending: run.pending(Key::end_of(at)) };
@@ -41,7 +41,6 @@ pub(super) fn run(
     Ok(simulation.conclude(streams.err)?)
 }
 
-/// A run at one moment.
 struct Moment<'a> {
     run: &'a dyn Session,
     now: Key,
@@ -56,7 +55,7 @@ impl Moment<'_> {
         })
     }
 
-    /// A server's whole log, or the entries that the view of another node has.
+    /// Returns the node's full log if available, otherwise the entries in its view.
     fn log(&self, node: NodeId, view: &View) -> Vec<LogItem> {
         self.run.log(node, self.now, 0, u32::MAX.into()).map_or_else(|| view.log.clone(), |log| log.items)
     }

@@ -1,4 +1,4 @@
-//! Stories that need a process of its own.
+//! Tests that run `lightcone` as a separate process.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
@@ -69,7 +69,7 @@ fn a_search_that_is_interrupted_says_how_far_it_came() {
     assert_eq!(ended.status.signal(), Some(2));
 }
 
-/// The exit code and stderr of a command that has 300 MB of addresses.
+/// Runs a command with 300 MB of address space, and returns its exit code and stderr.
 #[cfg(target_os = "linux")]
 fn in_little_memory(words: &[&str]) -> (Option<i32>, String) {
     let script = ["-c", "ulimit -v 300000 && exec \"$@\"", "sh", env!("CARGO_BIN_EXE_lightcone")];

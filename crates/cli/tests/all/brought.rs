@@ -1,4 +1,4 @@
-//! Files as people bring them, given to the commands.
+//! Tests of format detection and error messages for users' own files.
 
 use crate::common::{lightcone, lightcone_reading};
 

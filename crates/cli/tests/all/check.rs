@@ -3,7 +3,7 @@
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::{Value, json};
 
-/// A read of 2 after a read of 1 that had ended, though 1 was written after 2.
+/// A stale read: process 1 reads 2 after process 0 has overwritten it with 1.
 const STALE: &str = r#"{"process":0,"type":"invoke","f":"write","key":"x","value":2}
 {"process":0,"type":"ok","f":"write","key":"x","value":2}
 {"process":0,"type":"invoke","f":"write","key":"x","value":1}
@@ -197,7 +197,7 @@ fn of_many_operations_the_last_are_shown() {
     let line = |client: usize, kind| {
         format!(r#"{{"process":{client},"type":"{kind}","f":"acquire","value":null}}"#) + "\n"
     };
-    // Releases that nobody heard of may have happened, but not as often as others acquired it.
+    // The 18 unacknowledged releases may have happened, but are too few to explain 20 acquisitions.
     let release = |client: usize| {
         format!(r#"{{"process":{client},"type":"invoke","f":"release","value":null}}"#) + "\n"
     };

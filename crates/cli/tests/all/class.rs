@@ -1,4 +1,4 @@
-//! A lecturer checks a lecture and grades homework.
+//! Tests of `lightcone lecture` and `lightcone lab grade`.
 
 use std::fs;
 use std::path::Path;

@@ -47,7 +47,6 @@ fn a_focus_fills_the_picture_and_a_wrong_one_is_refused() {
     assert!(refused.code == 2 && refused.err.contains("`Vote`") && refused.err.contains("RequestVote"));
 }
 
-/// The width that a picture says it has.
 fn width(svg: &str) -> f64 {
     let (_, after) = svg.split_once("width=\"").expect("a width");
     after.split('"').next().and_then(|width| width.parse().ok()).expect("a number")
@@ -159,7 +158,6 @@ fn a_picture_has_the_size_of_what_it_is_for() {
     assert!(draw(&["--size", "1920x1080"]).contains("width=\"1920\" height=\"1080\""));
     assert_eq!(width(&draw(&["--size", "column"])), 336.0);
     assert_eq!(width(&draw(&["--size", "page"])), 624.0);
-    // A part of a run is shorter than all of it.
     let part = draw(&["--from", "200ms", "--to", "400ms"]);
     assert!(width(&part) < width(&draw(&[])), "{}", width(&part));
     assert!(draw(&["--theme", "auto"]).contains("prefers-color-scheme: dark"));

@@ -23,7 +23,7 @@ fn what_can_happen_is_told_step_by_step_and_as_a_link_that_opens() {
     assert!(run.err.contains("election safety"), "{}", run.err);
 }
 
-/// What breaks each reference model: too weak a network, too small a quorum, or a crash where all is in memory.
+/// Ways to break each reference model, as (model, flags, violated property).
 const BROKEN: &[(&str, &[&str], &str)] = &[
     ("tcommit", &["--network", "multiset"], "consistency"),
     ("two-phase", &["--set", "rms=2", "--set", "crashes=1"], "consistency"),
@@ -75,7 +75,7 @@ fn one_that_was_given_up_says_how_far_it_came() {
     let said = lightcone(&["explore", "raft", "--max-states", "5000"]);
     assert_eq!(said.code, 3);
     assert!(said.out.contains("not finished: explored to depth"), "{}", said.out);
-    // Candidates ask again after each time-out.
+    // Messages pile up because candidates request votes again after each timeout.
     assert!(said.out.contains("keeps growing: messages under way: "), "{}", said.out);
     assert!(said.out.contains("to finish: let fewer timers fire (`--set timeouts=N`)"), "{}", said.out);
     let deep = lightcone(&["explore", "two-phase", "--max-depth", "4"]);

@@ -24,7 +24,7 @@ fn whatever_is_left_out_the_verdict_is_the_same() {
         let broken = object(&[&wrong[..], switches].concat());
         assert_eq!(broken["violations"][0]["property"], "agreement", "{switches:?}");
     }
-    // Each state that is left stands for all that are alike.
+    // Under symmetry reduction, the remaining states together represent all original states.
     let alike = object(&[&right[..], &["--symmetry"]].concat());
     assert_eq!(alike["stand_for"], plain["distinct"]);
 }
@@ -63,7 +63,7 @@ fn what_cannot_be_left_out_is_refused_in_a_sentence() {
 
 #[test]
 fn the_exit_code_is_the_verdict_in_whichever_order_it_is_come_by() {
-    // 0: nothing can break; 1: something can; 3: given up. Walks prove nothing, so they never end with 0.
+    // Exit codes: 0 no violation, 1 violation, 3 unfinished. Random walks prove nothing, so they never exit with 0.
     let code = |words: &[&str], switches: &[&str]| {
         lightcone(&[&["explore"], words, switches, &["--threads", "1"]].concat()).code
     };
@@ -96,7 +96,7 @@ fn a_lie_is_told_and_is_a_link_in_which_it_does_the_same_harm() {
         assert_eq!(run.code, 1, "{switches:?}: {}", run.err);
         assert!(run.err.contains("atomicity"), "{switches:?}: {}", run.err);
     }
-    // Nobody lies who may not: the same system holds, and is as large as it always was.
+    // With `lies=0`, the system is safe and has its usual number of states.
     let honest = object(&["2pc", "--set", "lies=0", "--set", "timeouts=1"]);
     assert_eq!((honest["distinct"].as_u64(), &honest["finished"]), (Some(879), &true.into()));
     assert_eq!(honest["violations"].as_array().map(Vec::len), Some(0));
@@ -106,7 +106,7 @@ fn a_lie_is_told_and_is_a_link_in_which_it_does_the_same_harm() {
 fn however_many_threads_there_are_the_answer_is_the_same() {
     let lines = |threads: &str| {
         let said = lightcone(&["explore", "raft", "--set", "amnesias=1", "--threads", threads]);
-        // Time and memory stand in the second line.
+        // Skip the second line, which reports time and memory.
         said.out
             .lines()
             .enumerate()

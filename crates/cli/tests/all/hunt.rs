@@ -4,7 +4,6 @@ use serde_json::{Value, json};
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 
-/// The exit code and the JSON of a hunt.
 fn hunt(words: &[&str]) -> (i32, Value) {
     let said = lightcone(&[&["hunt", "--json"], words].concat());
     (said.code, serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{said:?}")))
@@ -28,14 +27,14 @@ fn a_missing_rule_is_found_told_and_saved() {
     let said = lightcone(&[&["hunt", "-o", file.path()], &FORGETFUL[..]].concat());
     assert_eq!((said.code, said.err.as_str()), (1, ""));
     assert!(said.out.contains("takes the role “leader") && said.out.contains(" s ! "), "{}", said.out);
-    // The link and the file are that very run.
+    // The link and the file both reproduce the failing run.
     let link = said.out.lines().last().unwrap();
     assert_eq!(lightcone(&["hash", link]).out, lightcone(&["hash", file.path()]).out);
     assert_eq!(lightcone(&["run", link]).code, 1);
     let (code, again) = hunt(&["--replay", file.path()]);
     assert_eq!((code, &again["found"]["promised"]), (1, &json!(true)));
     assert!(said.out.contains(again["found"]["text"].as_str().unwrap()));
-    // With the rule, the same faults do no harm.
+    // The correct variant survives the same faults.
     assert_eq!(hunt(&["--replay", file.path(), "--set", "variant=correct"]).0, 0);
 }
 
@@ -81,7 +80,6 @@ fn beyond_its_promises_a_protocol_fails_and_the_assumption_is_named() {
     assert!(found["found"]["excuse"].as_str().unwrap().contains(hazard), "{found}");
 }
 
-/// A scenario of a protocol with changes.
 fn scenario(words: &[&str], change: impl FnOnce(&mut Value)) -> String {
     let mut scenario: Value = serde_json::from_str(&printed(&[&["scenario"], words].concat())).unwrap();
     change(&mut scenario);
@@ -97,7 +95,7 @@ fn a_client_that_a_healed_system_does_not_serve_is_a_failure() {
     let said = lightcone_reading(&stuck, &["hunt", "--replay", "-"]);
     assert_eq!(said.code, 1);
     assert!(said.out.contains("service after healing: c1 is not served for 10 s"), "{}", said.out);
-    // While a majority is down, nothing has healed.
+    // While a majority is down, the system has not healed, so no service is promised.
     let crash = |id: u32, node: &str| json!({ "id": id, "at": 5, "do": "crash", "node": node });
     let down = scenario(&words, |scenario| {
         scenario["script"] = json!([crash(1, "A"), crash(2, "B"), crash(3, "C")])
@@ -143,7 +141,7 @@ fn bad_input_is_refused() {
 
 #[test]
 fn a_client_that_restarts_begins_another_session() {
-    // After its restart, c1 first hears of an old database, from before its own write.
+    // After its restart, c1 first receives a database version from before its own write.
     let script = json!([
         { "at": "100ms", "do": "op", "client": "c1", "op": "txn append y 1" },
         { "at": "45ms", "do": "hold", "message": { "from": "B", "to": "c1" } },

@@ -1,4 +1,4 @@
-//! Tests of logs of other systems, in the place of a scenario.
+//! Tests of opening other systems' logs as runs.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 
@@ -13,7 +13,7 @@ fn a_log_is_run_drawn_and_exported_like_a_scenario() {
     assert!(lines.contains("is told") && lines.contains("heard from bob"), "{lines}");
     let picture = printed(&["draw", file.path(), "-o", "-"]);
     assert!(picture.contains("mary") && picture.contains("is told"), "{picture}");
-    // The export has the names of the hosts, and the same past.
+    // The export preserves host names and causality.
     let log = printed(&["export", file.path(), "--format", "shiviz"]);
     assert!(log.contains("\nmary {\"mary\": 1}\nasks\n") && !log.contains(" at "), "{log}");
     assert_eq!(lightcone_reading(&log, &["run", "-"]).out, lines);

@@ -9,7 +9,6 @@ use crate::common::lightcone;
 
 const RIGHT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../maelstrom/tests/nodes/right.mjs");
 
-/// An echo test in a fresh folder.
 fn test(name: &str, flags: &str) -> (Command, PathBuf) {
     let folder = env::temp_dir().join(format!("lightcone-maelstrom-{name}-{}", process::id()));
     fs::create_dir_all(&folder).unwrap();

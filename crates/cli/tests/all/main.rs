@@ -1,4 +1,4 @@
-//! All stories of this crate in one program: linking each by itself took longer than running them.
+//! The integration tests share one binary, because linking them separately takes longer than running them.
 
 #![allow(clippy::unwrap_used)]
 

@@ -1,4 +1,5 @@
-//! Every kind of SVG that Lightcone writes has its colours in resvg (Typst) and in librsvg (Pandoc, and through it LaTeX and Word).
+//! Checks that every kind of SVG renders with the right colours in resvg (used by Typst) and librsvg (used by Pandoc
+//! for LaTeX and Word).
 
 use std::io::{ErrorKind, Write};
 use std::process::{Command, Stdio};
@@ -12,13 +13,14 @@ use lightcone_sim::recorded::{self, Detail, LoggedEvent, Recording};
 
 use crate::common::printed;
 
-/// The ground of the light theme.
+/// The background colour of the light theme.
 pub const LIGHT: [u8; 4] = [0xfb, 0xfc, 0xfe, 0xff];
 const DARK: [u8; 4] = [0x10, 0x16, 0x1f, 0xff];
 /// A shape gets this colour if its style is missing or not understood. No theme has it.
 const BLACK: [u8; 4] = [0, 0, 0, 0xff];
 
-/// The PNG that librsvg makes. `cargo xtask test` installs librsvg, and only CI insists on it.
+/// Renders a PNG with librsvg, which `cargo xtask test` installs. If librsvg is missing, returns `None`, or panics in
+/// CI.
 fn by_librsvg(svg: &str) -> Option<Vec<u8>> {
     let started = Command::new("rsvg-convert").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
     if started.as_ref().is_err_and(|error| error.kind() == ErrorKind::NotFound) {
@@ -39,7 +41,8 @@ fn pixels(png: &[u8]) -> Vec<[u8; 4]> {
     bytes.as_chunks().0.to_vec()
 }
 
-/// Asserts that both programs draw marks on this ground, nothing black, and about the same amount of ink.
+/// Asserts that both renderers produce the background `ground`, no black pixels, and a similar share of foreground
+/// pixels.
 pub fn assert_drawn(name: &str, svg: &str, ground: [u8; 4]) {
     let pngs = [("resvg", Some(Painter::new(svg).png(svg, 1.0).unwrap())), ("librsvg", by_librsvg(svg))];
     let mut inks = Vec::new();
@@ -55,7 +58,7 @@ pub fn assert_drawn(name: &str, svg: &str, ground: [u8; 4]) {
         assert!((0.002..0.5).contains(&ink), "{name} has {ink} ink in {program}");
         inks.push(ink);
     }
-    // Their fonts differ.
+    // The tolerance is wide because the renderers use different fonts.
     assert!(inks.iter().all(|ink| (0.6..1.6).contains(&(ink / inks[0]))), "{name}: {inks:?}");
 }
 

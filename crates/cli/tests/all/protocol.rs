@@ -5,10 +5,9 @@ use std::path::{Path, PathBuf};
 
 use crate::common::{Printed, lightcone, printed};
 
-/// What the command changes in a checkout.
 const FILES: [&str; 2] = ["crates/chapters/clocks/src/lib.rs", "crates/chapters/consensus/src/lib.rs"];
 
-/// A folder with as much of this checkout as the command needs.
+/// A minimal copy of the checkout, with only `FILES`.
 struct Checkout(PathBuf);
 
 impl Checkout {
@@ -59,7 +58,7 @@ fn a_new_protocol_is_a_module_and_one_line() {
     assert!(clocks.contains("pub mod stopwatch;\npub mod tested_here;\npub mod truetime;\n"), "{clocks}");
     assert!(!consensus.contains("tested_here"));
 
-    // A protocol has a type of its own where the module has one of that name.
+    // The type gets the suffix `Protocol` if the template already uses its name.
     assert_eq!(checkout.add(&["who"]).code, 0);
     let [_, consensus] = checkout.texts();
     assert!(consensus.contains("\n    run_who: who::WhoProtocol => explored,\n}\n"), "{consensus}");
@@ -85,7 +84,7 @@ fn what_cannot_be_added_is_refused_and_changes_nothing() {
             &["untested_here", "--chapter", "rings"],
             "there is no chapter `rings`. The chapters are nodes, clocks",
         ),
-        // This copy lacks that chapter.
+        // The test checkout lacks the `nodes` chapter.
         (&["untested_here", "--chapter", "nodes"], "cannot read"),
     ] {
         let said = checkout.add(words);

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::common::{lightcone, printed};
 use crate::pixels::{LIGHT, assert_drawn};
 
-/// A folder for one test, gone when the test is over.
+/// A temporary folder, deleted on drop.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -113,7 +113,7 @@ fn heavy_each_lab_has_a_cover_of_the_size_that_sites_show() {
     printed(&["lab", "covers", folder.path()]);
     for lab in lightcone_labs::course() {
         let png = fs::read(Path::new(folder.path()).join(&lab.id).join("cover.png")).expect("a cover");
-        // The signature, then the head with width and height.
+        // Check the PNG signature, and the size in the header: 1200 × 630.
         assert_eq!(
             (&png[1..4], &png[16..24]),
             (&b"PNG"[..], &[0, 0, 4, 0xb0, 0, 0, 2, 0x76][..]),

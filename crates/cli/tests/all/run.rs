@@ -3,7 +3,7 @@
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::Value;
 
-/// A Raft without stable votes, in a scenario where that shows.
+/// Returns the first Raft example that violates an invariant, as JSON.
 fn broken() -> String {
     let raft = lightcone_protocols::find("raft").expect("Raft");
     let examples =
@@ -109,7 +109,7 @@ fn a_violation_wins_over_an_unfinished_run() {
     let broken = broken();
     let within =
         |budget: u32| lightcone_reading(&broken, &["hash", "-", "--max-events", &budget.to_string()]);
-    // The least budget that gets as far as the violation gets no farther.
+    // Binary-search for the smallest budget that reaches the violation. That budget leaves the run unfinished.
     let (mut short, mut enough) = (0, 1 << 20);
     while enough - short > 1 {
         let middle = (short + enough) / 2;

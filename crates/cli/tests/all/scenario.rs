@@ -75,7 +75,7 @@ fn a_printed_scenario_runs_as_its_name_does() {
         let file =
             TempFile::new(&format!("printed-{}.json", entry.name), &printed(&["scenario", entry.name]));
         let [hash, by_name] = [file.path(), entry.name].map(|what| lightcone(&["hash", what]));
-        // Some open with an invariant violated: that is what they are about.
+        // Some default scenarios deliberately violate an invariant.
         assert!([0, 1].contains(&hash.code) && hash.out.len() == 65, "{}: {}", entry.name, hash.err);
         assert_eq!((hash.code, hash.out), (by_name.code, by_name.out), "{}", entry.name);
         assert_eq!(printed(&["scenario", file.path()]), file.content(), "{}", entry.name);

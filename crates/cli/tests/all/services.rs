@@ -1,4 +1,4 @@
-//! Systems of services as people describe and measure them.
+//! Tests of `lightcone measure` with hand-written `services` scenarios.
 
 use serde_json::{Value, json};
 
@@ -20,14 +20,13 @@ fn op(op: &str) -> Value {
     json!({ "at": "1s", "do": "op", "client": "c1", "op": op })
 }
 
-/// The points of a quantity.
 fn points(file: &TempFile, quantity: &str, flags: &str) -> Vec<Value> {
     let words = ["measure", file.path(), "--json", "--plot", quantity];
     let said = lightcone(&words.into_iter().chain(flags.split_whitespace()).collect::<Vec<_>>());
     serde_json::from_str(&said.out).expect(&said.err)
 }
 
-/// Their values, to two decimals.
+/// Returns the measured values of a quantity, rounded to two decimals.
 fn values(file: &TempFile, quantity: &str, flags: &str) -> Vec<f64> {
     let rounded = |point: &Value| (point["value"].as_f64().expect("a number") * 100.0).round() / 100.0;
     points(file, quantity, flags).iter().map(rounded).collect()
@@ -80,7 +79,8 @@ fn a_crash_fails_the_requests_that_a_server_holds_with_or_without_a_trace() {
         assert_eq!(values(&file, "count:tier=db,outcome=down", ""), [101.0]);
         assert_eq!(values(&file, "gauge:name=arrivals", ""), [50.0]);
         assert_eq!(values(&file, "gauge:name=busy workers", ""), [0.5]);
-        // The ages of the unanswered calls fall towards the end, which is no recovery.
+        // Windows of unanswered calls have no mean. The calls' ages fall towards the run's end, which would look like a
+        // recovery.
         assert_eq!(values(&file, "mean", "--window 1s").len(), 1);
     }
 }

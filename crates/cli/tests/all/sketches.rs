@@ -1,4 +1,4 @@
-//! Sketches in the place of a scenario.
+//! Tests of opening sketches as runs.
 
 use crate::common::{lightcone, lightcone_reading};
 
@@ -78,7 +78,7 @@ fn a_verdict_names_the_nodes_of_a_sketch() {
 
 #[test]
 fn a_link_opens_although_its_release_read_other_nodes() {
-    // `A -> B & C: go`, which 9c1913a saved with two nodes.
+    // The sketch `A -> B & C: go`, which release 9c1913a saved with only two nodes.
     let said = lightcone(&[
         "run",
         "#1~VVDRTsMwDPyVyg88bRIbiGp9QAM-g6EppO4aNU2ixNlWTf137GyAlqfL-Xw--wJHjMl4B81qAUmjU9F4aC53fIievPYWGkgDku6BORXVmERJeCaubBOpSHm0O_dWLV-r9-qh-miqg9-5LbqWCzAvwPkWuWvNCOnk4yAOVhE6PQnMznQ-jgJHI9Mfr28BozpD83T7zmxlfUr7EFjL1TYHazT7_DE60z5mixzNuGVnzaEnSaCt14MEZywBrFetjNPWoKNUekdOyX0sTdjyssjXmEqlLFmQD6z9_GKXhCySO2VHxv6HlINGE-gmC1ZNPcow-FWw9dHgScYnrUpWihmhmCorvKJ7fa9Sz0z9_YLPda3aTd1dA5bsa7lTlPVgtalXooJ5_gE",

@@ -45,7 +45,7 @@ fn a_link_from_a_run_that_differs_says_from_where() {
         "{}",
         said.err
     );
-    // Flags change the scenario knowingly: its old seal says nothing about it.
+    // A flag changes the scenario on purpose, so the seal is dropped without a warning.
     let changed = lightcone(&["hash", link.trim(), "--seed", "2"]);
     assert_eq!((changed.code, changed.err.as_str()), (0, ""));
 }
@@ -175,7 +175,7 @@ fn what_carries_messages_is_said_by_a_flag_a_setting_a_link_or_a_file() {
     assert_eq!(printed(&["hash", file.path()]), by_flag);
     let back = ["scenario", file.path(), "--transport", "datagrams"];
     assert_eq!(printed(&back), printed(&["scenario", "raft", "--until", "2s"]));
-    // In so many words: the same run, which says what carries it.
+    // An explicit `transport=datagrams` stays in the link.
     let said = printed(&["link", "raft?p.transport=datagrams"]);
     assert!(said.contains("p.transport=datagrams"), "{said}");
     let own = printed(&["scenario", "stream", "--transport", "datagrams"]);

@@ -1,4 +1,4 @@
-//! The runs of the lab `prod/testing` are those that the hunt and the explorer give.
+//! Checks that the lab `prod/testing` shows the runs that the hunt and the explorer really find.
 
 use lightcone_explore::{Limits, Progress};
 use lightcone_hunt::{FixedParts, Hunt};

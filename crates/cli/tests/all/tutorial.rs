@@ -1,4 +1,4 @@
-//! The node of docs/maelstrom.md has the bug that the page tells of, and the page's remedy works.
+//! Checks that the node in docs/maelstrom.md has the bug described there, and that the documented fix works.
 
 #![cfg(unix)]
 
@@ -10,7 +10,8 @@ use crate::common::{lightcone, printed};
 
 const PAGE: &str = include_str!("../../../../docs/maelstrom.md");
 
-/// Runs so many of the page's blocks of JavaScript as one program, under a partition that lasts as long as the workload.
+/// Runs the first `blocks` JavaScript blocks of the tutorial as one program, under a partition that lasts for the whole
+/// workload.
 fn run(blocks: usize, recovery_s: &str) -> (Option<i32>, String, PathBuf) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("tutorial-{blocks}"));
     let _ = fs::remove_dir_all(&folder);

@@ -1,4 +1,4 @@
-//! Scenarios as a person writes them, and `lightcone state`.
+//! Tests of hand-written scenarios and of `lightcone state`.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::common::{Printed, lightcone_reading};
 
-/// Three servers of Raft, 10 ms apart, with these fields.
+/// Returns a scenario of three Raft servers with 10 ms latency, overridden by `fields`.
 fn raft(fields: Value) -> Value {
     let mut scenario = json!({
         "version": 1, "protocol": "raft", "nodes": 3, "seed": 1, "until": "300ms",
@@ -91,7 +91,7 @@ fn an_entry_describes_its_timer_or_message_and_gets_its_id() {
     assert_eq!((&nodes[1]["role"], &nodes[1]["epoch"]), (&json!("leader"), &json!(1)));
     assert_eq!((&nodes[0]["epoch"], &nodes[2]["epoch"]), (&json!(0), &json!(1)), "A has heard nothing");
     assert_eq!(command("hash", &written, &[]).out, command("hash", &resolved, &[]).out);
-    // Flags count: with five servers B sends four requests an election.
+    // Message ids depend on the flags: with five servers, B sends four requests per election.
     let again = raft(json!({ "script": [fire("9ms", "B"), fire("20ms", "B"), script[1]] }));
     assert_eq!(json_of("scenario", &again, &[])["script"][2]["message"], "B#3");
     assert_eq!(json_of("scenario", &again, &["--nodes", "5"])["script"][2]["message"], "B#5");
@@ -192,7 +192,7 @@ fn random_faults_end_and_the_run_before_stays_the_same() {
         assert!(trace.cuts().iter().all(|cut| cut.to.0 < Ns::ms(2_001)));
         let is_up = |node| ended.node(node, end).unwrap().condition == Condition::Up;
         assert!(trace.nodes().iter().all(is_up), "{what} {seed}");
-        // Adding the entry and removing it are edits like any other.
+        // Resuming after the entry is added or removed must give the same run as starting afresh.
         for (from, to) in [(&endless, &ended), (&ended, &endless)] {
             if let Some(mut resumed) = (entry.resume)(&**from, to.scenario()).unwrap() {
                 resumed.run_until(Ns::s(4), u64::MAX);

@@ -1,16 +1,16 @@
-//! The counters: each final read is the sum of the acknowledged deltas and of any of those with an unknown outcome.
+//! Checks the counter workloads. Each final read must equal the sum of all acknowledged deltas plus some subset of
+//! those with an unknown outcome.
 
 use lightcone_check::OpStatus;
 
 use super::{Calls, Figures, Findings, evidence, set};
 use crate::record::Record;
 
-/// What the final reads returned, and what they may return.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CounterFigures {
-    /// The successful final reads, as places in the history.
+    /// The successful final reads, as operation indices.
     pub final_reads: Vec<usize>,
-    /// Those that returned a wrong sum.
+    /// The final reads that returned an impossible sum.
     pub wrong_reads: Vec<usize>,
     /// The possible sums, as inclusive ranges in rising order.
     pub acceptable: Vec<(i64, i64)>,
@@ -54,7 +54,7 @@ pub(super) fn check(record: &Record, calls: &Calls) -> Findings {
     }
 }
 
-/// The sums that are possible with or without one more delta.
+/// Extends the ranges of possible sums by a delta that may or may not have been applied.
 fn with_optional(ranges: Vec<(i64, i64)>, delta: i64) -> Vec<(i64, i64)> {
     let mut all: Vec<_> =
         ranges.into_iter().flat_map(|(from, to)| [(from, to), (from + delta, to + delta)]).collect();

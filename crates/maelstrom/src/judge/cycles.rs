@@ -4,25 +4,25 @@ use std::collections::{BTreeMap, VecDeque};
 
 use lightcone_check::{History, OpStatus, Relation};
 
-/// The search at one level follows so many edges at most. Maelstrom ignores a search that times out, too.
+/// The maximum number of edges to follow per level. Like Maelstrom, we ignore a search that gives up.
 const MAX_STEPS: u64 = 2_000_000;
 
-/// Which cycles are forbidden. Each level includes those before it.
+/// A class of forbidden cycles. Each level includes the previous ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Level {
-    /// Those of write dependencies.
+    /// Cycles of write-write dependencies (G0).
     Writes,
-    /// Those without an anti-dependency.
+    /// Cycles without an anti-dependency (G1c).
     Committed,
-    /// Those with one.
+    /// Cycles with at most one anti-dependency (G-single).
     Single,
-    /// Those without two in a row.
+    /// Cycles without two consecutive anti-dependencies (G-nonadjacent).
     Nonadjacent,
-    /// All.
+    /// All cycles (G2-item).
     Any,
 }
 
-/// Each level with Elle's names for its cycles: plain, with an edge of a session, and with one of real time.
+/// Elle's names for each level's cycles: plain, with a session edge, and with a real-time edge.
 const LEVELS: [(Level, [&str; 3]); 5] = [
     (Level::Writes, ["G0", "G0-process", "G0-realtime"]),
     (Level::Committed, ["G1c", "G1c-process", "G1c-realtime"]),
@@ -32,7 +32,8 @@ const LEVELS: [(Level, [&str; 3]); 5] = [
 ];
 
 impl Level {
-    /// Follows an edge. The state says whether an anti-dependency is ruled out; `None`: this edge is.
+    /// Returns the value of `is_blocked` after following an edge, or `None` if this level cannot follow it.
+    /// `is_blocked` means that the next edge must not be an anti-dependency.
     fn follow(self, is_blocked: bool, relation: Relation) -> Option<bool> {
         match (self, relation) {
             (Level::Writes, Relation::WriteRead) => None,
@@ -44,17 +45,17 @@ impl Level {
     }
 }
 
-/// One transaction must precede another. Both are places in the history.
+/// Transaction `from` must precede transaction `to`. Both are operation indices.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dependency {
     pub from: usize,
     pub to: usize,
     pub relation: Relation,
-    /// The key and the value that `from` read or wrote, unless the relation is one of time.
+    /// The key and value that `from` read or wrote. Unused for session and real-time edges.
     pub version: (i64, Option<i64>),
 }
 
-/// The dependencies that leave each transaction.
+/// The outgoing edges of each transaction.
 pub(super) struct Graph(Vec<Vec<Dependency>>);
 
 impl Graph {
@@ -80,10 +81,10 @@ impl Graph {
         }
     }
 
-    /// Orders the committed transactions that do not overlap, without the edges that follow from others.
+    /// Adds real-time edges between committed transactions that do not overlap, omitting transitive edges.
     pub fn add_real_time(&mut self, history: &History) {
         let operations = &history.operations;
-        // The transactions that have not ended, and those that have and that no ended one follows.
+        // `open` holds the running transactions. `frontier` holds the ended ones that precede no other ended one.
         let (mut open, mut frontier) = (Vec::<usize>::new(), Vec::<usize>::new());
         for (to, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == OpStatus::Ok) {
             frontier.extend(open.extract_if(.., |&mut other| operations[other].is_before(operation)));
@@ -97,7 +98,7 @@ impl Graph {
         }
     }
 
-    /// A short cycle of the weakest level that has one, up to `most`, with its name.
+    /// Returns the name and edges of a short cycle at the lowest level that has one, searching up to `most`.
     pub fn cycle(&self, most: Level) -> Option<(&'static str, Vec<Dependency>)> {
         LEVELS.into_iter().filter(|&(level, _)| level <= most).find_map(|(level, names)| {
             let (components, mut steps) = (self.components(level), 0);

@@ -7,21 +7,20 @@ use serde_json::Value;
 
 use crate::record::{Entry, Error, PartyId, Record, Role, Workload};
 
-/// The clients' operations.
 #[derive(Clone, Debug, Default)]
 pub struct Calls {
     /// The operations. `began` and `ended` are positions in [`Record::history`].
     pub history: History,
-    /// By operation, the position of its completion, whatever the outcome.
+    /// For each operation, the index of its completion in `Record::history`, even if the outcome is unknown.
     completions: Vec<usize>,
 }
 
 impl Calls {
-    /// The operations of a run. A lin-kv operation has its key apart from its value.
+    /// Pairs invocations with completions. For lin-kv, splits `[key, value]` into separate fields.
     pub(super) fn of(record: &Record) -> Calls {
         let mut calls = Calls::default();
         calls.history.times = record.history.iter().map(|entry| Some(entry.time)).collect();
-        // By process number: its place among the processes, and its latest operation.
+        // Maps a process number to its index in `History::processes` and the index of its latest operation.
         let mut processes: BTreeMap<u64, (u32, usize)> = BTreeMap::new();
         let has_key = record.test.workload == Workload::LinKv;
         let value = |entry: &Entry| if has_key { entry.value[1].clone() } else { entry.value.clone() };
@@ -71,7 +70,7 @@ impl Calls {
         (self.history.operations, self.completions) = kept.unzip();
     }
 
-    /// The invocation and the completion of the operation at this place.
+    /// Returns the invocation and the completion of the operation at index `place`.
     pub fn entries<'r>(&self, record: &'r Record, place: usize) -> [&'r Entry; 2] {
         [self.history.operations[place].began as usize, self.completions[place]].map(|at| &record.history[at])
     }
@@ -84,12 +83,11 @@ impl Calls {
         }
     }
 
-    /// The name of that node.
     pub fn node_name<'r>(&self, record: &'r Record, place: usize) -> &'r str {
         self.node(record, place).map_or("a node", |node| record.name(node))
     }
 
-    /// The operations called `f` that succeeded, with their places.
+    /// Returns the successful operations named `f`, with their indices.
     pub fn succeeded<'a>(&'a self, f: &'a str) -> impl Iterator<Item = (usize, &'a Operation)> {
         let operations = self.history.operations.iter().enumerate();
         operations.filter(move |(_, operation)| operation.f == f && operation.outcome == OpStatus::Ok)

@@ -1,33 +1,27 @@
-//! The marks of Gossip Glomers' challenges 3d and 3e. The other challenges only ask for a valid run.
+//! The performance targets ("marks") of Gossip Glomers challenges 3d and 3e. The other challenges only require a valid
+//! run.
 
 use std::time::Duration;
 
 use super::{Element, Figures, Stats};
 use crate::record::{Ending, Record};
 
-/// A figure that must stay below a limit.
+/// A measurement that must stay below a limit.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// What is measured.
     pub name: &'static str,
-    /// Its unit, with a leading space, or nothing.
+    /// The unit with a leading space, or an empty string.
     pub unit: &'static str,
-    /// The limit.
     pub below: f64,
-    /// The measurement, if there is one.
     pub measured: Option<f64>,
-    /// Whether the mark is met.
     pub result: MarkResult,
 }
 
-/// Whether a mark is met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MarkResult {
-    /// It is.
     Met,
-    /// It is not.
     Missed,
-    /// This run cannot tell, for the reason in this clause.
+    /// The run is unsuitable for judging this mark, for the given reason.
     Withheld(&'static str),
 }
 

@@ -1,7 +1,7 @@
 //! Judges a finished run by Maelstrom's rules.
 //!
-//! A program that passes there must pass here, so the rules keep Maelstrom's blind spots. What Lightcone finds beyond them is in
-//! [`Judgement::stricter`], and counts only with `--strict`.
+//! A program that passes there must pass here, so the rules keep Maelstrom's blind spots. Lightcone's additional
+//! findings go into [`Judgement::stricter`], and count only with `--strict`.
 
 mod counter;
 mod cycles;
@@ -35,16 +35,14 @@ pub enum Validity {
     Invalid,
 }
 
-/// What the checker of a workload found.
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
-    /// What makes the run invalid in Maelstrom. The first is the one to tell.
+    /// Anomalies that make the run invalid in Maelstrom. The report explains the first.
     pub failures: Vec<Evidence>,
-    /// What is wrong, though Maelstrom lets it pass.
+    /// Anomalies that Maelstrom overlooks.
     pub stricter: Vec<Evidence>,
-    /// Why the checker cannot tell, as a clause.
+    /// The reason why the checker reached no verdict, such as "the run did not finish".
     pub doubt: Option<String>,
-    /// What it measured.
     pub figures: Figures,
 }
 
@@ -59,40 +57,34 @@ impl Findings {
     }
 }
 
-/// The measurements of a workload.
 #[derive(Clone, Debug, Default)]
 pub enum Figures {
-    /// It has none.
     #[default]
     None,
-    /// Of broadcast and g-set.
     Set(SetFigures),
-    /// Of the counters.
     Counter(CounterFigures),
 }
 
-/// The verdict on a run, with its reasons.
 #[derive(Clone, Debug)]
 pub struct Judgement {
     /// The operations that the evidence refers to.
     pub calls: Calls,
-    /// The counts of operations and messages.
     pub stats: Stats,
     /// The result of the workload's own checker.
     pub workload: Findings,
-    /// All that makes the run invalid in Maelstrom: the workload's failures, then those of [`Judgement::stats`].
+    /// All anomalies that make the run invalid in Maelstrom: the workload's first, then those from `stats`.
     pub failures: Vec<Evidence>,
-    /// All that is wrong, though Maelstrom lets it pass.
+    /// Anomalies that Maelstrom overlooks. They affect the verdict only with `--strict`.
     pub stricter: Vec<Evidence>,
-    /// The marks of the challenge. They do not change the verdict.
+    /// The challenge's performance targets. They do not affect the verdict.
     pub marks: Vec<Mark>,
-    /// The verdict.
     pub validity: Validity,
     /// Maelstrom's exit code.
     pub exit_code: u8,
 }
 
-/// Judges a run. One that did not finish is never valid, and nothing that it had yet to do counts against it.
+/// Judges a run. An unfinished run is never valid, but checks that need a complete run, such as for lost writes, are
+/// skipped.
 pub fn judge(record: &Record) -> Judgement {
     let calls = Calls::of(record);
     let is_finished = record.ending == Ending::Finished;
@@ -142,7 +134,7 @@ fn check_workload(record: &Record, calls: &Calls, is_finished: bool) -> Findings
     }
 }
 
-/// The verdict of Lightcone's checker. A history that it refuses has an unknown verdict, as in Jepsen.
+/// Runs Lightcone's checker. A malformed history gets an unknown verdict, as in Jepsen.
 fn verdict(calls: &Calls, data: Data, model: Model, budget: Budget) -> Verdict {
     let question = Question { data, models: vec![model], initial: None, budget };
     match lightcone_check::judge(&calls.history, &question) {
@@ -161,7 +153,7 @@ fn check_kafka(calls: &Calls, is_finished: bool) -> Findings {
     Findings { failures, stricter, ..Findings::default() }
 }
 
-/// Evidence that consists of these operations, as places in the history.
+/// Builds evidence from indices into `History::operations`.
 fn evidence(anomaly: &'static str, operations: &[usize], text: String) -> Evidence {
     let mut operations: Vec<u32> = operations.iter().map(|&place| place as u32).collect();
     operations.sort_unstable();

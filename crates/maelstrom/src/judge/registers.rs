@@ -12,7 +12,7 @@ use super::cycles::{Dependency, Graph, Level};
 use super::evidence;
 use super::transactions::is_checked_as_read_committed;
 
-/// A read of null precedes every write of its key. Only so many of these writes get an edge, which keeps the graph linear in size.
+/// A read of null precedes every write of its key. Limiting the edges per read keeps the graph's size linear.
 const WRITES_AFTER_NULL: usize = 64;
 
 /// A key and a value; `None` is the initial null.
@@ -60,16 +60,16 @@ pub(super) fn anomaly(history: &History, model: Model) -> Option<Evidence> {
     })
 }
 
-/// The steps of a transaction: whether each writes, and the version.
+/// Returns a transaction's steps as `(is_write, version)`.
 fn steps(operation: &Operation) -> impl Iterator<Item = (bool, Version)> {
     let value = if operation.outcome == OpStatus::Ok { &operation.told } else { &operation.asked };
-    // No client writes anything but a small number, so one other number can stand for all other values.
+    // Clients only write small integers, so `i64::MIN` can represent any non-integer value.
     let number = |value: &Value| (!value.is_null()).then(|| value.as_i64().unwrap_or(i64::MIN));
     let steps = value.as_array().into_iter().flatten();
     steps.filter_map(move |step| Some((step[0] == "w", (step[1].as_i64()?, number(&step[2])))))
 }
 
-/// `key 3 = 1`
+/// Formats a version, such as `key 3 = 1`.
 fn shown((key, value): Version) -> String {
     match value {
         None => format!("key {key} = null"),
@@ -78,16 +78,16 @@ fn shown((key, value): Version) -> String {
     }
 }
 
-/// Who read and wrote which version. Transactions are places in the history.
+/// The readers and writers of each version. Transactions are identified by operation index.
 struct Facts<'h> {
     history: &'h History,
     /// The committed transaction whose last write to a key is this version.
     writers: BTreeMap<Version, usize>,
-    /// The versions that nobody else may read, with their writer and the anomaly.
+    /// Aborted and intermediate versions, each with its writer and the anomaly of reading it (G1a or G1b).
     hidden: BTreeMap<Version, (usize, &'static str)>,
-    /// The committed transactions that read a version before they touched its key.
+    /// The committed transactions whose first access to a key read this version.
     readers: BTreeMap<Version, Vec<usize>>,
-    /// Those of them that then wrote the key.
+    /// The subset of `readers` that then wrote the key.
     overwriters: BTreeMap<Version, Vec<usize>>,
     /// The first read that contradicts an earlier step of its transaction.
     internal: Option<Evidence>,

@@ -14,23 +14,19 @@ use crate::record::Record;
 /// The quantiles of latencies that Maelstrom reports.
 pub const QUANTILES: [f64; 5] = [0.0, 0.5, 0.95, 0.99, 1.0];
 
-/// What became of the elements.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SetFigures {
-    /// The stable elements.
     pub stable: Vec<Element>,
-    /// The lost elements.
     pub lost: Vec<Element>,
-    /// The elements that are neither.
+    /// The elements that are neither stable nor lost.
     pub never_read: Vec<i64>,
 }
 
-/// A stable or lost element.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Element {
-    /// The element.
     pub value: i64,
-    /// Whole ms from becoming known to the start of the last read that lacked it; if it is lost, that contained it.
+    /// The time from when the element became known to the start of the last read that lacked it (if stable) or
+    /// contained it (if lost).
     pub latency_ms: u64,
 }
 
@@ -44,11 +40,11 @@ impl Element {
     }
 }
 
-/// What the reads show of one element. Reads are places in the history, which are in the order of invocation.
+/// Tracks one element across all reads. Operations are identified by index, in order of invocation.
 struct Trail {
     value: i64,
     add: usize,
-    /// The earliest completion that shows the element, as its position and its operation.
+    /// The earliest completion that acknowledged or returned the element, as (entry index, operation index).
     known: Option<(u32, usize)>,
     last_present: Option<usize>,
     last_absent: Option<usize>,
@@ -107,7 +103,7 @@ pub(super) fn check(record: &Record, calls: &Calls, is_finished: bool) -> Findin
     }
 }
 
-/// A final read that did not succeed: its node may hold anything.
+/// Reports the first final read that did not succeed, which leaves its node's state unchecked.
 pub(super) fn unread(record: &Record, calls: &Calls) -> Option<Evidence> {
     let is_unread = |&place: &usize| {
         let [call, end] = calls.entries(record, place);

@@ -7,24 +7,22 @@ use lightcone_check::{Evidence, OpStatus};
 use super::{Calls, evidence};
 use crate::record::{Availability, Record};
 
-/// Kafka's clients restart by an operation that never succeeds.
+/// Kafka clients restart through this operation, which never succeeds.
 const CRASH: &str = "crash";
-/// So many unsuccessful operations are shown as examples.
+/// The maximum number of unsuccessful operations to show as examples.
 const EXAMPLES: usize = 3;
 
-/// How operations ended.
+/// Operation counts by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// They succeeded.
     pub ok: u64,
-    /// They had no effect.
+    /// Operations that definitely had no effect.
     pub fail: u64,
-    /// Their effect is unknown.
+    /// Operations with an unknown outcome.
     pub info: u64,
 }
 
 impl Tally {
-    /// All of them.
     pub fn count(self) -> u64 {
         self.ok + self.fail + self.info
     }
@@ -38,12 +36,10 @@ impl Tally {
     }
 }
 
-/// The counts of a run's operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// All operations.
     pub all: Tally,
-    /// By kind of operation.
+    /// Counts by operation name (`:f`).
     pub by_f: BTreeMap<&'static str, Tally>,
 }
 
@@ -72,7 +68,6 @@ impl Stats {
         self.by_f.iter().map(|(&f, &tally)| (f, tally)).filter(|&(f, tally)| tally.ok == 0 && f != CRASH)
     }
 
-    /// Whether enough operations succeeded.
     pub fn is_available(&self, wanted: Option<Availability>) -> bool {
         match wanted {
             None => true,

@@ -1,14 +1,14 @@
-//! The two workloads of transactions, judged as Elle judges them.
+//! Checks `txn-list-append` and `txn-rw-register` by Elle's rules.
 
 use lightcone_check::{Budget, Data, Model, Verdict};
 
 use super::{Calls, Findings, registers, verdict};
 use crate::record::Record;
 
-/// The search for stricter findings may give up, so it gets little time.
+/// A small budget for the search for stricter findings, which is best effort.
 const SHORT: Budget = Budget { steps: 200_000, bytes: 1 << 28 };
 
-/// The model that a name of `--consistency-models` stands for. Where Lightcone lacks one of Elle's, it is the next weaker one.
+/// Parses a name in `--consistency-models`. An Elle model that Lightcone lacks maps to the next weaker one.
 pub fn model(name: &str) -> Option<Model> {
     Some(match name.trim().trim_start_matches(':') {
         "PL-1" | "strong-session-PL-1" | "strong-PL-1" => Model::ReadUncommitted,
@@ -34,14 +34,14 @@ fn models(record: &Record) -> Vec<Model> {
     if named.is_empty() { vec![Model::StrictSerializable] } else { named }
 }
 
-/// Whether Elle looks for no other cycles at this model than at read committed.
+/// Whether Elle checks this model for the same cycles as read committed.
 pub(super) fn is_checked_as_read_committed(model: Model) -> bool {
     use Model as M;
     let is_session = matches!(model, M::SessionReadAtomic | M::TransactionalCausal | M::SessionPrefix);
     is_session || matches!(model, M::MonotonicAtomicView | M::ReadAtomic | M::TxnCausal | M::Prefix)
 }
 
-/// Lists show the order of their versions, so Lightcone's checker finds what Elle finds.
+/// List values reveal their version order, so Lightcone's checker can stand in for Elle.
 pub(super) fn check_lists(record: &Record, calls: &Calls) -> Findings {
     let mut findings = Findings::default();
     let check = |model| verdict(calls, Data::ListAppend, model, Budget::default());
@@ -61,7 +61,8 @@ pub(super) fn check_lists(record: &Record, calls: &Calls) -> Findings {
     findings
 }
 
-/// Elle knows little of the order of a register's versions. Lightcone's checker tries all orders, and so finds more.
+/// Elle infers only part of a register's version order. Lightcone's checker tries all orders, and its extra findings go
+/// into `stricter`.
 pub(super) fn check_registers(record: &Record, calls: &Calls) -> Findings {
     let mut findings = Findings::default();
     for model in models(record) {

@@ -1,8 +1,9 @@
 //! Infers which fields of a program's messages carry the elements of a set.
 //!
-//! Elements are small integers, and so are hop counts, rounds and sequence numbers. A field holds something else if a node put an
-//! element's number into it before the node could know that element, or if another field of the same type of message has over
-//! twice as many different elements.
+//! Elements are small integers, but so are hop counts, rounds and sequence numbers. A field is ruled out if:
+//!
+//! - a node sent a number in it before the node had received that element, or
+//! - another field of the same message type has more than twice as many distinct elements.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,9 +12,9 @@ use serde_json::Value;
 use crate::judge::Calls;
 use crate::record::{Fate, Message, Nanos, PartyId, Record};
 
-/// So many bytes of the first messages are examined.
+/// The number of message bytes to examine, from the start of the journal.
 const SAMPLE: usize = 4 << 20;
-/// A list within a list counts as a tuple up to this length: each position is a field.
+/// A nested list up to this length is treated as a tuple, with each position a separate field.
 const TUPLE: usize = 3;
 
 /// The type of a message, and a path in its body.
@@ -82,7 +83,7 @@ fn premature(record: &Record, sample: &[(&Message, Contents)]) -> BTreeSet<Field
     fields
 }
 
-/// The wanted integers of a body, by field.
+/// Collects the integers in `body` that satisfy `is_wanted`, grouped by field.
 fn contents(body: &str, is_wanted: impl Fn(i64) -> bool) -> Contents {
     let body = crate::numbers::parse(body).unwrap_or_default();
     let (kind, mut contents) = (body["type"].as_str().unwrap_or_default(), Contents::new());
@@ -94,7 +95,8 @@ fn contents(body: &str, is_wanted: impl Fn(i64) -> bool) -> Contents {
     contents
 }
 
-/// Calls `each` with every integer and its path, also with those in strings and keys. All keys with digits share a path.
+/// Calls `each` with the path and value of every integer, including those inside strings and keys. Keys that contain
+/// digits become `*` in the path.
 fn visit(value: &Value, path: &str, each: &mut dyn FnMut(&str, i64)) {
     match value {
         Value::String(text) => {

@@ -12,7 +12,7 @@ use crate::record::{Entry, FaultKind, Nanos, Record};
 
 /// The width and height of a chart, in px.
 const SIZE: (f64, f64) = (900.0, 380.0);
-/// The rate is averaged over whole seconds, in at most so many intervals.
+/// The maximum number of intervals in the rate chart. Intervals are at least a second long, unless the run is shorter.
 const INTERVALS: u64 = 120;
 
 /// Each operation's latency, at the time of its invocation.
@@ -26,7 +26,7 @@ pub(super) fn latency(record: &Record, calls: &Calls) -> String {
     chart(record, "latency of each operation", Axis::logarithmic("latency", "ms"), series)
 }
 
-/// How many operations ended in a second.
+/// Charts the completed operations per second.
 pub(super) fn rate(record: &Record, calls: &Calls) -> String {
     let began = record.began.unwrap_or(0);
     let length = record.ended.saturating_sub(began).max(1);
@@ -43,7 +43,7 @@ pub(super) fn rate(record: &Record, calls: &Calls) -> String {
     chart(record, "completed operations", Axis::linear("rate", "operations a second"), series)
 }
 
-/// A series for each kind of operation and outcome. Successes get the first mark.
+/// Builds a series per operation name and outcome. Successes use `marks[0]`, all others `marks[1]`.
 fn series(
     record: &Record,
     calls: &Calls,

@@ -1,7 +1,8 @@
 //! Explains a counter's wrong sum by the faults before the final read.
 //!
-//! Deltas repeat, so a body cannot show which add it carries. A node's first message to the reader after an add stands for that
-//! add. The story blames lost messages only if their adds make up the reader's error exactly.
+//! Delta values are not unique, so a message body cannot show which add it carries. We assume that each add travels in
+//! its node's next message to the reading node. Lost messages are blamed only if their deltas sum exactly to the read's
+//! error.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use crate::judge::Calls;
 use crate::record::{Fate, FaultKind, Message, MessageId, PartyId, Record};
 
 struct LostDelta {
-    /// The add, as a place in the history.
+    /// The operation index of the add.
     add: usize,
     delta: i64,
     message: MessageId,

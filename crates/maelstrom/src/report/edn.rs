@@ -1,4 +1,4 @@
-//! Writes EDN: values, and the history as Jepsen has it.
+//! Writes values and histories in EDN, in Jepsen's format.
 
 use std::fmt::{self, Display, Formatter};
 use std::io::{self, Write};
@@ -10,13 +10,13 @@ use crate::numbers;
 use crate::record::{Entry, Error, Record};
 use crate::saved::outcome;
 
-/// JSON as EDN.
+/// Displays a JSON value as EDN.
 pub(super) struct Edn<'a> {
     value: &'a Value,
     style: Style,
 }
 
-/// Which texts of a value are keywords in Maelstrom.
+/// Selects the strings in a value that are written as EDN keywords, to match Maelstrom.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Style {
     Plain,
@@ -24,7 +24,7 @@ enum Style {
     Body,
     /// The first element of a list: `[:isolated …]`, `[:r 1 nil]`.
     Tagged,
-    /// The first element of each list in it.
+    /// The first element of each nested list.
     Steps,
     /// The value itself.
     Keyword,
@@ -47,11 +47,11 @@ impl<'a> Edn<'a> {
     }
 }
 
-/// Writes a text, or a keyword if it is wanted and the text can be one.
+/// Writes `text` as a keyword if `as_keyword` is set and it is a valid keyword, otherwise as a string.
 fn text(to: &mut Formatter<'_>, text: &str, as_keyword: bool) -> fmt::Result {
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_'));
-    // Clojure reads all of JSON's escapes that serde_json writes.
+    // Clojure understands every escape that serde_json writes.
     if as_keyword && is_word { write!(to, ":{text}") } else { write!(to, "{}", Value::from(text)) }
 }
 
@@ -90,7 +90,6 @@ impl Display for Edn<'_> {
     }
 }
 
-/// A text in quotes.
 pub(super) fn quoted(text: &str) -> String {
     Value::from(text).to_string()
 }
@@ -110,7 +109,7 @@ fn error(error: &Error) -> String {
     }
 }
 
-/// The line of `history.edn` at a position.
+/// Formats one line of `history.edn`.
 pub(super) fn operation(record: &Record, index: usize) -> String {
     let entry = &record.history[index];
     let (Entry { time, f, .. }, kind, process) = (entry, outcome::name(entry.outcome), process(entry));
@@ -134,7 +133,7 @@ pub(super) fn history_text(record: &Record, to: &mut dyn Write) -> io::Result<()
     record.history.iter().try_for_each(|entry| writeln!(to, "{}", columns(entry)))
 }
 
-/// An entry as `history.txt` and `jepsen.log` have it.
+/// Formats an entry for `history.txt` and `jepsen.log`.
 pub(super) fn columns(entry: &Entry) -> String {
     let error = entry.error.as_ref().map_or(String::new(), |it| format!("\t{}", error(it)));
     format!("{}\t{}\t:{}\t{}{error}", process(entry), outcome::name(entry.outcome), entry.f, Edn::of(entry))

@@ -1,10 +1,10 @@
-//! The effect of the faults on messages. A run whose faults touched none says nothing about fault tolerance.
+//! Reports how faults affected messages. A run in which no message was affected says nothing about fault tolerance.
 
 use super::{moment, spread, story};
 use crate::options::Nemesis;
 use crate::record::{Ending, Fate, Fault, FaultKind, Loss, Message, Nanos, Record};
 
-/// The least time by which `reorder` holds a message back.
+/// The minimum delay that `reorder` adds.
 const LEAST_DETOUR: Nanos = 1_000_000;
 
 fn nemesis(fault: &Fault) -> Nemesis {
@@ -19,7 +19,8 @@ fn nemesis(fault: &Fault) -> Nemesis {
     }
 }
 
-/// Whether a fault touched a message. The journal does not say why a message was late, so `reorder` counts any late one.
+/// Whether a fault affected a message. The journal does not record why a message was late, so `reorder` counts every
+/// late one.
 fn touches(record: &Record, fault: &Fault, message: &Message) -> bool {
     let &Message { src, dest, sent, fate, .. } = message;
     match (&fault.kind, fate) {
@@ -38,7 +39,7 @@ fn touches(record: &Record, fault: &Fault, message: &Message) -> bool {
     }
 }
 
-/// The number of faults, and of the messages between nodes that were lost.
+/// Summarises the number of faults and of lost messages between nodes. Returns `None` if there were no faults.
 pub(super) fn losses(record: &Record) -> Option<String> {
     let lost = record.between_nodes().filter(|(_, it)| matches!(it.fate, Fate::Lost(..))).count();
     let (faults, all) = (record.faults.len(), record.between_nodes().count());
@@ -46,7 +47,7 @@ pub(super) fn losses(record: &Record) -> Option<String> {
     (faults > 0).then(|| format!("{faults}, with {lost} of {first}{all} messages between nodes lost"))
 }
 
-/// A sentence for each kind of fault that touched no message, and then advice.
+/// Returns a warning for each requested nemesis that affected no message, followed by a line of advice.
 pub(super) fn without_effect(record: &Record) -> Vec<String> {
     if record.ending != Ending::Finished || record.journal.omitted() > 0 {
         return Vec::new();
@@ -82,7 +83,6 @@ pub(super) fn without_effect(record: &Record) -> Vec<String> {
     lines
 }
 
-/// A sentence on a message that did not arrive.
 pub(super) fn lost(record: &Record, message: &Message) -> String {
     let (src, dest) = (record.name(message.src), record.name(message.dest));
     format!(
@@ -92,7 +92,7 @@ pub(super) fn lost(record: &Record, message: &Message) -> String {
     )
 }
 
-/// A sentence on the fault that lost a message.
+/// Describes the fault that caused a message's loss, if any.
 pub(super) fn behind(record: &Record, message: &Message) -> Option<String> {
     record.faults.iter().find(|fault| touches(record, fault, message)).map(|fault| meanwhile(record, fault))
 }

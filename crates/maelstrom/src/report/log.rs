@@ -15,7 +15,7 @@ pub(super) fn write(
     folder: &Path,
     to: &mut dyn Write,
 ) -> io::Result<()> {
-    // A record has no date, but the runner creates the nodes' log files when its clock starts.
+    // The record has no wall-clock time. Use the mtime of `node-logs`, whose files are created as the run starts.
     let start = folder.join("node-logs").metadata().and_then(|logs| logs.modified());
     let start = start.ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok()).unwrap_or_default();
     let mut line = |time: Nanos, source: &str, text: &str| {

@@ -1,4 +1,4 @@
-//! Everything after a run has ended: the verdict, the files of the store, and the text to print.
+//! Reports on a run: judges it, builds the summary, and writes these files to the store.
 //!
 //! | file | |
 //! |---|---|
@@ -33,29 +33,28 @@ use crate::judge::{Judgement, judge};
 use crate::numbers;
 use crate::record::{Nanos, Record};
 
-/// What a reader must know about every picture of a run.
+/// A caveat that applies to every picture of a run.
 const CAVEAT: &str = "This run is a recording: the seed fixes the workload and the faults, not the outcome. \
     An arrow's cause is inferred, unless in_reply_to gives it.";
 
-/// What the command has to say after a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The summary, ready to print.
     pub text: String,
     /// Maelstrom's exit code: 0 valid, 1 invalid, 2 unknown, 255 aborted.
     pub exit_code: u8,
-    /// The run as one HTML file, if there is a page to make it from.
+    /// The path of `run.html`, or `None` if it was not written.
     pub html: Option<PathBuf>,
 }
 
-/// Judges a run and writes its files into the folder `store`. `page` is the page in one script.
+/// Judges a run and writes its files into the folder `store`. `page` is the single-script build of the page.
 ///
 /// # Errors
-/// If a file cannot be written. The error names it.
+/// Fails if a file cannot be written. The error names the file.
 pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Report> {
     let judgement = judge(record);
     let story = Story::of(record, &judgement);
-    // The histories are long, and independent of the pictures.
+    // The history files are large, so write them in parallel with the pictures.
     let (histories, files) = std::thread::scope(|scope| {
         let histories = scope.spawn(|| {
             stream(&store.join("history.edn"), |to| edn::history(record, to))?;
@@ -73,7 +72,7 @@ pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Re
 
 const HTML: &str = "run.html";
 
-/// Writes the results and the pictures. Returns the lines that list them: names, and what each file holds.
+/// Writes the results and pictures. Returns (file name, description) pairs for the summary.
 fn write_files(
     record: &Record,
     judgement: &Judgement,
@@ -85,7 +84,7 @@ fn write_files(
     put("results.edn", &results::text(record, judgement))?;
     put("latency.svg", &charts::latency(record, &judgement.calls))?;
     put("rate.svg", &charts::rate(record, &judgement.calls))?;
-    // An earlier analysis may have left these with another verdict.
+    // Remove the files of an earlier analysis, which may show a different verdict.
     for name in [HTML, "story.svg"] {
         let _ = fs::remove_file(store.join(name));
     }
@@ -125,7 +124,7 @@ fn about(path: &Path) -> impl FnOnce(io::Error) -> io::Error {
     move |error| io::Error::new(error.kind(), format!("cannot write {}: {error}", path.display()))
 }
 
-/// A program's text on one line, cut after `most` characters. It cannot steer a terminal.
+/// Truncates a program's output to `most` characters, and replaces control characters so that it is safe to print.
 fn shortened(text: &str, most: usize) -> String {
     let text = numbers::unmarked(text);
     let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
@@ -133,12 +132,10 @@ fn shortened(text: &str, most: usize) -> String {
     if chars.next().is_some() { short + "…" } else { short }
 }
 
-/// As much of a program's text as fits into a sentence.
 pub(crate) fn excerpt(text: &str) -> String {
     shortened(text, 80)
 }
 
-/// `3.204 s`
 fn moment(time: Nanos) -> String {
     format!("{:.3} s", seconds(time))
 }

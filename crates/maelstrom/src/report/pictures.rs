@@ -17,15 +17,15 @@ use super::{CAVEAT, summary};
 use crate::judge::{Calls, Judgement};
 use crate::record::{Fate, Nanos, Record};
 
-/// About how many bytes of a run go into the page. A link may unpack to [`link::MAX_UNPACKED`].
+/// The approximate budget for the run data in the page. The hard limit is `link::MAX_UNPACKED`.
 const BYTES: usize = 1_600_000;
-/// The page opens on so many events at most.
+/// The maximum number of events visible when the page opens.
 const IN_SIGHT: usize = 24;
-/// The margin and the distance of lines above the diagram of an SVG file, in px.
+/// The margin and line height of the text above an SVG diagram, in px.
 const EDGE: f64 = 16.0;
 const LINE: f64 = 22.0;
 
-/// The page with as much of the run as it can open, and a clause on which part that is.
+/// Embeds as much of the run as fits in the page. Returns the HTML and a description of the included part.
 pub(super) fn html(
     record: &Record,
     judgement: &Judgement,
@@ -49,7 +49,7 @@ pub(super) fn html(
     Err("the story alone is too large for the page".to_owned())
 }
 
-/// Opens on the story's events around its focus, or else on the first requests.
+/// Builds a document that opens at the story's focus event, or at the first requests if there is none.
 fn document(
     record: &Record,
     story: Option<&Story>,
@@ -60,7 +60,7 @@ fn document(
     let before = if focus.is_some() { IN_SIGHT * 2 / 3 } else { 0 };
     let around = &times[middle.saturating_sub(before)..times.len().min(middle + IN_SIGHT - before)];
     let wanted: Vec<Nanos> = around.iter().filter(|it| it.1 || focus.is_none()).map(|it| it.0).collect();
-    // The page keeps the playhead in sight. It must be past the place where a message was lost.
+    // The page scrolls to the playhead, so put it just after the message's loss.
     let culprit = story.and_then(|story| record.journal.get(story.culprit.as_ref()?.0));
     let lost = culprit.and_then(|it| if let Fate::Lost(at, _) = it.fate { Some(at) } else { None });
     let to = wanted.last().copied().max(lost).unwrap_or(0) + 1_000;
@@ -77,7 +77,7 @@ fn document(
     document
 }
 
-/// A selection as an SVG document, below the story's text.
+/// Renders a selection as an SVG document, with the story's text above the diagram.
 pub(super) fn svg(
     record: &Record,
     calls: &Calls,
@@ -101,7 +101,8 @@ pub(super) fn svg(
     Ok(below_text(&laid.svg(&*session, Key::end_of(until)), laid.size(), &paragraphs))
 }
 
-/// Puts paragraphs, each with its size and weight, above a diagram. They take their colours from its styles.
+/// Adds paragraphs, given as (text, font size, font weight), above a diagram. The diagram's styles supply their
+/// colours.
 fn below_text(diagram: &str, (wide, high): (f64, f64), paragraphs: &[(&String, f64, u32)]) -> String {
     let (wide, mut y, mut text) = (wide.max(800.0), EDGE / 2.0, String::new());
     for &(paragraph, size, weight) in paragraphs {

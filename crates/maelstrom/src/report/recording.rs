@@ -1,7 +1,7 @@
-//! Turns a part of a run into a recording, which the diagram draws.
+//! Converts part of a run into a recording for the diagram.
 //!
-//! The runner sees what goes into a node and what comes out, but not why. A message that leaves right after another arrived is
-//! drawn as its effect. Its event's attribute `cause` says whether `in_reply_to` confirms that.
+//! The runner sees a node's input and output, but not which input caused which output. A message sent right after
+//! another arrived is drawn as its effect. The event's `cause` attribute says whether `in_reply_to` confirms this.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,12 +20,11 @@ use crate::judge::Calls;
 use crate::numbers;
 use crate::record::{Fate, Loss, Message, MessageId, Nanos, PartyId, Record, Role};
 
-/// A message that leaves within so many ns of a node's last event belongs to that event.
+/// A message sent within this time of a node's last event can be attributed to that event.
 const AT_ONCE: Nanos = 2_000_000;
-/// The attribute of the story's events, by which the page's search finds them.
+/// Tags the story's events, so that the page's search finds them.
 pub(super) const IN_STORY: &str = "story=yes";
 
-/// A recording, and where its story is.
 pub(super) struct RecordedStory {
     pub scenario: Scenario,
     /// The time of each event, in order, and whether it belongs to the story.
@@ -34,7 +33,7 @@ pub(super) struct RecordedStory {
     pub focus: Option<(EventId, Nanos)>,
 }
 
-/// A lane, in the usual order.
+/// The variants are in default display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
     Faults,
@@ -54,7 +53,7 @@ struct Event {
     lasted: Option<Nanos>,
     failed: bool,
     is_in_story: bool,
-    /// The lost messages that it sent: their receivers, fates and travel times.
+    /// The lost messages sent by this event, as (receiver, fate, time in flight).
     lost: Vec<(Lane, FateKind, Nanos)>,
     note: Option<String>,
 }
@@ -76,11 +75,10 @@ impl Event {
     }
 }
 
-/// Something that happened at one time.
 enum TimelineEvent {
     Sent(MessageId),
     Delivered(MessageId),
-    /// An event that is complete as it is, and the operation that it ends.
+    /// A ready-made event, and the index of the operation that it ends, if any.
     Other(Event, Option<usize>),
 }
 
@@ -94,7 +92,7 @@ struct Builder<'a> {
     /// The event that sent each message, and the one that received it.
     sendings: BTreeMap<MessageId, usize>,
     receipts: BTreeMap<MessageId, usize>,
-    /// The event that ends each operation without a drawn reply.
+    /// Maps an operation whose reply is not drawn to the event that ends it.
     endings: BTreeMap<usize, usize>,
     /// Each server's last event that received or sent a message, and that message.
     latest: BTreeMap<Lane, (usize, MessageId)>,
@@ -154,7 +152,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// A client talks to one node only. A message in its name to another node was forwarded by that one.
+    /// Returns the real sender's lane. A client talks only to its own node, so a client's message to any other
+    /// destination was forwarded by that node.
     fn sender(&self, message: &Message) -> Lane {
         match self.record.parties[message.src as usize].role {
             Role::Client { node } if node != message.dest => Lane::Server(node),
@@ -224,7 +223,8 @@ impl<'a> Builder<'a> {
         all
     }
 
-    /// A lane begins at its first event. Starts those that a lost message would otherwise not find.
+    /// A lane begins at its first event. Adds a start event to each lane that would not exist yet when a lost message
+    /// is sent to it.
     fn start_receivers(&mut self, happenings: &[(Nanos, TimelineEvent)]) {
         let mut begun: BTreeSet<Lane> = self.events.iter().map(|event| event.lane).collect();
         for (_, happening) in happenings {
@@ -237,7 +237,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Why the node's last event sent this message, as an attribute; `None` if the message has an event of its own.
+    /// Decides whether message `id` belongs to the node's last `event`, which handled message `before`. Returns the
+    /// `cause` attribute if so, and `None` if the message needs its own event.
     fn cause(&self, id: MessageId, (event, before): (usize, MessageId)) -> Option<&'static str> {
         let (message, earlier) = (self.message(id), self.message(before));
         let is_prompt = message.sent.saturating_sub(self.events[event].at) <= AT_ONCE;
@@ -249,7 +250,7 @@ impl<'a> Builder<'a> {
             () if !is_prompt => None,
             () if !answered.is_null() => answers.then_some("in_reply_to"),
             () if is_receipt => Some("inferred"),
-            // The same body to several nodes is one event.
+            // Merge consecutive sends with the same label into one event.
             () => (label(&self.bodies[&id]) == label(&self.bodies[&before])).then_some("unknown"),
         }
     }
@@ -272,7 +273,7 @@ impl<'a> Builder<'a> {
                     label
                 };
                 self.events.push(Event::new(lane, message.sent, words));
-                // A lost message has an event to itself, so that its words and its note are about it alone.
+                // Merge no later sends into a lost message's event, whose label and note describe only that message.
                 if matches!(lane, Lane::Server(_)) && !is_lost {
                     self.latest.insert(lane, (self.events.len() - 1, id));
                 }
@@ -305,7 +306,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Marks the events of the story, and pins its sentences. Returns the event to look at first.
+    /// Marks the story's events and attaches its sentences as notes. Returns the event to focus on.
     fn mark(&mut self, calls: &Calls, story: &Story) -> Option<usize> {
         let of_messages = story.messages.iter().flat_map(|id| [self.sendings.get(id), self.receipts.get(id)]);
         let of_operations = story.operations.iter().map(|place| self.endings.get(place));
@@ -326,12 +327,13 @@ impl<'a> Builder<'a> {
         }
         let crash = || self.events.iter().rposition(|event| event.failed && event.is_in_story);
         let focus = culprit.or(last).map(|(event, _)| event).or_else(crash)?;
-        // The page opens with this event's attributes in sight, but its note may need scrolling.
+        // Repeat the analysis as an attribute: attributes are visible when the page opens, but the note may be off
+        // screen.
         self.events[focus].attributes.insert(0, format!("analysis={}", story.sentence));
         Some(focus)
     }
 
-    /// A worker's lane has the numbers of the story's clients, or else that of its first client.
+    /// Names a lane. A worker's lane lists its process numbers that occur in the story, or else the worker's number.
     fn name(&self, lane: Lane, told: &[usize], calls: &Calls) -> String {
         match lane {
             Lane::Faults => "faults".to_owned(),
@@ -391,7 +393,7 @@ impl<'a> Builder<'a> {
             recorded::whole(&recorded::scenario(recording, title)).map_err(|bad| bad.to_string())?;
         for (it, &event) in self.events.iter().zip(&ids) {
             if let Some(note) = &it.note {
-                // A note may have 1,000 bytes, and a character has 4 at most.
+                // Notes are limited to 1,000 bytes, and a character takes up to 4.
                 let text = if note.len() > 1_000 { shortened(note, 240) } else { note.clone() };
                 scenario.push(Ns::ZERO, Action::Note { event, text });
             }

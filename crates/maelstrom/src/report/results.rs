@@ -11,7 +11,7 @@ use crate::judge::{
 };
 use crate::record::{Counts, Record, Workload};
 
-/// A map or list that is shorter stands on one line.
+/// Maps and list items shorter than this are written without line breaks.
 const SHORT: usize = 50;
 
 type Fields = Vec<(String, String)>;
@@ -36,7 +36,7 @@ fn list<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     format!("({})", items.join(if items.iter().all(|item| item.len() < SHORT) { " " } else { "\n " }))
 }
 
-/// The same, or `nil` if it is empty, as Clojure's `seq` has it.
+/// Like `list`, but returns `nil` if there are no items, as Clojure's `seq` does.
 fn seq(items: impl IntoIterator<Item = String>) -> String {
     Some(list(items)).filter(|list| list != "()").unwrap_or_else(|| "nil".to_owned())
 }
@@ -162,7 +162,7 @@ fn ids(calls: &Calls) -> Fields {
     ]
 }
 
-/// What Maelstrom's results lack.
+/// Formats the `:lightcone` section, which Maelstrom's results do not have.
 fn own(record: &Record, judgement: &Judgement) -> String {
     let finding = |it: &Evidence| {
         let indices =

@@ -5,20 +5,19 @@ use lightcone_formats::maelstrom::repeats_message;
 use super::story::Story;
 use crate::record::{Message, MessageId, Nanos, Record};
 
-/// The messages and the lines in an SVG file of a run's beginning, and the lines in that of a story.
+/// The maximum number of messages in `messages.svg`, and of stderr lines in any SVG.
 const FIRST_MESSAGES: usize = 40;
 const FEW_LINES: usize = 6;
-/// A line belongs to a message if its node logged it within so many ns.
+/// A stderr line belongs to a message if the sender logged it within this time of sending.
 const NEAR: Nanos = 5_000_000;
-/// So many characters of a body or a line are kept.
+/// Message bodies and stderr lines are truncated to this many characters.
 pub(super) const KEPT: usize = 200;
 
-/// A part of a run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Selection {
-    /// The messages, in order.
+    /// Sorted by id.
     pub messages: Vec<MessageId>,
-    /// Positions in [`Record::logs`], in order.
+    /// Sorted indices into `Record::logs`.
     pub lines: Vec<usize>,
 }
 
@@ -33,7 +32,6 @@ impl Selection {
         )
     }
 
-    /// The messages of a story.
     pub fn of(record: &Record, story: &Story) -> Selection {
         let mut selection = Selection::with_lines(record, story.messages.clone());
         if let Some((_, node)) = story.crash {
@@ -57,7 +55,8 @@ impl Selection {
         Selection { lines: lines.take(FEW_LINES).collect(), messages }
     }
 
-    /// As much as fits into about so many bytes: the story, and what is nearest to it in time; or else the beginning.
+    /// Selects about `bytes` of messages and stderr lines: those closest in time to the story, or the earliest if there
+    /// is no story.
     pub fn within(record: &Record, story: Option<&Story>, bytes: usize) -> Selection {
         let (all, mut messages) =
             (&record.journal.messages, story.map_or(Vec::new(), |it| it.messages.clone()));
@@ -82,7 +81,7 @@ impl Selection {
         Selection { messages, lines }
     }
 
-    /// Which part of the run this is, in a clause.
+    /// Describes the selection, such as "the first 40 of 900 messages".
     pub fn describe(&self, record: &Record, has_story: bool) -> String {
         let (kept, all) = (self.messages.len(), record.journal.clients.sent + record.journal.servers.sent);
         let messages = match (kept as u64 >= all, has_story) {
@@ -95,12 +94,12 @@ impl Selection {
     }
 }
 
-/// The lines of standard error that say more than the arrows do.
+/// Returns the indices of the stderr lines that do not merely repeat a message.
 fn own_lines(record: &Record) -> impl DoubleEndedIterator<Item = usize> {
     (0..record.logs.len()).filter(|&at| !repeats_message(&record.logs[at].text))
 }
 
-/// Of items with a distance, a position and a cost, the positions of the nearest that fit into a budget.
+/// Takes `(distance, index, cost)` items, nearest first, until the budget is spent. Returns their indices.
 fn nearest(mut items: Vec<(Nanos, usize, usize)>, mut budget: usize) -> impl Iterator<Item = usize> {
     items.sort_unstable();
     items.into_iter().map_while(move |(_, position, cost)| {

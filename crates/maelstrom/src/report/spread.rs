@@ -1,7 +1,8 @@
-//! Explains a lost element: who knew it, and where it stopped spreading.
+//! Explains a lost element: which nodes knew it, and where it stopped spreading.
 //!
-//! Between nodes, anything goes. So a message counts as carrying an element if its sender knew the element and its body has that
-//! number in one of the [`ElementFields`]. The sentences say "with 7 in it", which is true whatever the number meant.
+//! Messages between nodes have no fixed format. So a message counts as carrying an element if its sender knew the
+//! element and the number appears in one of the `ElementFields`. The report says "with 7 in it", which is true whatever
+//! the number meant.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use super::{faults, moment, stale};
 use crate::judge::Calls;
 use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record};
 
-/// So many messages that spread the element are drawn, and so many that were lost.
+/// The maximum number of messages to draw, separately for delivered and for lost ones.
 const DRAWN: usize = 6;
 
 /// Adds the causes to a story whose first operation adds an element and whose last is a read that lacks it.
@@ -84,7 +85,7 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Opti
     Some(())
 }
 
-/// The messages with the element on one link.
+/// The attempts to send the element over one link.
 struct Attempts {
     src: PartyId,
     dest: PartyId,
@@ -112,7 +113,7 @@ impl Attempts {
     }
 }
 
-/// What became of a message that did not arrive, as a clause.
+/// Describes why a message did not arrive, such as "the partition cut it".
 pub(super) fn loss(record: &Record, message: &Message) -> String {
     let dest = record.name(message.dest);
     match message.fate {
@@ -124,11 +125,10 @@ pub(super) fn loss(record: &Record, message: &Message) -> String {
     }
 }
 
-/// How an element spread among nodes and services.
 struct Spread {
-    /// Since when each knew it, and from which message.
+    /// The time at which each party learned the element, and the message that brought it (`None` for the origin).
     known: BTreeMap<PartyId, (Nanos, Option<MessageId>)>,
-    /// Those messages, in order.
+    /// The message ids in `known`, sorted.
     first_receipts: Vec<MessageId>,
     links: BTreeMap<(PartyId, PartyId), Attempts>,
 }
@@ -144,7 +144,7 @@ impl Spread {
         for (message, id) in record.journal.messages.iter().zip(0..).take_while(|(it, _)| it.sent < until) {
             let &Message { src, dest, sent, .. } = message;
             let knows = known.get(&src).is_some_and(|&(since, _)| since <= sent);
-            // Parsing takes long, and a link that has delivered the element needs no more of it.
+            // Parsing is slow, so skip links that have already delivered the element.
             let is_settled = links.get(&(src, dest)).is_some_and(|it: &Attempts| !it.are_all_lost)
                 && known[&dest].0 <= sent;
             if !knows || is_settled || record.is_client(dest) || !carries(message) {
@@ -171,7 +171,7 @@ impl Spread {
         Spread { known, first_receipts, links }
     }
 
-    /// The links on which the element never reached a node that lacks it, in the order of their last attempts.
+    /// Returns the links to `lacking` nodes on which every attempt was lost, ordered by their last attempt.
     fn stopped(&self, lacking: &[PartyId]) -> Vec<&Attempts> {
         let mut stopped: Vec<_> =
             self.links.values().filter(|it| it.are_all_lost && lacking.contains(&it.dest)).collect();

@@ -1,6 +1,7 @@
-//! Finds the stale replies of `seq-kv` and `lww-kv` on which a wrong operation rests.
+//! Finds the stale replies from `seq-kv` and `lww-kv` that led to a wrong result.
 //!
-//! The journal has a service's replies in the order in which it handled the requests, so they show each key's newest value.
+//! The journal lists a service's replies in the order in which it handled the requests, so replaying them gives each
+//! key's newest value.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ const SERVICES: [(&str, &str, &str); 2] = [
         "Each request to lww-kv goes to one of two replicas, which never merge.",
     ),
 ];
-/// So many stale replies are named.
+/// The maximum number of stale replies to report.
 const NAMED: usize = 3;
 
 /// A reply that shows a key's value to a node.
@@ -44,7 +45,8 @@ struct Stale {
     newest: String,
 }
 
-/// Names the stale replies behind the last of these operations that has any. Returns `None` if none has.
+/// Finds the last operation in `suspects` that relied on stale replies, and adds those to the story. Returns `None` if
+/// there is no such operation.
 pub(super) fn explain(record: &Record, calls: &Calls, suspects: &[usize], story: &mut Story) -> Option<()> {
     SERVICES.into_iter().find_map(|(service, source, rule)| {
         let replies = replies(record, record.parties.iter().position(|it| it.name == service)? as PartyId);
@@ -61,7 +63,8 @@ pub(super) fn explain(record: &Record, calls: &Calls, suspects: &[usize], story:
     })
 }
 
-/// The stale replies during an operation that no later reply corrected. A final read may also rest on earlier ones.
+/// Returns the stale replies to an operation's node during the operation, unless a later reply superseded them. For a
+/// final read, earlier replies count too.
 fn behind<'a>(
     record: &Record,
     calls: &Calls,

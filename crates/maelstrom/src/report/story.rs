@@ -7,31 +7,30 @@ use super::{deltas, excerpt, faults, moment, shortened, spread, stale};
 use crate::judge::{Calls, Figures, Judgement};
 use crate::record::{Ending, Error, Fate, FaultKind, MessageId, Nanos, PartyId, Record, Workload};
 
-/// So many operations are told. Of more, the last show best what is wrong.
+/// The maximum number of operations in a story. The last ones are kept, because they show the failure best.
 const OPERATIONS: usize = 8;
-/// So many other messages of an operation's node are shown, and so many before a crash.
+/// The maximum number of related messages to show per operation, or before a crash.
 const CONTEXT: usize = 8;
 
-/// Why a run failed, or what Maelstrom would have missed.
+/// The explanation of a failure, or of an anomaly that Maelstrom overlooks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Story {
     pub sentence: String,
-    /// The operations that prove it, as places in the history.
+    /// The indices of the operations that prove the failure.
     pub operations: Vec<usize>,
     /// A line for each operation, and for each step of a cycle.
     pub proof: Vec<String>,
-    /// Sentences on how it came about.
+    /// Sentences that explain the failure's causes.
     pub causes: Vec<String>,
-    /// The messages to draw.
     pub messages: Vec<MessageId>,
     /// The message that is most to blame, with a sentence about it.
     pub culprit: Option<(MessageId, String)>,
-    /// When and where a node aborted the run.
+    /// The time and node of the failure that aborted the run.
     pub crash: Option<(Nanos, PartyId)>,
 }
 
 impl Story {
-    /// The story of the first thing that went wrong.
+    /// Explains the crash, or else the first anomaly. Returns `None` if nothing went wrong.
     pub fn of(record: &Record, judgement: &Judgement) -> Option<Story> {
         if record.ending == Ending::Aborted {
             return Story::of_crash(record);
@@ -78,7 +77,7 @@ impl Story {
         self.causes.push(sentence);
     }
 
-    /// Warns if the runner's own lag was a tenth or more of a wait that ended in a timeout.
+    /// Warns if an operation timed out and the runner's own lag reached a tenth of its wait.
     fn add_lag(&mut self, record: &Record, calls: &Calls) {
         let is_doubtful = |&place: &usize| {
             let [call, end] = calls.entries(record, place);
@@ -104,7 +103,7 @@ impl Story {
         })
     }
 
-    /// Adds what each operation's node exchanged with other nodes and services meanwhile, and tells of the faults.
+    /// Adds the messages that each operation's node exchanged during the operation, and the overlapping faults.
     fn add_context(&mut self, record: &Record, calls: &Calls) {
         let all = &record.journal.messages;
         for &place in &self.operations {
@@ -134,7 +133,6 @@ impl Story {
     }
 }
 
-/// The evidence in words, on one line.
 pub(super) fn sentence(evidence: &Evidence) -> String {
     let text = shortened(&evidence.text, 600);
     if text.ends_with(['.', '…']) { text } else { text + "." }
@@ -165,7 +163,7 @@ pub(super) fn proof(record: &Record, calls: &Calls, evidence: &Evidence) -> Vec<
     omitted.into_iter().chain(operations(evidence).into_iter().map(line)).chain(steps).collect()
 }
 
-/// `final read`, `cas key 3 [1,2]`
+/// Formats a request, such as `final read` or `cas key 3 [1,2]`.
 pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
     let (operation, [call, _]) = (&calls.history.operations[place], calls.entries(record, place));
     let argument = match call.f {
@@ -180,7 +178,7 @@ pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
     words.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
-/// `ok`, `[1,2]`, `timeout`
+/// Formats a result, such as `ok`, `[1,2]` or `timeout`.
 pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
     let (operation, [call, end]) = (&calls.history.operations[place], calls.entries(record, place));
     let shown = |value: &Value| excerpt(&value.to_string());
@@ -202,7 +200,7 @@ pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
     }
 }
 
-/// `n0, n1 and n2`, with a count in place of many.
+/// Formats a list such as `n0, n1 and n2`. A long list ends in "and N others".
 pub(super) fn names(record: &Record, parties: &[PartyId]) -> String {
     let mut names: Vec<String> = parties.iter().take(6).map(|&party| record.name(party).to_owned()).collect();
     if parties.len() > 6 {
@@ -215,7 +213,6 @@ pub(super) fn names(record: &Record, parties: &[PartyId]) -> String {
     }
 }
 
-/// A fault in a few words.
 pub(super) fn fault(record: &Record, kind: &FaultKind) -> String {
     let percent = |share: &f64| (share * 100.0).round();
     match kind {

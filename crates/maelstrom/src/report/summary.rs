@@ -120,7 +120,7 @@ fn mark(mark: &Mark) -> String {
     format!("  {name:26}{measured}, must be below {below}{unit}: {result}")
 }
 
-/// The title of the page. The verdict comes first, since a narrow window cuts the rest.
+/// The page's title. The verdict comes first, because a narrow window truncates the rest.
 pub(super) fn title(record: &Record, judgement: &Judgement) -> String {
     let verdict = match judgement.validity {
         _ if record.ending == Ending::Aborted => "Aborted",

@@ -7,13 +7,12 @@ use super::problems::{Mistake, quote};
 use crate::numbers::{self, is_integer};
 use crate::record::{Error, MessageId, Nanos, PartyId};
 
-/// The body of a reply.
 pub(super) type Body = Map<String, Value>;
 
 /// A field that a reply must have.
 pub(super) struct Field {
     pub name: &'static str,
-    /// What the value must be, in words.
+    /// Describes valid values for error messages, such as "an integer".
     pub shape: &'static str,
     pub fits: fn(&Value) -> bool,
 }
@@ -32,17 +31,17 @@ impl Field {
     }
 }
 
-/// Maelstrom takes `null` for an empty list, and programs in Go rely on that.
+/// Like Maelstrom, accepts `null` as an empty list. Go programs rely on this.
 pub(super) fn is_list_of(value: &Value, fits: impl Fn(&Value) -> bool) -> bool {
     value.is_null() || value.as_array().is_some_and(|elements| elements.iter().all(fits))
 }
 
 pub(super) struct Request {
-    /// The `type`.
+    /// The body's `type` field.
     pub kind: &'static str,
-    /// The other fields, as an object.
+    /// The body's fields other than `type` and `msg_id`, as a JSON object.
     pub fields: Value,
-    /// The reply's one field beside `type`, `msg_id` and `in_reply_to`, if it has one.
+    /// The field that the reply must have besides `type`, `msg_id` and `in_reply_to`.
     pub reply: Option<Field>,
 }
 
@@ -51,7 +50,7 @@ pub(super) struct Client {
     pub node: PartyId,
     /// The `type` of the last request.
     pub kind: &'static str,
-    /// When the open request times out; `None` if there is none.
+    /// The deadline of the outstanding request, if any.
     pub deadline: Option<Nanos>,
     msg_id: u64,
     reply: Option<Field>,
@@ -121,7 +120,7 @@ impl Client {
     }
 }
 
-/// Maelstrom's name of an error code, and whether the error is definite: the operation did not happen.
+/// Returns Maelstrom's name for an error code, and whether the operation definitely did not happen.
 pub(super) fn error_code(code: i64) -> (&'static str, bool) {
     match code {
         0 => ("timeout", false),

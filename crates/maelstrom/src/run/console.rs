@@ -1,11 +1,11 @@
-//! What the runner prints while it runs.
+//! Console output during a run.
 
 use std::fmt::Display;
 use std::io::Write;
 
 use crate::record::Nanos;
 
-/// The stream for progress and warnings. A run goes on if nobody reads it.
+/// Prints progress and warnings. Write errors are ignored, so that a closed stream does not stop the run.
 pub struct Console<'a> {
     stream: &'a mut dyn Write,
     is_terminal: bool,
@@ -15,7 +15,7 @@ pub struct Console<'a> {
 }
 
 impl<'a> Console<'a> {
-    /// On a terminal, progress is one line that changes. Elsewhere it is a line every 5 s.
+    /// On a terminal, progress updates one line in place. Otherwise a new line is printed every 5 s.
     pub fn new(stream: &'a mut dyn Write, is_terminal: bool) -> Console<'a> {
         Console { stream, is_terminal, shows_progress: false, next_progress: 0 }
     }

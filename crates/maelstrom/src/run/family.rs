@@ -4,7 +4,7 @@ use std::fs;
 
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, waitpid};
 
-/// Every process, with its parent.
+/// Returns (process, parent) for every process.
 fn parents() -> Vec<(Pid, Pid)> {
     let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
     let pair = |entry: fs::DirEntry| {
@@ -17,7 +17,6 @@ fn parents() -> Vec<(Pid, Pid)> {
     entries.filter_map(pair).collect()
 }
 
-/// Kills all descendants of these processes.
 pub(super) fn kill_descendants(mut family: Vec<Pid>) {
     let roots = family.len();
     let mut others = if roots == 0 { Vec::new() } else { parents() };
@@ -32,17 +31,16 @@ pub(super) fn kill_descendants(mut family: Vec<Pid>) {
     }
 }
 
-/// While this value lives, orphans of the nodes become children of this process. Dropping it kills them.
+/// While this guard lives, the nodes' orphans become children of this process. Dropping the guard kills them.
 ///
-/// It catches daemons, whose parents have exited. It takes every new child for an orphan, so use it only in a process that starts
-/// nothing else meanwhile.
+/// This catches daemons, whose parents have exited. Every new child is treated as an orphan, so do not spawn unrelated
+/// processes meanwhile.
 pub struct Orphans {
-    /// The children that this process had before, as after a shell's `exec`. They are spared.
+    /// Children that existed before `adopt`, for example inherited through a shell's `exec`. These are not killed.
     earlier: Vec<Pid>,
 }
 
 impl Orphans {
-    /// Starts to adopt orphans.
     pub fn adopt() -> Orphans {
         set_subreaper(true);
         Orphans { earlier: children() }

@@ -11,12 +11,11 @@ use super::process::Lines;
 use crate::options::Options;
 use crate::record::{LogLine, Nanos, PartyId};
 
-/// The number of lines that the sentence about a crash quotes.
+/// The number of stderr lines to quote after a crash.
 const TAIL: usize = 32;
 
 struct NodeLog {
     file: File,
-    /// The bytes that the node has written.
     size: usize,
     lines: Lines,
     tail: VecDeque<String>,
@@ -83,14 +82,13 @@ impl Logs {
         });
     }
 
-    /// Ends the last line of a process that has ended.
+    /// Flushes an unterminated last line after the process has exited.
     pub fn end_line(&mut self, problems: &mut Problems, time: Nanos, node: PartyId) {
         if !self.nodes[node as usize].lines.partial.is_empty() {
             self.write(problems, time, node, b"\n");
         }
     }
 
-    /// A node's last lines.
     pub fn tail(&self, node: PartyId) -> impl Iterator<Item = &str> {
         self.nodes[node as usize].tail.iter().map(String::as_str)
     }

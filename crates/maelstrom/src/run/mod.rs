@@ -46,7 +46,7 @@ const TICK: Nanos = 20_000_000;
 
 /// Runs one test. It writes `node-logs/` into `folder`, and stops early once `interrupt` is set.
 ///
-/// The nodes and their descendants are gone when it returns. [`Orphans`] also catches their daemons.
+/// Kills the nodes and their descendants before returning. Use [`Orphans`] to kill their daemons too.
 pub fn run(
     options: &Options,
     folder: &Path,
@@ -107,13 +107,13 @@ fn nanos(span: Duration) -> Nanos {
 enum Phase {
     /// The nodes answer `init` and `topology`.
     Starting,
-    /// Clients and the nemesis act, since this time.
+    /// Clients and the nemesis are running. Holds the phase's start time.
     Workload(Nanos),
-    /// The last operations complete.
+    /// Waiting for the outstanding operations to complete.
     Draining,
     /// All faults are healed, and the nodes have until this time to recover.
     Recovery(Nanos),
-    /// The final operations run, since this time.
+    /// The final operations are running. Holds the phase's start time.
     Final(Nanos),
     Done,
 }
@@ -142,7 +142,8 @@ impl Runner<'_, '_> {
         let (mut next_tick, mut wake) = (0, 0);
         loop {
             let timeout = Duration::from_nanos(Nanos::saturating_sub(wake, self.now()));
-            // Replies that were written before this time are read below, so a stall of the runner causes no timeout.
+            // Timeouts are checked against this time. Replies written before it are read below, so a stalled runner
+            // causes no false timeout.
             let polled = self.now();
             for pipe in self.nodes.wait(timeout)? {
                 let now = self.now();
@@ -172,7 +173,7 @@ impl Runner<'_, '_> {
         }
     }
 
-    /// Starts all processes before it greets any, so that the time for `init` does not include the others' start.
+    /// Spawns all processes before sending any `init`, so that the init timeout excludes the time to spawn other nodes.
     fn start(&mut self, ids: &[PartyId]) {
         for &id in ids {
             self.nodes.start(self.now(), id);
@@ -184,7 +185,6 @@ impl Runner<'_, '_> {
         ids.iter().for_each(|&id| self.nodes.greet(&mut self.network, now, id));
     }
 
-    /// Hands each message that is due to its receiver.
     fn deliver(&mut self) {
         let now = self.now();
         while let Some(packet) = self.network.arrival(now) {
@@ -215,7 +215,7 @@ impl Runner<'_, '_> {
         }
     }
 
-    /// Does what the phase asks for now, and returns when it next has work. `None`: after a reply or a tick.
+    /// Advances the current phase. Returns the next wake-up time, or `None` to wait for a reply or tick.
     fn advance(&mut self) -> Option<Nanos> {
         let now = self.now();
         self.phase = match self.phase {
@@ -310,7 +310,7 @@ impl Runner<'_, '_> {
         let ended = self.now();
         self.nodes.stop(ended, &self.nodes.ids());
         self.workers.finish(&mut self.network, &mut self.nodes.problems, ended);
-        // The report prints the problems that ended the run.
+        // Skip the problems that ended the run: the report prints them.
         self.printed_problems = self.nodes.problems.list.len();
         self.print();
         if let Some(error) = &self.nodes.logs.error {

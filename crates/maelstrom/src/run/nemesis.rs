@@ -10,16 +10,15 @@ use super::{Random, Stream, nanos};
 use crate::options::{Nemesis, Options};
 use crate::record::{Fault, FaultKind, Nanos, PartyId};
 
-/// A series of faults that start and end in turn. `kill` and `pause` share one, so that they never overlap.
+/// A sequence of faults, one at a time. `kill` and `pause` share a track, so that they never overlap.
 struct Track {
     kinds: Vec<Nemesis>,
     due: Nanos,
-    /// The current fault, as an index into [`Schedule::faults`].
+    /// The current fault, as an index into `Schedule::faults`.
     active: Option<usize>,
     random: Random,
 }
 
-/// The start or the end of a fault.
 pub(super) struct Action {
     pub fault: FaultKind,
     pub is_start: bool,
@@ -80,7 +79,6 @@ impl Schedule {
         actions
     }
 
-    /// Ends all faults.
     pub fn heal(&mut self, now: Nanos) -> Vec<Action> {
         self.tracks.iter_mut().filter_map(|track| track.end(now, &mut self.faults)).collect()
     }
@@ -112,7 +110,8 @@ fn choose(kind: Nemesis, count: usize, share: f64, random: &mut Random) -> Fault
             0 => split("one", 1),
             1 => split("majority", count / 2),
             2 => split("minority-third", third),
-            // Each node hears a majority around itself on a ring. Among three nodes, that is itself and its predecessor.
+            // Each node receives only from a majority centred on itself in a ring. With three nodes, that is itself and
+            // its predecessor.
             _ if count <= 5 => partition("majorities-ring", &|src, dest| {
                 (count + src + majority / 2 - dest) % count >= majority
             }),

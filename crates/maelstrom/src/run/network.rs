@@ -17,7 +17,7 @@ use crate::record::{
 
 const MILLISECOND: Nanos = 1_000_000;
 
-/// A message on its way. Packets are ordered by due time, then by id.
+/// A message in flight. Packets are ordered by due time, then by id.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Packet {
     due: Nanos,
@@ -54,9 +54,9 @@ pub(super) struct Network {
     addresses: BTreeMap<String, PartyId>,
     node_count: usize,
     inboxes: Vec<Inbox>,
-    /// When each taken message is due, and its receiver.
+    /// The due time and receiver of each inbox's `taken` message.
     arrivals: BinaryHeap<Reverse<(Nanos, PartyId)>>,
-    /// Copies and reordered messages. They join their inbox when they are due, so they hold up nothing.
+    /// Duplicated and reordered messages. These enter an inbox only when due, so they never delay other messages.
     detours: BinaryHeap<Reverse<Packet>>,
     /// The number of faults that cut each direction, at `src * node_count + dest`.
     cuts: Vec<u8>,
@@ -134,7 +134,7 @@ impl Network {
         matches!(self.role(party), Role::Client { .. })
     }
 
-    /// Loses the messages that wait for this party, and all that come until [`Network::reopen`].
+    /// Drops the party's queued messages, and all new ones until `reopen`.
     pub fn close(&mut self, now: Nanos, party: PartyId) {
         let closed = Inbox { is_closed: true, ..Inbox::default() };
         let inbox = std::mem::replace(&mut self.inboxes[party as usize], closed);
@@ -151,7 +151,6 @@ impl Network {
         self.inboxes[party as usize].is_closed = false;
     }
 
-    /// Starts or ends a fault of the network.
     pub fn set_fault(&mut self, fault: &FaultKind, is_on: bool) {
         let share = |share: f64| if is_on { share } else { 0.0 };
         match *fault {
@@ -209,7 +208,7 @@ impl Network {
         id
     }
 
-    /// When [`Network::arrival`] next has work.
+    /// Returns the time at which `arrival` must next be called.
     pub fn next_due(&self) -> Option<Nanos> {
         let arrival = self.arrivals.peek().map(|arrival| arrival.0.0);
         arrival.into_iter().chain(self.detours.peek().map(|packet| packet.0.due)).min()
@@ -239,7 +238,7 @@ impl Network {
             self.log.push(format!("recv {id}: {} → {} {body}", self.name(*src), self.name(*dest)));
         }
         match self.journal.messages.get_mut(packet.id as usize) {
-            // A copy that comes first, or alone, stands for the message.
+            // Whichever copy arrives first counts as the original.
             Some(message) if matches!(message.fate, Fate::Delivered(_)) => message.copy_delivered = Some(now),
             Some(message) => message.fate = Fate::Delivered(now),
             None => {}
@@ -266,7 +265,8 @@ impl Network {
         }
     }
 
-    /// Lets a receiver, busy until `free_at`, take its next message. A cut link loses messages at this moment.
+    /// Takes the next message from the inbox of `dest`, to arrive no earlier than `free_at`. Messages on cut links are
+    /// dropped here.
     fn take_next(&mut self, now: Nanos, free_at: Nanos, dest: PartyId) {
         while let Some(Reverse(packet)) = self.inboxes[dest as usize].waiting.pop() {
             if self.link(&packet).is_none_or(|link| self.cuts[link] == 0) {

@@ -17,10 +17,10 @@ use super::{limits, nanos, wire};
 use crate::options::Options;
 use crate::record::{Error, Loss, Nanos, PartyId};
 
-/// The most bytes that one round reads from a pipe, so that a flood from one node delays nothing else for long.
+/// The maximum read per pipe and round, so that a flooding node cannot starve the others.
 const CHUNK: usize = 1 << 16;
 
-/// How long a node that missed the handshake gets to exit after its input is closed.
+/// The time that a node has to exit after it missed the handshake and its stdin was closed.
 const PROBE: Duration = Duration::from_secs(5);
 
 struct Node {
@@ -30,7 +30,7 @@ struct Node {
     /// The client that waits for the reply to `init` or `topology`.
     handshake: Option<Client>,
     is_paused: bool,
-    /// Whether the node has printed something that is not a correct message. That explains a missing reply.
+    /// Whether the node has printed an invalid message, which would explain a missing reply.
     has_erred: bool,
 }
 
@@ -85,7 +85,6 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// Sends `init`.
     pub fn greet(&mut self, network: &mut Network, now: Nanos, id: PartyId) {
         let names = &self.options.test.nodes;
         network.reopen(id);
@@ -98,7 +97,6 @@ impl<'a> Nodes<'a> {
         self.nodes[id as usize].handshake = Some(client);
     }
 
-    /// Whether this client waits for the reply to a handshake with this node.
     pub fn is_handshake(&self, id: PartyId, client: PartyId) -> bool {
         self.nodes[id as usize].handshake.as_ref().is_some_and(|handshake| handshake.party == client)
     }
@@ -132,7 +130,7 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// Kills nodes. What they have written is still sent; messages to them are lost.
+    /// Kills nodes. Their pending output is still sent, but messages to them are lost.
     pub fn kill(&mut self, network: &mut Network, now: Nanos, ids: &[PartyId]) {
         self.stop(now, ids);
         for &id in ids {
@@ -184,7 +182,7 @@ impl<'a> Nodes<'a> {
         network.deliver(now, packet);
     }
 
-    /// Writes the queued input, waits at most this long for output, and returns the pipes that have some.
+    /// Flushes queued input, waits up to `timeout` for output, and returns the readable pipes.
     pub fn wait(&mut self, timeout: Duration) -> io::Result<Vec<Pipe>> {
         self.nodes.iter_mut().filter_map(|node| node.process.as_mut()).for_each(Process::flush);
         let (mut fds, mut pipes) = (Vec::new(), Vec::new());
@@ -256,7 +254,7 @@ impl<'a> Nodes<'a> {
         self.logs.end_line(&mut self.problems, now, id);
     }
 
-    /// Notices nodes that have exited, or had missed their handshake when the pipes were last `polled`.
+    /// Detects nodes that have exited, or whose handshake deadline passed before `polled`.
     pub fn check(&mut self, network: &mut Network, polled: Nanos, now: Nanos) {
         for id in self.ids() {
             let node = &mut self.nodes[id as usize];
@@ -286,7 +284,7 @@ impl<'a> Nodes<'a> {
         if !output.contains(&format!("{kind}_ok")) {
             self.problems.add(now, id, Mistake::SilentAtStart(kind, waited), self.logs.tail(id));
         } else if output.contains('\n') {
-            // All nodes run one program, so it flushes if any node has answered in time.
+            // All nodes run the same program. If any node answered in time, a missing flush is not the cause.
             let flushes = self
                 .nodes
                 .iter()
@@ -316,7 +314,7 @@ impl<'a> Nodes<'a> {
     }
 }
 
-/// Sends the message on a line of a node's output.
+/// Parses a line of a node's stdout and sends the message.
 fn route(network: &mut Network, now: Nanos, node: PartyId, line: &str) -> Result<(), Mistake> {
     let envelope = wire::parse(line)?;
     // A node may use another's name: Maelstrom's Raft forwards a client's request to the leader like this.

@@ -1,4 +1,4 @@
-//! The mistakes of programs, and the sentence for each.
+//! Mistakes of the program under test, and their error messages.
 
 use std::mem::{Discriminant, discriminant};
 use std::time::Duration;
@@ -7,11 +7,10 @@ use super::limits::{self, MIB};
 use super::wire::BadLine;
 use crate::record::{Nanos, PartyId, Problem};
 
-/// A kind of mistake, with the details that its sentence needs.
 #[derive(Debug)]
 pub(super) enum Mistake {
     CannotStart(String),
-    /// The manner of the exit, and advice if the cause may be the working directory.
+    /// A description of the exit, and advice if the working directory may be the cause.
     Exited(String, Option<String>),
     SilentAtStart(&'static str, Duration),
     NotFlushed(&'static str, Duration),
@@ -139,7 +138,7 @@ impl Mistake {
     }
 }
 
-/// The start of a line, without characters that would control a terminal.
+/// Truncates a line to `limits::QUOTE` bytes and replaces control characters.
 pub(super) fn quote(line: &str) -> String {
     let end = (0..=line.len().min(limits::QUOTE)).rfind(|&end| line.is_char_boundary(end)).unwrap_or(0);
     let start = line[..end].replace(char::is_control, " ");
@@ -158,7 +157,6 @@ impl Problems {
         Problems { names: nodes.to_vec(), kinds: Vec::new(), list: Vec::new() }
     }
 
-    /// Notes a mistake of a node, with the lines that show it.
     pub fn add<'a>(
         &mut self,
         time: Nanos,

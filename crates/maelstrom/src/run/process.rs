@@ -26,23 +26,25 @@ pub(super) struct Process {
     pub gate: Gate,
 }
 
-/// How much input a process gets.
+/// Holds back a process's input during startup.
 ///
-/// Many programs handle each message in a thread of its own. A message right behind `init` could run before the node knows its
-/// name. So further input waits for the node's first output, which may be a call that its `init` needs an answer to.
+/// Many programs handle each message in its own thread, so a message right after `init` could be handled before the
+/// node knows its name. The gate opens on the node's first output. It cannot wait for `init_ok`, because the `init`
+/// handler may need the reply to a request of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Gate {
-    /// Only the first line, which is `init`.
+    /// Pass only the first line, which is `init`.
     FirstLine,
-    /// Nothing more, until the process prints something.
+    /// Pass nothing until the process prints something.
     Closed,
     Open,
 }
 
 impl Process {
-    /// Starts the program in the temporary directory, as Maelstrom does. An error is a sentence.
+    /// Starts the program in the temporary directory, as Maelstrom does. Errors are ready to print.
     ///
-    /// The process leads a group of its own. So Ctrl+C reaches only the runner, and one signal reaches the node's children.
+    /// The process gets its own process group, so that Ctrl+C reaches only the runner, and one signal reaches the node
+    /// and its children.
     pub fn start(bin: &Path, arguments: &[OsString]) -> Result<Process, String> {
         let path = locate(bin);
         let mut command = Command::new(&path);
@@ -69,7 +71,7 @@ impl Process {
         self.stderr.iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))
     }
 
-    /// Whether input waits for room in the pipe.
+    /// Whether there is queued input that the gate lets through.
     pub fn has_input(&self) -> bool {
         !self.unread.is_empty() && self.gate != Gate::Closed
     }
@@ -96,7 +98,8 @@ impl Process {
         }
     }
 
-    /// How the process ended, if it has: `crashed with exit status 1`. The rest of its group is killed then.
+    /// If the process has exited, kills the rest of its group and returns a description such as `crashed with exit
+    /// status 1`.
     pub fn exit(&mut self) -> Option<String> {
         let status = self.child.try_wait().ok()??;
         self.signal(Signal::KILL);
@@ -112,7 +115,6 @@ impl Process {
         })
     }
 
-    /// Sends a signal to the process and its group.
     pub fn signal(&self, signal: Signal) {
         if !self.is_reaped {
             // This fails only if the group is gone.
@@ -120,10 +122,10 @@ impl Process {
         }
     }
 
-    /// Kills processes with all their descendants. The pipes keep what was written.
+    /// Kills processes and all their descendants. Output already in the pipes stays readable.
     pub fn kill_all<'a>(processes: impl IntoIterator<Item = &'a mut Process>) {
         let running: Vec<&mut Process> = processes.into_iter().filter(|process| !process.is_reaped).collect();
-        // Stopped processes start no children while the descendants are listed.
+        // Stop the processes first, so that they cannot fork while we list their descendants.
         running.iter().for_each(|process| process.signal(Signal::STOP));
         family::kill_descendants(running.iter().map(|process| Pid::from_child(&process.child)).collect());
         for process in &running {
@@ -143,7 +145,7 @@ impl Drop for Process {
     }
 }
 
-/// A file's absolute path. A bare name that is no file here, such as `python3`, is left for the search in `PATH`.
+/// Makes the path absolute. A bare name that is not a local file, such as `python3`, is left for `PATH` lookup.
 fn locate(bin: &Path) -> PathBuf {
     if bin.components().count() == 1 && !bin.is_file() {
         return bin.to_owned();
@@ -151,7 +153,6 @@ fn locate(bin: &Path) -> PathBuf {
     std::path::absolute(bin).unwrap_or_else(|_| bin.to_owned())
 }
 
-/// Says why a program did not start, and what to do about it.
 fn explain(bin: &Path, error: &io::Error) -> String {
     let name = bin.display();
     let mut head = Vec::new();
@@ -183,7 +184,7 @@ fn explain(bin: &Path, error: &io::Error) -> String {
     }
 }
 
-/// Advice for a program that may have exited over a relative path: an argument is one, or its log tells of a missing file.
+/// Returns advice about the working directory if an argument is a relative path, or the log mentions a missing file.
 pub(super) fn folder_advice<'a>(
     arguments: &[OsString],
     log: impl Iterator<Item = &'a str>,
@@ -209,7 +210,7 @@ fn is_temporary(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
 }
 
-/// Reads once from a pipe, and closes it at its end.
+/// Reads once from a pipe. Closes it on EOF or a permanent error.
 pub(super) fn read<'a>(pipe: &mut Option<impl Read>, buffer: &'a mut [u8]) -> &'a [u8] {
     match pipe.as_mut().map(|pipe| pipe.read(buffer)) {
         Some(Ok(count @ 1..)) => return &buffer[..count],
@@ -224,7 +225,7 @@ pub(super) struct Lines {
     /// The start of the next line.
     pub partial: Vec<u8>,
     limit: usize,
-    /// Whether the current line is too long, and its start has been passed on.
+    /// Whether the rest of an overlong line is being discarded.
     is_skipping: bool,
 }
 
@@ -233,7 +234,7 @@ impl Lines {
         Lines { partial: Vec::new(), limit, is_skipping: false }
     }
 
-    /// Calls `each` with every line that these bytes complete, or with the start of a line that is too long and `false`.
+    /// Calls `each(line, true)` for every completed line, and `each(start, false)` for a line that exceeds the limit.
     pub fn feed(&mut self, bytes: &[u8], mut each: impl FnMut(&str, bool)) {
         for piece in bytes.split_inclusive(|&byte| byte == b'\n') {
             let (text, is_complete) = piece.strip_suffix(b"\n").map_or((piece, false), |text| (text, true));

@@ -12,13 +12,13 @@ use crate::numbers;
 use crate::options::SERVICES;
 use crate::record::PartyId;
 
-/// The number of states that `seq-kv` can read from.
+/// The number of recent states from which `seq-kv` may serve a read.
 const STATES: usize = 32;
 
 /// A request's fields, each as the JSON text that the node wrote.
 struct Request<'a>(BTreeMap<Cow<'a, str>, &'a str>);
 
-/// What a request does to a key: the reply's fields, and the value to store. Keys and values are kept as JSON text.
+/// The result of a request: the reply's fields, and the value to store, if any. Both are JSON text.
 struct Effect {
     fields: String,
     write: Option<String>,
@@ -60,7 +60,7 @@ impl<'a> Request<'a> {
     }
 }
 
-/// One spelling for equal JSON values, whatever their spaces, escapes and order of keys.
+/// Normalises whitespace, escapes and key order, so that equal JSON values have equal text.
 fn canonical(json: &str) -> String {
     numbers::parse(json).map_or_else(|_| json.to_owned(), |value| value.to_string())
 }
@@ -79,7 +79,6 @@ struct Store {
     bytes: usize,
 }
 
-/// The store cannot grow.
 struct Full;
 
 impl Store {
@@ -103,7 +102,7 @@ impl Store {
     }
 }
 
-/// `seq-kv`: a store that also answers from its recent states.
+/// `seq-kv`: a store that may serve stale reads from its recent states.
 #[derive(Default)]
 struct Sequential {
     newest: Store,
@@ -111,7 +110,7 @@ struct Sequential {
     version: usize,
     /// The keys of the latest updates with their earlier values, oldest first.
     undo: VecDeque<(String, Option<String>)>,
-    /// The state that each caller used last.
+    /// The version that each caller last observed.
     callers: BTreeMap<PartyId, usize>,
 }
 
@@ -133,7 +132,7 @@ impl Sequential {
             self.callers.insert(caller, version);
             return Ok(effect.fields);
         }
-        // The past cannot change, so the request runs on the newest state.
+        // Old states are immutable, so a write runs on the newest state.
         let earlier = self.newest.get(key).map(str::to_owned);
         let fields = self.newest.apply(key, request)?;
         self.undo.push_back((key.to_owned(), earlier));

@@ -7,7 +7,6 @@ use std::borrow::Cow;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-/// A message as a node wrote it.
 #[derive(Debug, PartialEq)]
 pub(super) struct Envelope<'a> {
     pub src: Cow<'a, str>,
@@ -17,18 +16,17 @@ pub(super) struct Envelope<'a> {
     pub has_rest: bool,
 }
 
-/// Why a line is not a message.
 #[derive(Debug, PartialEq)]
 pub(super) enum BadLine {
-    /// It does not begin like a JSON object.
+    /// The line does not start with `{`.
     Text,
-    /// It begins like a JSON object, but is none.
+    /// The line starts with `{`, but is not valid JSON.
     Syntax,
-    /// `src` or `dest` is missing, or is no string.
+    /// `src` or `dest` is missing or not a string.
     Address(&'static str),
     /// The body is not an object.
     Body,
-    /// It has this key, which Maelstrom refuses.
+    /// The message has an unknown top-level key, which Maelstrom rejects.
     Key(String),
 }
 
@@ -67,7 +65,6 @@ pub(super) fn fields<'a>(
     Ok(rest)
 }
 
-/// Skips this character if it comes next.
 fn eat(rest: &mut &str, wanted: char) -> bool {
     rest.trim_ascii_start().strip_prefix(wanted).map(|after| *rest = after).is_some()
 }

@@ -17,19 +17,17 @@ use crate::record::{Entry, Error, MessageId, Nanos, PartyId, Workload};
 
 struct Worker {
     process: u64,
-    /// Opened for the first operation, and again after it was closed.
+    /// Opened on demand when an operation is invoked.
     client: Option<Client>,
     operation: Option<Operation>,
     final_count: usize,
-    /// When the next final operation may start; `None` once there is none.
+    /// The earliest start of the next final operation, or `None` if all have been invoked.
     final_due: Option<Nanos>,
 }
 
 pub(super) struct Workers {
     pub history: Vec<Entry>,
-    /// The number of operations that were invoked.
     pub invoked: u64,
-    /// The number of operations that ended `ok`.
     pub succeeded: u64,
     history_bytes: usize,
     workload: Workload,
@@ -37,12 +35,13 @@ pub(super) struct Workers {
     workers: Vec<Worker>,
     /// The worker of each open client.
     owners: BTreeMap<PartyId, usize>,
-    /// For each type of request: `None` once one was answered, and until then the node of the first that timed out.
+    /// Maps a request type to the node at which it first timed out, or to `None` once any request of that type was
+    /// answered.
     unanswered: BTreeMap<&'static str, Option<PartyId>>,
     node_count: usize,
     /// The worker whose turn is next.
     turn: usize,
-    /// When the next operation is due, counted from the start of the workload; `None` while it waits for a free worker.
+    /// The next operation's due time, relative to the workload's start. `None` while it waits for a free worker.
     due: Option<Nanos>,
     longest_gap: Nanos,
     op_limit: u64,
@@ -50,7 +49,8 @@ pub(super) struct Workers {
     operations: Random,
     gaps: Random,
     turns: Random,
-    /// The workers in the order of their final operations. Of a set, only the read that begins last is judged.
+    /// The random order in which workers run their final operations. The order matters, because the set checker judges
+    /// only the read that begins last.
     final_order: Vec<usize>,
 }
 
@@ -100,7 +100,7 @@ impl Workers {
         self.history_bytes > limits::HISTORY
     }
 
-    /// Invokes the operations that are due, and returns when the next is.
+    /// Invokes the due operations and returns the next due time.
     pub fn generate(&mut self, network: &mut Network, now: Nanos, began: Nanos) -> Option<Nanos> {
         let (elapsed, count) = (now - began, self.workers.len());
         while !self.reached_op_limit() {
@@ -125,7 +125,7 @@ impl Workers {
         None
     }
 
-    /// Invokes the final operations that are due, and returns when the next is.
+    /// Invokes the due final operations and returns the next due time.
     pub fn generate_final(&mut self, network: &mut Network, now: Nanos, began: Nanos) -> Option<Nanos> {
         for place in 0..self.workers.len() {
             let index = self.final_order[place];
@@ -162,7 +162,7 @@ impl Workers {
         self.history[position].message = self.take_step(network, now, index, step, None);
     }
 
-    /// Returns the request, if the step sends one.
+    /// Executes a step. Returns the id of the request that it sent, if any.
     fn take_step(
         &mut self,
         network: &mut Network,
@@ -181,7 +181,6 @@ impl Workers {
         None
     }
 
-    /// Handles a message to a worker's client.
     pub fn receive(&mut self, network: &mut Network, problems: &mut Problems, now: Nanos, packet: &Packet) {
         let Some(&index) = self.owners.get(&packet.dest) else { return };
         let Worker { client: Some(client), operation, .. } = &mut self.workers[index] else { return };
@@ -206,7 +205,7 @@ impl Workers {
         }
     }
 
-    /// Ends the operations whose replies were overdue when the pipes were last `polled`.
+    /// Times out the operations whose deadline had passed at `polled`, the time of the last poll.
     pub fn time_out(&mut self, network: &mut Network, polled: Nanos, now: Nanos) {
         for index in 0..self.workers.len() {
             let Some(client) = &mut self.workers[index].client else { continue };
@@ -217,7 +216,7 @@ impl Workers {
         }
     }
 
-    /// Ends the open operations, and notes the types of request that only ever timed out.
+    /// Completes outstanding operations as interrupted, and reports request types that were never answered.
     pub fn finish(&mut self, network: &mut Network, problems: &mut Problems, now: Nanos) {
         for index in 0..self.workers.len() {
             self.complete(network, now, index, Err(Some(Error::Interrupted)), None);
@@ -270,7 +269,6 @@ impl Workers {
         }
     }
 
-    /// Writes an entry of the nemesis.
     pub fn write_nemesis(&mut self, time: Nanos, f: &'static str, value: Value) {
         let outcome = Some(OpStatus::Unknown);
         self.write(Entry {
@@ -293,7 +291,7 @@ impl Workers {
     }
 }
 
-/// How Maelstrom counts an operation that did not succeed.
+/// Classifies an unsuccessful operation as Maelstrom does.
 fn outcome(workload: Workload, f: &str, error: Option<&Error>) -> OpStatus {
     let has_no_effect = matches!(f, "read" | "assign");
     match (workload, error) {
@@ -304,7 +302,7 @@ fn outcome(workload: Workload, f: &str, error: Option<&Error>) -> OpStatus {
     }
 }
 
-/// Whether a worker keeps its client after an `info`.
+/// Whether a worker keeps its client after an operation with an unknown outcome (`:info`).
 fn reuses_clients(workload: Workload) -> bool {
     matches!(
         workload,
@@ -312,7 +310,7 @@ fn reuses_clients(workload: Workload) -> bool {
     )
 }
 
-/// The bytes that a value takes, roughly.
+/// Estimates a value's memory use in bytes.
 fn memory(value: &Value) -> usize {
     /// A B-tree allocates room for 11 entries at once.
     const TREE_NODE: usize = 640;

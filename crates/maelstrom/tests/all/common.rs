@@ -11,11 +11,10 @@ use lightcone_maelstrom::record::{Entry, Record};
 use lightcone_maelstrom::report::{self, Report};
 use lightcone_maelstrom::run::{self, Console};
 
-/// Flags that a test's own override.
+/// Default flags with long timeouts. Each test can override them.
 const PATIENT: &str = "test -w echo --node-count 1 --seed 1 --rate 1000 --op-limit 3 --time-limit 300 --timeout 120 \
                        --init-timeout 120 --recovery-time 0 --nemesis-interval 1000000";
 
-/// A temporary folder.
 pub struct Folder(pub PathBuf);
 
 impl Folder {
@@ -44,7 +43,6 @@ impl Run {
         report::write(&self.record, &self.folder.0, None).unwrap()
     }
 
-    /// The completions of the clients' operations.
     pub fn completions(&self) -> impl Iterator<Item = &Entry> {
         self.record.history.iter().filter(|entry| entry.process.is_some() && entry.outcome.is_some())
     }
@@ -57,7 +55,6 @@ impl Run {
         fs::read_to_string(self.folder.0.join(format!("node-logs/{node}.log"))).unwrap()
     }
 
-    /// The sentences about the programs' mistakes, one a line.
     pub fn sentences(&self) -> String {
         self.record.problems.iter().map(|problem| format!("{}\n", problem.sentence)).collect()
     }

@@ -1,4 +1,4 @@
-//! The nemesis. Its interval is so long here that one fault lasts from the first request until the final phase.
+//! Tests of the nemesis. The interval is so long that one fault lasts from the first request until the final phase.
 
 use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Error, Fate, FaultKind, Loss, Message, Role};

@@ -1,4 +1,5 @@
-//! Runs of real processes. Tests end after a number of operations and wait for minutes, so they do not depend on speed.
+//! Tests with real processes. Runs end after a fixed number of operations and have long timeouts, so they do not depend
+//! on the machine's speed.
 
 #![cfg(unix)]
 #![allow(clippy::unwrap_used)]

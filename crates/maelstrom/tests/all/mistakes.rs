@@ -1,4 +1,4 @@
-//! Beginners' mistakes get a sentence, and no program can hang the runner or outlive it.
+//! Checks that beginners' mistakes get a helpful message, and that no program can hang or outlive the runner.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -87,7 +87,8 @@ fn a_program_that_cannot_start_is_explained() {
     let folder = Folder::new();
     let file = |name: &str, content: &str, mode: u32| {
         let path = folder.0.join(name);
-        // A child that another test forks while this process has the file open for writing would make it busy.
+        // Write through a shell. If this process held the file open while another test forked, executing it could fail
+        // with ETXTBSY.
         let script = format!("printf '{content}' > '{}'", path.display());
         assert!(std::process::Command::new("sh").args(["-c", &script]).status().unwrap().success());
         fs::set_permissions(&path, Permissions::from_mode(mode)).unwrap();

@@ -1,4 +1,4 @@
-//! The command line.
+//! Tests of argument parsing.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Each workload with a right node and a wrong one.
+//! Tests each workload with a correct and a faulty node.
 
 use std::collections::BTreeSet;
 
@@ -99,7 +99,7 @@ fn a_key_of_lin_kv_retires_after_twenty_processes() {
     assert!(invocations(&run).all(|entry| (entry.f == "read") == (entry.process.unwrap() % 2 == 0)));
 }
 
-/// A node that starts in no time. It answers each request with these fields, in which `$id` is the request's `msg_id`.
+/// A shell node that starts instantly. It answers each request with `fields`, in which `$id` is the request's `msg_id`.
 fn answering(fields: &str) -> Vec<String> {
     shell(&format!(
         r#"while read -r line; do

@@ -1,4 +1,4 @@
-//! Verdicts and reports of runs that are written down here, so that no process runs and no time passes.
+//! Tests of verdicts and reports on hand-written records, without processes or real time.
 
 #![allow(clippy::unwrap_used)]
 

@@ -18,7 +18,6 @@ use serde_json::{Value, json};
 
 use crate::script::{MS, Script};
 
-/// A report and its folder.
 struct Store(Report, PathBuf);
 
 impl Store {
@@ -38,7 +37,7 @@ impl Store {
         assert!(self.0.text.contains(text), "`{text}` is not in\n{}", self.0.text);
     }
 
-    /// What the HTML file opens.
+    /// Loads the run embedded in the HTML report.
     fn run(&self) -> (Document, Box<dyn Session>) {
         let html = fs::read_to_string(self.0.html.as_ref().unwrap()).unwrap();
         let fragment = html.split("data-run=\"").nth(1).unwrap().split('"').next().unwrap();
@@ -49,7 +48,7 @@ impl Store {
     }
 }
 
-/// n0 gets 7 and tells n1. `to_n2` is what happens between n1 and n2, whose final read lacks 7.
+/// n0 receives 7 and forwards it to n1, but n2's final read lacks it. `to_n2` scripts the messages from n1 to n2.
 fn lost_broadcast(to_n2: impl FnOnce(&mut Script, &Value)) -> Record {
     let (mut script, gossip) =
         (Script::new(Workload::Broadcast, 3), json!({"type": "gossip", "values": [7]}));

@@ -111,7 +111,7 @@ impl Script {
         self.ok(node, "read", Value::Null, told)
     }
 
-    /// The final phase: each node returns one of these.
+    /// Adds the final reads: node `i` returns `told[i]`.
     pub fn final_reads(&mut self, told: &[Value]) -> &mut Script {
         self.wait(10_000).is_final = true;
         (0..).zip(told).for_each(|(node, told)| _ = self.read(node, told.clone()));

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::script::{MS, Script};
 
-/// `exit code, failures / stricter findings`
+/// Formats the verdict as `EXIT_CODE FAILURES / STRICTER_FINDINGS`.
 fn verdict(script: &Script) -> String {
     let judgement = judge(&script.record);
     let names =
@@ -132,7 +132,8 @@ fn kafka_ignores_restarts_and_messages_that_nobody_sent() {
     assert_eq!(polling(json!([[0, 1], [1, 5]])), "0 / unexpected-message");
 }
 
-/// Transactions such as `r 1 2, w 1 3`, each of another client. They all overlap, or follow each other.
+/// Judges transactions such as `r 1 2, w 1 3`, one per client. They are concurrent if `overlap` is set, otherwise
+/// sequential.
 fn transactions(workload: Workload, model: &str, texts: &[&str], overlap: bool) -> String {
     let steps = |text: &str, is_answer: bool| -> Value {
         let step = |step: &str| {
@@ -200,7 +201,7 @@ fn registers_have_each_anomaly_from_the_weakest_model_that_forbids_it() {
 fn what_escapes_elle_is_a_stricter_finding() {
     let registers = |model, texts| transactions(Workload::TxnRwRegister, model, texts, false);
     assert_eq!(registers("read-uncommitted", &["w 1 1", "r 1 7"]), "0 / garbage-read");
-    // Nothing tells Elle that 2 replaced 1.
+    // Elle cannot infer that 2 overwrote 1.
     assert!(registers("strict-serializable", &["w 1 1", "w 1 2", "r 1 1"]).starts_with("0 / "));
     let lists = |model, texts| transactions(Workload::TxnListAppend, model, texts, false);
     let fractured = ["append 1 1, append 2 1", "r 1 [1], r 2 null", "r 2 [1]"];

@@ -12,10 +12,9 @@ use crate::project::Project;
 use crate::system::{self, BrowserTools, Program};
 use crate::{command, installed, package, quarto, tools};
 
-/// Where the browser tests find the page. It is never the host's root, so that every address in it must be relative.
+/// The browser tests serve the page under this prefix, to check that all its URLs are relative.
 const UNDER: &str = "/some/where/";
 
-/// The variable that tells cargo what runs tests compiled to WebAssembly.
 const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
 
 /// The test program that hashes random latencies.
@@ -33,7 +32,7 @@ fn wasm_tests(project: &Project) -> Result<Command, Failure> {
     let [_, chromedriver] = system::get([Program::Chromium, Program::Chromedriver])?;
     let mut tests = tests_for_wasm(project)?;
     tests.env(WASM_RUNNER, runner).env("CHROMEDRIVER", chromedriver);
-    // Tests that do not say where they run go where the page does.
+    // Run tests in the browser by default, like the page.
     tests.env("WASM_BINDGEN_USE_BROWSER", "1");
     // On a busy machine a browser takes its time to start.
     tests.env("WASM_BINDGEN_TEST_TIMEOUT", "900").env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
@@ -57,14 +56,14 @@ pub(super) fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
     Ok(tests)
 }
 
-/// What hashes came to on this machine and in Chromium they come to in Firefox. Its driver for the runner of wasm-bindgen is
-/// no package of Debian's, so it is opened as for the browser tests.
+/// Runs the golden hash tests and the `wanted` browser tests in Firefox. Debian does not package the Firefox driver
+/// that wasm-bindgen's runner needs, so the browser tests' launcher is used instead.
 pub(super) fn firefox_stage(
     project: &Project,
     tools: BrowserTools,
     wanted: impl Fn(&str) -> bool,
 ) -> Outcome {
-    // The same command as for Chromium: what was compiled for that serves here, too.
+    // Use the same command as for Chromium, to reuse its build.
     let hashes =
         match tests_for_wasm(project).and_then(|tests| Ok((tests, tools::wasm_test_runner(project)?))) {
             Ok((mut tests, runner)) => {
@@ -78,19 +77,19 @@ pub(super) fn firefox_stage(
     hashes.and(browser_stage(project, Ok(tools), wanted))
 }
 
-/// Makes all packages, and returns the URL of the repository that others install from.
+/// Builds all packages, and returns the URL of the git repository from which the tests install.
 pub(super) fn packages(project: &Project) -> Result<String, Failure> {
     let repository = installed::repository(project)?;
     package::write(project, &installed::program(project, &repository)?)?;
     Ok(repository)
 }
 
-/// Each package is installed in an empty folder, and a browser looks at what it does.
+/// Installs each package in an empty folder and tests it in a browser.
 pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
     let folder = project.browser_tests().join("packages");
     let ready = BrowserTools::get(project).and_then(|tools| Ok((tools, test_files(&folder, |_| true)?)));
     let quarto = quarto::called(project);
-    // Quarto converts figures with the one, and the tests look at its PDF with the other.
+    // Quarto converts figures with rsvg-convert, and the tests render its PDF with pdftoppm.
     if let Some(Err(missing)) =
         quarto.as_ref().map(|_| system::get([Program::RsvgConvert, Program::Pdftoppm]))
     {
@@ -99,7 +98,7 @@ pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
     let on = |mut tests: Command| {
         tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
         tests.env("LIGHTCONE_PACKAGES", package::folder(project)).current_dir(project.root());
-        // No test here may use the page of this checkout.
+        // A dead address, so that no test can use this checkout's page.
         tests.env("LIGHTCONE_URL", "http://127.0.0.1:9/");
         tests.envs(quarto.as_ref().map(|quarto| ("LIGHTCONE_QUARTO", quarto)));
         tests
@@ -110,10 +109,10 @@ pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
     }
 }
 
-/// How many files of browser tests run at once: a browser waits much.
+/// Two test files run at once, because a browser spends much of its time waiting.
 const AT_ONCE: &str = "--test-concurrency=2";
 
-/// Arguments for node. A page that hangs must not hold everything up for ever.
+/// Arguments for node. The timeout keeps a hung page from blocking the run.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
 
 pub(super) fn stories_stage(draft: &Project) -> Outcome {
@@ -139,7 +138,6 @@ pub(super) fn browser_stage(
     }
 }
 
-/// Node as it runs browser tests on a page.
 fn on(project: &Project, mut tests: Command, server: &Server) -> Command {
     tests.args(TESTING).env("LIGHTCONE_URL", server.address()).current_dir(project.root());
     tests

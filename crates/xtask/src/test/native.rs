@@ -45,7 +45,7 @@ fn tool_tests(project: &Project) -> Outcome {
 
 /// Every stage selects the same packages. Another selection would change features, and cargo would compile again.
 fn workspace_tests(project: &Project) -> Command {
-    // The tests of pictures use librsvg where it is installed, and insist on it in CI.
+    // The picture tests use librsvg if it is installed, and require it in CI.
     if let Err(missing) = system::get([Program::RsvgConvert]) {
         println!("{missing}");
     }

@@ -1,12 +1,12 @@
-//! The same question done plainly, to compare: every dependency and every pair in real time is an edge, and a search in depth looks
-//! for a circle. For lists whose reads agree.
+//! A naive baseline for list-append histories: adds an edge for every dependency and every pair ordered in real time,
+//! then searches depth-first for a cycle. Assumes that all reads agree on the order of appends.
 
 use std::collections::BTreeMap;
 
 use lightcone_check::{History, OpStatus};
 use serde_json::Value;
 
-/// Whether there is no circle in the dependencies of a history of lists and in real time.
+/// Whether the graph of dependency and real-time edges is acyclic.
 pub fn is_strict_serializable(history: &History) -> bool {
     let operations = &history.operations;
     let mut writers: BTreeMap<(String, String), usize> = BTreeMap::new();
@@ -50,7 +50,7 @@ pub fn is_strict_serializable(history: &History) -> bool {
 }
 
 fn has_no_circle(next: &[Vec<usize>]) -> bool {
-    // 0: not met, 1: on the way, 2: done.
+    // 0: unvisited, 1: on the current path, 2: finished.
     let mut met = vec![0; next.len()];
     for start in 0..next.len() {
         let mut way = vec![(start, 0)];

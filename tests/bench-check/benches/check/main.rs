@@ -1,5 +1,5 @@
-//! Prints how fast histories are judged, beside the straightforward way and published figures. With `LIGHTCONE_BENCH_WASM` naming a
-//! script that does the same work in wasm (as `cargo xtask bench-check` does), native and wasm are measured in turn and compared.
+//! Benchmarks the history checkers against naive implementations and published timings. If `LIGHTCONE_BENCH_WASM` names
+//! a script that runs the WebAssembly build, as with `cargo xtask bench-check`, that build is measured too.
 
 #![allow(clippy::disallowed_types, reason = "a benchmark reads a real clock, and hashes as is usual")]
 
@@ -15,7 +15,7 @@ use lightcone_bench_check::{CASES, Judged, case, check, check_file};
 use lightcone_check::{Data, read};
 use serde_json::Value;
 
-/// How often each is measured; medians are printed.
+/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 fn clock() -> impl Fn() -> f64 {
@@ -36,7 +36,6 @@ fn median(mut all: Vec<f64>) -> Option<f64> {
     all.get(all.len() / 2).copied()
 }
 
-/// A row: what it took natively, in wasm, and the plain way.
 fn row(name: &str, holds: &str, native: f64, wasm: Option<f64>, plain: Option<(f64, bool)>) {
     print!("{name:<32} {holds:>8} {native:>9.1}");
     match wasm {
@@ -88,7 +87,7 @@ fn main() -> Result<(), String> {
     etcd(script.as_deref())
 }
 
-/// The published histories of etcd, where they are to be had.
+/// Benchmarks the published etcd histories, if they are available.
 fn etcd(script: Option<&str>) -> Result<(), String> {
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/histories"));
     let Ok(index) = fs::read_to_string(folder.join("index.jsonl")) else {

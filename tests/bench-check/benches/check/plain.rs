@@ -1,6 +1,7 @@
-//! What the checkers are measured beside: the straightforward way.
+//! A baseline linearizability checker.
 //!
-//! Wing and Gong's search for one order with Lowe's memory, as Porcupine has it: by key, sets of operations as bits, and nothing else.
+//! This is Wing and Gong's search with Lowe's memoisation, as in Porcupine. It partitions by key and uses bitsets, with
+//! no other optimisations.
 
 use std::collections::{BTreeMap, HashSet};
 use std::hash::Hash;
@@ -9,13 +10,13 @@ use std::time::{Duration, Instant};
 use lightcone_check::{History, OpStatus, Operation};
 use serde_json::Value;
 
-/// What the plain search may take for one history.
+/// The baseline's time limit per history.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// What an operation does to a state; `None` if it cannot have returned what it did.
+/// Applies an operation to a state. Returns `None` if the recorded result is impossible in that state.
 type Apply<S> = fn(&S, &Operation) -> Option<S>;
 
-/// `read`, `write` and `cas`.
+/// Models a register with `read`, `write` and `cas`.
 pub fn register(state: &Value, one: &Operation) -> Option<Value> {
     match &*one.f {
         "read" => (one.outcome != OpStatus::Ok || one.told == *state).then(|| state.clone()),
@@ -25,7 +26,7 @@ pub fn register(state: &Value, one: &Operation) -> Option<Value> {
     }
 }
 
-/// `get`, `put` and `append`.
+/// Models a string with `get`, `put` and `append`.
 pub fn text(state: &String, one: &Operation) -> Option<String> {
     match &*one.f {
         "get" => (one.outcome != OpStatus::Ok || one.told == **state).then(|| state.clone()),
@@ -34,7 +35,7 @@ pub fn text(state: &String, one: &Operation) -> Option<String> {
     }
 }
 
-/// Whether there is an order; `None` if that takes too long.
+/// Returns whether the history is linearizable, or `None` on timeout.
 pub fn one_order<S: Clone + Eq + Hash>(history: &History, initial: &S, apply: Apply<S>) -> Option<bool> {
     let start = Instant::now();
     let mut by_key: BTreeMap<_, Vec<&Operation>> = BTreeMap::new();
@@ -46,7 +47,7 @@ pub fn one_order<S: Clone + Eq + Hash>(history: &History, initial: &S, apply: Ap
         let mut done = vec![0_u64; all.len().div_ceil(64)];
         let mut state = initial.clone();
         let mut seen = HashSet::new();
-        // What was done, what held before, and where to go on if that leads nowhere.
+        // The backtracking stack: each linearized operation's index, and the state before it.
         let mut path: Vec<(usize, S)> = Vec::new();
         let mut next = 0;
         while path.len() < all.len() {

@@ -1,4 +1,4 @@
-//! What causality costs: memory and time of vector clocks in runs of a thousand nodes, and questions about long runs.
+//! Benchmarks the memory and time of vector clocks with a thousand nodes, and causality queries on long runs.
 //!
 //! ```text
 //! cargo bench -p lightcone-bench --bench causality
@@ -20,14 +20,11 @@ mod networks;
 
 use networks::{Gossip, Ring, Star};
 
-/// How many nodes the large runs have.
 const MANY: u16 = 1_000;
-/// How many events.
 const EVENTS: u64 = 150_000;
-/// How often each question is asked.
 const QUESTIONS: usize = 200_000;
 
-/// A run of so many nodes and events, and how many seconds it took.
+/// Returns the run and the seconds that it took to compute.
 fn run<P: Protocol>(nodes: u16, events: u64) -> Result<(Run<P>, f64), String> {
     let mut scenario = Scenario::new(P::NAME, nodes);
     scenario.workload.clients = 0;
@@ -38,7 +35,7 @@ fn run<P: Protocol>(nodes: u16, events: u64) -> Result<(Run<P>, f64), String> {
     Ok((run, begin.elapsed().as_secs_f64()))
 }
 
-/// Entries of vector clocks that one event has and the one before it on its line has not, its own left out: in the mean.
+/// Returns the mean number of vector clock entries that change per event, excluding the node's own entry.
 fn changes(trace: &Trace) -> f64 {
     let mut changed = 0_usize;
     for (node, lane) in trace.lanes() {
@@ -68,7 +65,7 @@ fn network<P: Protocol>() -> Result<(), String> {
     Ok(())
 }
 
-/// Microseconds a question, asked of pairs of events that are spread over the run as if at random.
+/// Runs a query on pseudo-random pairs of events. Returns microseconds per query, and the percentage of true results.
 fn ask(trace: &Trace, questions: usize, question: impl Fn(EventId, EventId) -> bool) -> (f64, usize) {
     let order = trace.order();
     let place = |turn: usize| {
@@ -85,7 +82,7 @@ fn questions(events: u64) -> Result<(), String> {
     let cut = |one: EventId, other: EventId| {
         let mut cut = trace.past(one);
         std::iter::zip(&mut cut, trace.past(other)).for_each(|(mine, theirs)| *mine = theirs.max(*mine));
-        // Further on its own line, the other one has perhaps heard what the cut has not.
+        // Advance the cut by two events on one node, which may make it inconsistent.
         if let Some(lane) = trace.nodes().index(other.node) {
             cut[lane] += 2;
         }

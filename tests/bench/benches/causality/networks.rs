@@ -1,4 +1,4 @@
-//! Three ways for nodes to talk: around a ring, with a hub, and with anybody. They do nothing else.
+//! Minimal protocols with three communication patterns: ring, star and gossip.
 
 use std::collections::BTreeMap;
 
@@ -6,10 +6,9 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::time::Ns;
 
-/// How long a node waits between two things that it does of itself.
 const PERIOD: Ns = Ns::ms(20);
 
-/// What one of these protocols does at boot, when its timer fires, and when a message comes.
+/// Defines a protocol from its boot, timer and message handlers.
 macro_rules! network {
     ($name:ident, $text:literal, $boot:expr, $timer:expr, $message:expr) => {
         #[doc = $text]

@@ -32,9 +32,9 @@ fn every_run_comes_to_what_the_golden_file_says() {
             added.join(", "),
             new.len()
         );
-        // What lands must be recorded.
+        // In CI, every protocol must have golden runs.
         assert!(std::env::var_os("CI").is_none(), "{hint}");
-        // Written like this, it shows although the test passes.
+        // Bypass output capture, so that the hint shows although the test passes.
         let _ = writeln!(std::io::stderr(), "\n{hint}");
     }
 }
@@ -54,7 +54,7 @@ fn heavy_a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
     for case in cases().expect("every scenario is valid") {
         let outcome = |stride| case.outcome(&*case.run(stride).expect("it ends")).expect("it has a hash");
         let in_many = outcome(97);
-        // The test above computes the recorded runs in one go.
+        // A match with the golden file is enough: the test above checks single-batch runs against it.
         if !golden.contains(&format!("{}: {in_many}", case.name).as_str()) {
             assert_eq!(outcome(1_000_000), in_many, "{}", case.name);
         }
@@ -68,7 +68,7 @@ fn a_protocol_without_golden_lines_is_told_apart() {
         unrecorded(&lines.collect::<Vec<_>>().join("\n")).contains(&"gossip")
     };
     assert!(is_told("gossip") && !is_told("no line"));
-    // Of a protocol that is recorded, a line that is missing is a difference.
+    // A protocol that lacks only some lines still counts as recorded.
     assert!(!is_told("gossip, random"));
 }
 

@@ -1,8 +1,9 @@
-//! A million draws of each distribution: the same bits natively and in a browser, and what the distribution promises.
+//! Checks a million samples of each latency distribution: they must be bit-identical natively and in a browser, and
+//! match theory.
 //!
-//! Bounds follow from the sampling error, at five standard deviations. The mean of n draws of standard deviation σ has one
-//! of σ/√n. Of n draws a share below the p-quantile has one of ε = √(p(1−p)/n), so that the sample's p-quantile lies
-//! between the quantiles at p − 5ε and p + 5ε, whatever the distribution. A nanosecond is added for rounding.
+//! Tolerances are five standard errors, plus 1 ns for rounding. The mean of n samples has the standard error σ/√n. The
+//! fraction of samples below the p-quantile has the standard error ε = √(p(1−p)/n), so for any distribution the
+//! sample's p-quantile must lie between the true quantiles at p − 5ε and p + 5ε.
 
 use std::hash::Hasher;
 
@@ -20,7 +21,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 const DRAWS: u32 = 1_000_000;
 const SIGMAS: f64 = 5.0;
 
-/// A distribution, and what theory says of it, in ns.
+/// A distribution with its theoretical statistics, in ns.
 struct Model {
     latency: Latency,
     mean: f64,
@@ -30,7 +31,7 @@ struct Model {
     hash: &'static str,
 }
 
-/// What `statrs` says of a distribution, moved by `min`.
+/// Takes the statistics from a `statrs` distribution, shifted by `min`.
 fn model(
     latency: Latency,
     min: f64,
@@ -46,7 +47,7 @@ fn model(
     }
 }
 
-/// These values, each as likely as any other.
+/// Models a uniform choice among `values`.
 fn measured(latency: Latency, mut values: Vec<Ns>, hash: &'static str) -> Model {
     values.sort();
     let values: Vec<f64> = values.iter().map(|ns| ns.0 as f64).collect();
@@ -84,7 +85,7 @@ fn models() -> Vec<Model> {
             "696b11770b1bc59d",
         ),
         model(Latency::Pareto { min: ms(20), shape: 4_000 }, 0.0, pareto(4.0), "b28e58b3fa1d2c30"),
-        // Of infinite variance: its mean is bounded by nothing, its quantiles are.
+        // The variance is infinite, so only the quantiles can be checked, not the mean.
         model(Latency::Pareto { min: ms(20), shape: 1_500 }, 0.0, pareto(1.5), "a57bc37bf8c0dee6"),
         measured(Latency::Empirical(values.clone()), values, "ddf2978b89ab648f"),
     ]
@@ -129,7 +130,7 @@ fn a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The test above is able to fail: draws of a distribution that is off by one in a hundred are not what is promised.
+/// Checks that the quantile tolerance is tight enough to catch a distribution that is off by 1 %.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_distribution_that_is_slightly_off_is_seen() {
     let theory = Exp::new(1.0 / 17.0e6).expect("a distribution");
@@ -139,7 +140,7 @@ fn a_distribution_that_is_slightly_off_is_seen() {
     assert!(draws[draws.len() / 2 - 1] as f64 > 3e6 + theory.inverse_cdf(0.5 + off));
 }
 
-/// What is drawn here is what a run draws.
+/// Checks that real runs sample latencies in the same way as these tests.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_run_draws_the_same() {
     let scenario = (find("ping").expect("ping is registered").scenario)(None);

@@ -1,5 +1,5 @@
-//! Everything that determines a run gives the same result natively and in a browser. All tests are one program: each would
-//! be compiled with every protocol.
+//! Checks that runs are identical natively and in a browser. The tests share one binary, because each binary must be
+//! built with all protocols.
 
 // In a browser, the page itself computes the golden runs.
 #[cfg(not(target_arch = "wasm32"))]

@@ -8,10 +8,9 @@ use lightcone_explore::Report;
 
 use crate::memory::resident;
 
-/// From one line to the next.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Shows the progress: as lines where that is asked for, or as one line that changes on a terminal.
+/// Prints a line per update with `--progress`. Otherwise, on a terminal, rewrites one line in place.
 #[expect(clippy::disallowed_types, reason = "how long an exploration takes is no part of a run")]
 pub(super) struct Progress {
     begin: Instant,
@@ -31,9 +30,10 @@ impl Progress {
         self.begin.elapsed().as_secs_f64()
     }
 
-    /// Shows how far the search has come, if it is time to.
+    /// Prints the progress, at most once per `EVERY`.
     pub fn show(&mut self, report: impl FnOnce() -> Report, err: &mut dyn Write) {
-        // Where there are lines the first comes at once; on a terminal, what is over within a second shows nothing.
+        // With `--progress`, print the first line at once. Otherwise wait a second, so that short searches print
+        // nothing.
         let last = self.shown.or((!self.in_lines).then_some(self.begin));
         let is_due = last.is_none_or(|last| last.elapsed() >= EVERY);
         if !is_due || !(self.in_lines || self.on_terminal) {
@@ -47,11 +47,9 @@ impl Progress {
             self.seconds(),
             megabytes.unwrap_or_default()
         );
-        // A progress that cannot be shown is no reason to stop.
         let _ = if self.in_lines { writeln!(err, "{text}") } else { write!(io::stderr(), "\r\x1b[K{text}") };
     }
 
-    /// Takes the line off the terminal.
     pub fn end(&self) {
         if self.on_terminal && self.shown.is_some() {
             let _ = write!(io::stderr(), "\r\x1b[K");

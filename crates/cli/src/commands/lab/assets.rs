@@ -1,7 +1,7 @@
-//! The labs' figures, texts and cards, as the page expects them beside itself.
+//! Generates the labs' figures, texts and cards at the paths where the page expects them.
 //!
-//! The page inside this program comes without them. Drawing them while the program is compiled would take a second copy of it,
-//! and compiling that copy takes minutes.
+//! The embedded page does not include them. Generating them at build time would need a second build of this program,
+//! which takes minutes.
 
 use std::path::Path;
 
@@ -11,7 +11,7 @@ use lightcone_protocols::all;
 use super::{bad, cards, figures, put, texts};
 use crate::failure::Failure;
 
-/// Writes all of them into the page's folder.
+/// Writes all figures, texts and cards into the page's folder.
 pub(crate) fn write(folder: &Path) -> Result<(), Failure> {
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, all()).map_err(bad)?;
@@ -24,7 +24,7 @@ pub(crate) fn write(folder: &Path) -> Result<(), Failure> {
     cards::write(folder, None).map(drop)
 }
 
-/// Makes the one that has this path below the page's folder.
+/// Generates the asset at `path`, which is relative to the page's folder.
 pub(crate) fn make(path: &str) -> Option<String> {
     let between = |start: &str, end: &str| path.strip_prefix(start)?.strip_suffix(end);
     let summary = |id: &str| labs::course().iter().find(|lab| lab.id == id);

@@ -1,7 +1,7 @@
 //! `lightcone lab cards`: link previews for labs.
 //!
-//! A site that previews such a link fetches its page for a title, a picture and an embed. The page of the labs is one for
-//! all of them, and what follows its `#` reaches no server, so each lab has a small page of its own.
+//! To preview a link, a site fetches its page for a title, a picture and an embed. All labs share one page and differ
+//! only in the URL fragment, which servers never see. So each lab also gets a small page of its own, its card.
 
 use std::path::Path;
 
@@ -13,12 +13,11 @@ use crate::failure::{Code, Failure};
 
 use super::{COVER, put};
 
-/// From a card to the folder of the page.
+/// The relative path from a card to the site's root folder.
 const HOME: &str = "../../../";
-/// The size of what oEmbed hands out, in px: that of a figure.
+/// The size of the oEmbed iframe in px, equal to that of a figure.
 const SIZE: (u32, u32) = (960, 540);
 
-/// The page's own icon.
 const ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='6' fill='%2310202e'/%3E%3Cpath d='M16 16 27 6v20zM16 16 5 6v20z' fill='%2356b4e9'/%3E%3Ccircle cx='16' cy='16' r='3.5' fill='%23e69f00'/%3E%3C/svg%3E";
 
 /// Writes a card for each lab of the course into `lab/` in the folder of the built page.
@@ -34,7 +33,7 @@ pub(super) fn write(folder: &Path, address: Option<&str>) -> Result<Code, Failur
     Ok(Code::Fine)
 }
 
-/// An address that others can be given, with a slash at its end.
+/// Checks that `address` is an absolute HTTP(S) URL, and returns it with a trailing slash.
 fn checked(address: &str) -> Result<String, Failure> {
     let is_whole = ["https://", "http://"].iter().any(|scheme| {
         address.strip_prefix(scheme).is_some_and(|rest| !rest.is_empty() && !rest.starts_with('/'))
@@ -47,7 +46,6 @@ fn checked(address: &str) -> Result<String, Failure> {
     Ok(format!("{}/", address.trim_end_matches('/')))
 }
 
-/// A lab's card, for a page at this address.
 pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
     let [id, title, lead] = [&lab.id, &lab.title, lab.lead()].map(escape_markup);
     let discovery = address.map_or_else(String::new, |address| {

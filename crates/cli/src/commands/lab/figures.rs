@@ -15,13 +15,12 @@ use crate::failure::{Code, Failure};
 
 use super::{COVER, bad, open, put};
 
-/// A figure is as wide as a usual column or slide, so that its text is read there as it is.
+/// As wide as a typical column or slide, so that the text is readable without scaling.
 const SLIDE: Room = Room { width: 960.0, height: 540.0, flow: Flow::LeftToRight, text_px: 14.0 };
 
-/// The width of a lab's text, in which its charts stand.
+/// The width of a lab's text column, which holds its charts.
 const COLUMN_PX: f64 = 360.0;
 
-/// Writes the figures of every step of some labs, and one of each lab.
 pub(super) fn write(
     registry: &[ProtocolEntry],
     args: &FiguresArgs,
@@ -48,7 +47,7 @@ pub(super) fn write(
     Ok(Code::Fine)
 }
 
-/// Writes a picture of each lab of the course. Sites that show what a link leads to read no SVG.
+/// Writes a cover for each lab of the course. Covers are PNG because link previews do not support SVG.
 pub(super) fn write_covers(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
     diagram::with_ghosts(diagram::format_logical_clock);
     for (id, text) in labs::catalog() {
@@ -64,14 +63,14 @@ pub(super) fn write_covers(registry: &[ProtocolEntry], folder: &Path) -> Result<
     Ok(Code::Fine)
 }
 
-/// The folder of a lab's figures: its id if it is one of the course, or else its file's name.
+/// Returns the folder name for a lab's figures: the id of a course lab, otherwise the file stem.
 fn folder_of(source: &str) -> String {
     let path = Path::new(source).with_extension("");
     let id = labs::course().iter().map(|lab| lab.id.as_str()).find(|id| path.ends_with(id));
     id.or(path.file_name().and_then(|name| name.to_str())).unwrap_or_default().to_owned()
 }
 
-/// A lab's figures as the page shows them, or the only one that is asked for.
+/// Renders a lab's figures with the page's settings. `only` selects a single figure by name.
 pub(super) fn for_page(
     lab: &Lab,
     registry: &[ProtocolEntry],
@@ -82,7 +81,7 @@ pub(super) fn for_page(
     figures(lab, registry, &args, only)
 }
 
-/// A lab's figures by their names: each step's is its number, and the lab's own is `cover`.
+/// Renders a lab's figures as (name, SVG) pairs, with names such as `cover`, `2`, `2-answer` and `2-chart-1`.
 fn figures(
     lab: &Lab,
     registry: &[ProtocolEntry],

@@ -32,7 +32,7 @@ pub(super) fn run(
     }
     let grader = Grader::new(assignment, labs, registry).map_err(bad)?;
     let mut grades = Grades::default();
-    // The assignment and the table can be in the folder of the hand-ins.
+    // Skip the assignment and the CSV output, which may be in the same folder as the hand-ins.
     let mut visited = [Some(path), csv].into_iter().filter_map(|path| path?.canonicalize().ok()).collect();
     for file in files.iter().filter(|file| *file != path) {
         grade_path(&grader, &mut grades, file, &mut visited);
@@ -53,7 +53,7 @@ pub(super) fn run(
     Ok(if grades.refused.is_empty() { Code::Fine } else { Code::Violated })
 }
 
-/// Grades a hand-in, an archive, or all files below a folder. `visited` holds canonical paths, so a cycle of links ends.
+/// Grades a hand-in, an archive, or all files below a folder. `visited` holds canonical paths, to stop symlink cycles.
 fn grade_path(grader: &Grader, grades: &mut Grades, path: &Path, visited: &mut BTreeSet<PathBuf>) {
     if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
         return;

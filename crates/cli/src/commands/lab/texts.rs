@@ -1,7 +1,7 @@
-//! `lightcone lab texts`: a lab's text as plain HTML. The page shows it until its program has come.
+//! `lightcone lab texts`: a lab's text as plain HTML. The page shows it until the WebAssembly program has loaded.
 //!
-//! The elements and classes are those of the page itself (`web/labs/src/lab/page.rs`), so nothing moves when the program
-//! takes over. `web/labs/first.js` puts them into the page.
+//! The elements and classes are those of the page itself (`web/labs/src/lab/page.rs`), so nothing moves when the
+//! program takes over. `web/labs/first.js` puts them into the page.
 
 use std::path::Path;
 
@@ -16,7 +16,6 @@ use super::{bad, put};
 /// `first.js` gives each reader a seed below this.
 const SEEDS: u32 = 24;
 
-/// Writes the list of the labs and the text of each.
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
     put(&folder.join("course.html"), list())?;
     for (id, text) in labs::catalog() {
@@ -26,7 +25,6 @@ pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, F
     Ok(Code::Fine)
 }
 
-/// The chapters with their labs.
 pub(super) fn list() -> String {
     let card = |lab: &labs::Summary| {
         let (id, title, lead) =
@@ -48,12 +46,11 @@ pub(super) fn list() -> String {
     CHAPTERS.iter().map(chapter).collect()
 }
 
-/// All steps of a lab.
 pub(super) fn steps(id: &str, lab: &Lab) -> String {
     (0..lab.steps.len()).map(|place| step(id, lab, place)).collect()
 }
 
-/// One step, with the way to the others.
+/// Renders one step with its Back and Next links.
 fn step(id: &str, lab: &Lab, place: usize) -> String {
     let Some(step) = lab.steps.get(place) else { return String::new() };
     let (title, chapter, heading) =
@@ -63,7 +60,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
         0 => format!("<p class=\"claim\">{}</p>{}", marked(lab.lead()), blocks(&lab.intro)),
         _ => String::new(),
     };
-    // What follows a question would answer it.
+    // The text after a question or task would give away the answer.
     let after = if step.prediction.is_none() && step.task.is_none() {
         with_controls(step, true)
     } else {
@@ -92,7 +89,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
     )
 }
 
-/// What a step asks. It can be answered once the program is there.
+/// Renders a step's prediction question and task, without interaction.
 fn task_html(step: &Step) -> String {
     let mut html = String::new();
     if let Some(prediction) = &step.prediction {
@@ -112,7 +109,7 @@ fn task_html(step: &Step) -> String {
     html
 }
 
-/// The choices in the audience's order. `data-orders` lists their places in the order of each seed.
+/// Renders the choices in the order of `for_audience`. `data-orders` holds one permutation of them per seed.
 fn choices(question: &labs::Prediction) -> String {
     let shown = question.for_audience();
     let item = |(number, (_, choice)): (usize, &(usize, &labs::Choice))| {
@@ -133,7 +130,8 @@ fn choices(question: &labs::Prediction) -> String {
     format!("<ol class=\"choices\" data-orders=\"{orders}\">{items}</ol>")
 }
 
-/// A step's prose or the text after it, with each control at its first setting. It can be moved once the program is there.
+/// Renders `step.after` if `is_after`, otherwise `step.prose`. Controls appear as static text with their initial
+/// setting.
 fn with_controls(step: &Step, is_after: bool) -> String {
     let prose = if is_after { &step.after } else { &step.prose };
     let (mut html, mut done) = (String::new(), 0);
@@ -182,7 +180,7 @@ fn inlines(content: &[Inline]) -> String {
                     inlines(content)
                 )
             }
-            // They lead into the run, which is not there yet.
+            // These links point into the run, which has not loaded yet.
             Target::Moment(_) | Target::Event(_) | Target::Focus(_) => {
                 format!("<span class=\"spot\">{}</span>", inlines(content))
             }
@@ -191,7 +189,7 @@ fn inlines(content: &[Inline]) -> String {
     content.iter().map(inline).collect()
 }
 
-/// A short text in which Markdown's signs for code and emphasis stand.
+/// Escapes `text` and renders both Markdown emphasis and code spans as `<em>`.
 fn marked(text: &str) -> String {
     let parts = text.split(['*', '`']).enumerate();
     let part = |(place, part): (usize, &str)| match place % 2 {

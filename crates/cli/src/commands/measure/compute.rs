@@ -12,22 +12,23 @@ use lightcone_sim::time::Ns;
 use crate::failure::{Code, Failure};
 use crate::memory::MemoryLimits;
 
-/// A thread reports after at most so many events.
+/// The maximum number of events between a worker's progress reports.
 const SLICE: u64 = 200_000;
-/// The runs may take so many percent of the free memory. Their lists of messages double when they grow.
+/// The percentage of free memory that the runs may use. Below half, because their message lists double when they grow.
 const SHARE: u64 = 45;
 /// The most that one event allocates, in bytes: it may send a thousand messages.
 const EVENT_BYTES: u64 = 512 << 10;
-/// The addresses that the allocator reserves for a thread, and room to work in, in bytes.
+/// The address space needed per thread: the allocator's reservation plus working memory.
 const THREAD_BYTES: u64 = 256 << 20;
 
 enum WorkerMessage {
-    /// This share of the run is done.
+    /// The fraction of the run that is done.
     Reached(f64),
     Ended(Result<Readings, Failure>),
 }
 
-/// The readings of all runs, in their order. `in_lines`: the progress is printed even if nobody watches a terminal.
+/// Returns the readings of all runs in plan order. With `in_lines`, prints progress lines even if stderr is not a
+/// terminal.
 pub(super) fn compute(
     plan: &Plan,
     threads: Option<u16>,
@@ -57,7 +58,6 @@ pub(super) fn compute(
             };
             let percent = (100.0 * shares.iter().sum::<f64>() / plan.runs() as f64) as u32;
             let text = || format!("{percent} %: {} of {} runs", ended.iter().flatten().count(), plan.runs());
-            // A progress that cannot be shown is no reason to stop.
             let _ = match () {
                 () if on_terminal && percent > shown => write!(io::stderr(), "\r\x1b[K{}", text()),
                 () if in_lines && percent / 10 > shown / 10 => writeln!(err, "{}", text()),
@@ -72,7 +72,7 @@ pub(super) fn compute(
     ended.into_iter().flatten().collect()
 }
 
-/// Takes one run after another. After a failure no further run begins.
+/// Computes runs until none are left. After a failure, no worker starts another run.
 fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, WorkerMessage)>) {
     let memory_limits = MemoryLimits::new(SHARE);
     let runs = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));

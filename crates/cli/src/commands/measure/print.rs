@@ -40,7 +40,7 @@ fn points(figure: &Figure) -> impl Iterator<Item = (&Panel, &Line, &Point, Optio
         .map(|((panel, line, point), count)| (panel, line, point, count))
 }
 
-/// A row for each quantity. A duration names a call that took so long.
+/// Returns a row per quantity. A duration's row names an example call.
 fn summary(figure: &Figure) -> Vec<Vec<String>> {
     let rows = points(figure).filter_map(|(panel, line, point, undecided)| {
         let call = point.cause.filter(|_| panel.y.unit == "ms" && point.spread.is_none());
@@ -55,7 +55,7 @@ fn summary(figure: &Figure) -> Vec<Vec<String>> {
     rows.collect()
 }
 
-/// The [`FIELDS`] of each point that has a value, and its undecided calls.
+/// Returns the `FIELDS` of each point that has a value, with its number of undecided calls.
 fn rows(figure: &Figure, plan: &Plan, is_summary: bool) -> Vec<([Value; 11], Option<f64>)> {
     let number = |value: f64| if value.is_finite() { json!(value) } else { json!("never") };
     let rows = points(figure).filter_map(|(panel, line, point, undecided)| {

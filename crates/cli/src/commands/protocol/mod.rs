@@ -12,17 +12,16 @@ use crate::Streams;
 use crate::args::ProtocolCommand;
 use crate::failure::{Code, Failure};
 
-/// A protocol to start from. It compiles as it is: a test of `lightcone-models` does so, and explores it.
+/// The starting point for a new protocol. A test in `lightcone-models` compiles and explores it unchanged.
 const TEMPLATE: &str = include_str!("template.rs");
-/// Its names, which are replaced.
+/// The placeholder names in the template.
 const NAMES: Names<&str> = Names { module: "my_protocol", type_name: "MyProtocol", title: "My protocol" };
 
-/// The folder of the chapters' crates.
 const CRATES: &str = "crates/chapters";
-/// The words behind which a chapter's list of protocols begins.
+/// The text that opens a chapter's list of protocols.
 const LIST: &str = "chapter! {\n";
 
-/// What `--chapter` takes, the folder of its crate, and its place in the course.
+/// For each chapter: its `--chapter` value, its crate's folder, and its index in `CHAPTERS`.
 const FOLDERS: [(&str, &str, usize); 6] = [
     ("nodes", "nodes", 0),
     ("clocks", "clocks", 0),
@@ -32,12 +31,10 @@ const FOLDERS: [(&str, &str, usize); 6] = [
     ("transactions", "transactions", 4),
 ];
 
-/// Words of Rust that name no module.
 const KEYWORDS: &str = "abstract as async await become box break const continue crate do dyn else enum extern false final fn for \
                         gen if impl in let loop macro match mod move mut override priv pub ref return self static struct super \
                         trait true try type typeof union unsafe unsized use virtual where while yield";
 
-/// What a protocol is called in its module.
 struct Names<T> {
     /// `token_ring`
     module: T,
@@ -143,7 +140,7 @@ fn check_name(name: &str) -> Result<(), Failure> {
 fn names(name: &str) -> Names<String> {
     let capital = |word: &str| word[..1].to_ascii_uppercase() + &word[1..];
     let mut type_name: String = name.split('_').map(capital).collect();
-    // The module has types of its own, and uses others.
+    // Avoid a clash with a type that the template defines or imports.
     let mut words = TEMPLATE.split(|letter: char| !letter.is_ascii_alphanumeric());
     if words.any(|word| word == type_name) {
         type_name.push_str("Protocol");
@@ -164,7 +161,7 @@ fn read(file: &Path) -> Result<String, Failure> {
     fs::read_to_string(file).or_else(|error| Failure::bad(format!("cannot read {}: {error}", file.display())))
 }
 
-/// A chapter's file with one more module, in the order of the alphabet.
+/// Inserts `pub mod NAME;` into a chapter's `lib.rs`, in alphabetical order.
 fn with_module(text: &str, name: &str) -> String {
     let line = format!("pub mod {name};");
     let mut lines: Vec<&str> = text.lines().collect();
@@ -175,7 +172,7 @@ fn with_module(text: &str, name: &str) -> String {
     lines.join("\n") + "\n"
 }
 
-/// A chapter's file with one more line at the end of its list; `None`: it has no list.
+/// Appends `line` to the `chapter!` list. Returns `None` if there is no such list.
 fn with_line(mut text: String, line: &str) -> Option<String> {
     let list = text.find(LIST)?;
     let end = list + text[list..].find("\n}")? + 1;
@@ -183,7 +180,7 @@ fn with_line(mut text: String, line: &str) -> Option<String> {
     Some(text)
 }
 
-/// Formats a module: another name can make a line too long. Where there is no rustfmt, it stays as it is.
+/// Runs rustfmt if it is installed, because the substituted names can make lines too long.
 fn format(file: &Path) {
     let mut rustfmt = Command::new("rustfmt");
     let _ =

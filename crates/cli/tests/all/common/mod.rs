@@ -1,8 +1,7 @@
-//! The command line, called as a library.
+//! Helpers that run the command line in-process.
 
 use std::path::{Path, PathBuf};
 
-/// What a command said.
 #[derive(Debug)]
 pub struct Printed {
     pub code: i32,
@@ -10,12 +9,10 @@ pub struct Printed {
     pub err: String,
 }
 
-/// Calls `lightcone` with these words.
 pub fn lightcone(words: &[&str]) -> Printed {
     lightcone_reading("", words)
 }
 
-/// Calls `lightcone` with something on stdin.
 pub fn lightcone_reading(input: &str, words: &[&str]) -> Printed {
     let args = std::iter::once("lightcone").chain(words.iter().copied()).map(Into::into);
     let (mut out, mut err) = (Vec::new(), Vec::new());
@@ -25,7 +22,7 @@ pub fn lightcone_reading(input: &str, words: &[&str]) -> Printed {
     Printed { code, out: text(out), err: text(err) }
 }
 
-/// What a command that succeeds prints.
+/// Asserts that the command succeeds with empty stderr, and returns its stdout.
 #[allow(dead_code)]
 pub fn printed(words: &[&str]) -> String {
     let said = lightcone(words);
@@ -33,7 +30,7 @@ pub fn printed(words: &[&str]) -> String {
     said.out
 }
 
-/// A file for one test, gone when the test is over.
+/// Deletes its file on drop.
 pub struct TempFile(PathBuf);
 
 impl TempFile {

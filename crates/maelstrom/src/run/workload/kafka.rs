@@ -17,7 +17,6 @@ const CRASH_INTERVAL: Nanos = 30_000_000_000;
 /// The mean pause between two final polls of one client.
 const POLL_INTERVAL: Nanos = 200_000_000;
 
-/// An offset for each key.
 type Offsets = BTreeMap<String, i64>;
 
 const MESSAGES: Field = Field {
@@ -47,7 +46,7 @@ struct Consumer {
 
 pub(super) struct Kafka {
     keys: Keys,
-    /// The send or poll from which an `assign` took its key. As in Jepsen, it comes next.
+    /// The send or poll whose key was used for an `assign`. As in Jepsen, it runs after the `assign`.
     postponed: Option<(u64, Option<u32>)>,
     consumers: Vec<Consumer>,
     /// The highest offset that a successful send or poll showed.
@@ -55,7 +54,7 @@ pub(super) struct Kafka {
     /// The highest offset that a successful poll showed.
     highest_polled: Offsets,
     next_crash: Nanos,
-    /// How long the final phase may take: 10 s, with the usual timeout.
+    /// The time limit of the final phase: 10 s with the default timeout.
     final_limit: Nanos,
 }
 
@@ -72,7 +71,7 @@ impl Kafka {
         }
     }
 
-    /// One key, and one time in three also the keys with messages that nobody has polled.
+    /// Returns `key`, plus, with probability 1/3, all keys that have unpolled messages.
     fn assignment(&self, key: String, random: &mut Random) -> Vec<String> {
         let mut keys = Vec::new();
         if random.random_ratio(1, 3) {
@@ -133,7 +132,7 @@ fn last_offsets(logs: &Value) -> Offsets {
 impl Script for Kafka {
     fn generate(&mut self, _: usize, elapsed: Nanos, random: &mut Random) -> Operation {
         if elapsed >= self.next_crash {
-            // Crashes depend on the clock, so they must not change the random numbers that other operations draw.
+            // Crashes depend on real time, so draw from a clone to keep the other operations' random numbers stable.
             let gap = random.clone().random_range(0..=2 * CRASH_INTERVAL / self.consumers.len() as Nanos);
             self.next_crash = elapsed + gap;
             return Operation::new("crash", Value::Null);

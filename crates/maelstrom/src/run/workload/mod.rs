@@ -17,7 +17,6 @@ use crate::record::{Nanos, Workload};
 pub(super) struct Operation {
     pub f: &'static str,
     pub value: Value,
-    /// Whether it belongs to the final phase.
     pub is_final: bool,
 }
 
@@ -27,7 +26,6 @@ impl Operation {
     }
 }
 
-/// What a worker does next for its operation.
 pub(super) enum Step {
     /// Send this request, and wait for the reply.
     Send(Request),
@@ -45,13 +43,11 @@ impl Step {
 
 /// A workload's generator and client. Times count from the start of the workload, or of its final phase.
 pub(super) trait Script {
-    /// The next operation of a worker.
     fn generate(&mut self, worker: usize, elapsed: Nanos, random: &mut Random) -> Operation;
 
-    /// The first step of an operation.
     fn invoke(&mut self, worker: usize, operation: &Operation) -> Step;
 
-    /// The step after a well-formed reply.
+    /// Returns the next step after a well-formed reply.
     fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> Step;
 
     /// Whether the workload ends with healing, a wait, and final operations.
@@ -59,12 +55,13 @@ pub(super) trait Script {
         false
     }
 
-    /// A worker's next final operation, after `done` of them, and the mean pause that follows it.
+    /// Returns a worker's next final operation and the mean pause after it, or `None` when finished. `done` counts the
+    /// previous ones.
     fn generate_final(&mut self, _worker: usize, done: usize, _elapsed: Nanos) -> Option<(Operation, Nanos)> {
         (done == 0).then(|| (Operation::new("read", Value::Null), 0))
     }
 
-    /// A worker's operation ended `info`, so the worker has a new process number.
+    /// Called when a worker gets a new process number, after an operation with an unknown outcome.
     fn restart(&mut self, _worker: usize) {}
 }
 
@@ -83,7 +80,6 @@ pub(super) fn script(options: &Options) -> Box<dyn Script> {
     }
 }
 
-/// Takes a field out of a reply that has been checked.
 fn take(mut reply: Body, field: &str) -> Value {
     reply.remove(field).unwrap_or_default()
 }

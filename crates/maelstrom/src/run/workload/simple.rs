@@ -37,7 +37,7 @@ impl Script for UniqueIds {
     }
 }
 
-/// Broadcast and g-set. They differ in the names of a request and two fields.
+/// Broadcast and g-set, which differ only in the names of one request and two fields.
 pub(super) struct Set {
     add: &'static str,
     element: &'static str,

@@ -24,7 +24,7 @@ impl Keys {
         }
     }
 
-    /// A key to read, or a key with the next value to write to it. Both are equally likely.
+    /// Returns a read `(key, None)` or a write `(key, Some(value))`, with equal probability.
     pub fn draw(&mut self, random: &mut Random) -> (u64, Option<u32>) {
         let index = loop {
             let from_end = random.random::<u64>().trailing_zeros() as usize;
