@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::{env, fs};
 
-/// All of them, in `src`.
+/// Paths relative to `src`, without the extension.
 const SHEETS: &[&str] = &[
     "chart/chart",
     "diagram/diagram",
@@ -40,7 +40,7 @@ fn main() {
     }
 }
 
-/// The same rules without comments, on one line. No text in them has a mark followed by a space.
+/// Strips comments, line breaks and spaces around punctuation. Assumes that no CSS string contains such spaces.
 fn small(css: &str) -> String {
     let mut rules = String::with_capacity(css.len());
     for (place, part) in css.split("/*").enumerate() {

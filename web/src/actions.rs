@@ -50,73 +50,67 @@ impl std::fmt::Debug for Actions {
     }
 }
 
-/// What can be open above the page; one at a time.
+/// A menu or sheet that overlays the page. At most one is open.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Pop {
-    /// A node's menu, at a place of the window, for a time of the run or for the playhead.
+    /// A node's menu: the node, the position in the window, and the time to act at (`None` for the playhead).
     Lane(NodeId, (f64, f64), Option<Ns>),
-    /// What befalls a node between two times.
+    /// The menu of faults for a node between two times, and its position in the window.
     Span(NodeId, Ns, Ns, (f64, f64)),
-    /// A message's menu.
+    /// A message's menu, and its position in the window.
     Message(MsgId, (f64, f64)),
-    /// Where the run may be gone to.
+    /// The menu of landmarks to jump to.
     Jump,
-    /// Which node to crash or to recover.
     Crash,
-    /// The partition editor, with a node to begin with, for a time of the run or for the playhead.
+    /// The partition editor: an initial node, and the time to act at (`None` for the playhead).
     Partition(Option<NodeId>, Option<Ns>),
-    /// Link and file.
     Share,
     /// The search for lessons, protocols and labs.
     Topics,
-    /// Keys and first steps.
+    /// Keyboard shortcuts and an introduction.
     Help,
-    /// Options of the diagram.
     Options,
     /// The drawing pad for search patterns.
     Pattern,
-    /// Files from elsewhere, and what becomes of them.
+    /// The import sheet for dropped or chosen files.
     Files(Vec<web_sys::File>, Goes),
-    /// Whose clock to skew, and how.
     Skew,
-    /// The ways to change a run, before an audience.
+    /// The menu for changing a run during a presentation.
     WhatIf,
-    /// The list of lessons.
     Teach,
-    /// What has no place in a bar.
+    /// The overflow menu.
     More,
-    /// How the load changes.
+    /// The menu for changing the load.
     Load,
 }
 
-/// Where a log goes that is being opened.
+/// The destination of an imported log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goes {
-    /// It takes the place of what is on the page.
+    /// Replace the current document.
     Here,
-    /// It is shown beside the log on the page.
+    /// Show the log beside the current one.
     Beside,
 }
 
 impl Actions {
-    /// A person does something at the playhead.
+    /// Applies a user's intervention to the run.
     pub fn act(&self, intervention: Intervention) {
         self.work.dispatch(WorkAction::Do(intervention));
     }
 
-    /// A callback by which a person does something.
     pub fn acting(&self, intervention: Intervention) -> Callback<MouseEvent> {
         let actions = self.clone();
         Callback::from(move |_| actions.act(intervention.clone()))
     }
 
-    /// A callback by which something happens at the playhead.
+    /// Returns a click handler that applies `action` at the playhead.
     pub fn now(&self, action: Action) -> Callback<MouseEvent> {
         self.acting(Intervention::Now(action))
     }
 
-    /// A callback by which something happens at a time, or else at the playhead, and what is open closes, so that it can
-    /// be seen.
+    /// Returns a click handler that applies `action` at `at` (`None` for the playhead), and closes the open menu to
+    /// reveal the result.
     pub fn at_and_close(&self, at: Option<Ns>, action: Action) -> Callback<MouseEvent> {
         let actions = self.clone();
         let intervention = Intervention::at(at, action);
@@ -126,31 +120,26 @@ impl Actions {
         })
     }
 
-    /// A callback by which something happens to the document.
     pub fn working(&self, action: WorkAction) -> Callback<MouseEvent> {
         let work = self.work.clone();
         Callback::from(move |_| work.dispatch(action.clone()))
     }
 
-    /// A callback by which the look changes.
     pub fn looking(&self, action: LookAction) -> Callback<MouseEvent> {
         let look = self.look.clone();
         Callback::from(move |_| look.dispatch(action.clone()))
     }
 
-    /// A callback by which a preference changes.
     pub fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
         let preferences = self.preferences.clone();
         Callback::from(move |_| preferences.dispatch(action.clone()))
     }
 
-    /// A callback that picks something, or nothing.
     pub fn picking(&self, pick: Option<Pick>) -> Callback<MouseEvent> {
         let set = self.pick.clone();
         Callback::from(move |_| set.set(pick))
     }
 
-    /// A callback that opens something above the page, or closes it.
     pub fn popping(&self, pop: Option<Pop>) -> Callback<MouseEvent> {
         let set = self.pop.clone();
         Callback::from(move |_| set.set(pop.clone()))
@@ -161,13 +150,13 @@ impl Actions {
         self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
     }
 
-    /// Moves the playhead.
+    /// Pauses, and moves the playhead.
     pub fn go(&self, now: Key) {
         self.work.dispatch(WorkAction::Pause);
         self.work.dispatch(WorkAction::Go(now));
     }
 
-    /// Another run of the same document.
+    /// Replaces the current document's scenario, and reruns it.
     pub fn apply(&self, scenario: Scenario) {
         self.work.dispatch(WorkAction::Apply(Box::new(scenario)));
     }
@@ -180,13 +169,12 @@ impl Actions {
         }
     }
 
-    /// Opens a scenario as a document of its own.
     pub fn open_scenario(&self, scenario: Scenario) {
         self.open.emit(Opening::Document(Box::new(Document::from(scenario))));
     }
 }
 
-/// The actions, from anywhere below the app.
+/// Returns the enclosing sandbox's actions. Panics outside a sandbox.
 #[hook]
 pub fn use_actions() -> Actions {
     use_context::<Actions>().expect("the app stands around every component")

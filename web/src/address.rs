@@ -102,7 +102,7 @@ fn push(work: &Work, look: &Look) {
     let _ = history().push_state_with_url(&work.number.into(), "", Some(&url));
 }
 
-/// With its history, if it was kept in this tab.
+/// Restores the undo history and branches from session storage, if `is_kept`.
 fn remembering((mut work, look): (Work, Look), is_kept: bool) -> (Work, Look) {
     if is_kept {
         work.remember(keep::history(work.number));
@@ -112,7 +112,7 @@ fn remembering((mut work, look): (Work, Look), is_kept: bool) -> (Work, Look) {
     (work, look)
 }
 
-/// Where undo, redo and branches lead, other code may be wanted.
+/// Prefetches protocol code that undo, redo or switching branches may need.
 fn fetch_ahead(work: &Work) {
     let History { past, future } = work.history();
     let scenarios = past.iter().chain(&**future).map(|moment| &moment.scenario);
@@ -124,8 +124,8 @@ fn fetch_ahead(work: &Work) {
     }
 }
 
-/// The scenario that the address asks for when the page starts. As long as the code that runs it is not here, only what
-/// code that is, is sure to be right.
+/// Returns the scenario in the URL at startup. Until its protocol's code is loaded, the result is reliable only for
+/// choosing which code to fetch.
 pub fn scenario_at_start() -> Option<Scenario> {
     let fragment = dom::fragment();
     let kept = number_at_start().and_then(|number| recall(number, &fragment));
@@ -179,7 +179,8 @@ fn history_replace(number: u32, fragment: &str) -> Result<(), JsValue> {
     history().replace_state_with_url(&JsValue::from(number), "", Some(&url))
 }
 
-/// The address of a document. One that is too long for a link is kept for a reload in the tab's own store.
+/// Saves a document in session storage, and returns its URL fragment. If that would be too long for a link, returns
+/// only the protocol's name.
 fn write_down(work: &Work, look: &Look) -> String {
     let document = link::address_document(work, look);
     let mut fragment = link::fragment(&document);
@@ -216,7 +217,7 @@ fn write(address: &mut Address) {
         keep::keep_history(work.number, work.history());
         address.history = Some((work.number, work.history().clone()));
     }
-    // Branches change seldom, and a list that has not is the very same.
+    // Branches rarely change, and an unchanged list keeps its pointer.
     let is_kept = |kept: &Branches| Rc::ptr_eq(&kept.list, &work.branches.list) && *kept == work.branches;
     if !work.branches.list.is_empty() && !address.branches.as_ref().is_some_and(is_kept) {
         keep::keep_branches(work.number, &work.branches);

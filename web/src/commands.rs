@@ -38,7 +38,7 @@ pub fn use_commands(actions: &Actions) {
     use_letting_go(&actions.root);
 }
 
-/// The page while its search field is empty.
+/// A selector that matches the body while the search field is empty.
 const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown)))";
 
 fn obey(actions: &Actions, command: Command) {
@@ -49,7 +49,7 @@ fn obey(actions: &Actions, command: Command) {
     let order = |order| player::obey(actions, order);
     let dispatch = |action| actions.work.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
-    // What lies beneath a file that is being opened is not seen.
+    // The import sheet hides the run, so ignore commands for it.
     if matches!(pop, Some(Pop::Files(..))) && !matches!(command, Command::Escape | Command::Large) {
         return;
     }
@@ -57,7 +57,7 @@ fn obey(actions: &Actions, command: Command) {
         return dispatch(WorkAction::Complain(words::unchangeable(&work.scenario).to_owned()));
     }
     match command {
-        // What is stepped in the dark nobody sees: the first press brings the light back.
+        // While the screen is blanked, the first press only unblanks it.
         Command::Space | Command::Step | Command::StepBack | Command::Click(_) | Command::Highlight(_)
             if dark =>
         {
@@ -107,14 +107,14 @@ fn obey(actions: &Actions, command: Command) {
         Command::Choice(is_down) => focus_choice(is_down),
         Command::Fit => actions.look.dispatch(LookAction::Fit),
         Command::GoToPick => {
-            // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+            // Release the borrow of the session before moving: a borrowed session cannot be computed further.
             let key = picked_event(work, pick).map(|(_, key)| key);
             if let Some(key) = key {
                 actions.go(key);
             }
         }
         Command::Escape => {
-            // One thing at a time: what is open, then what is looked into, then what is being waited for.
+            // Each press dismisses one thing, from the open menu down to the presentation.
             if pop.is_some() {
                 actions.pop.set(None);
             } else if pick.is_some() {
@@ -177,7 +177,8 @@ fn obey(actions: &Actions, command: Command) {
     }
 }
 
-/// Goes to the search field. A toolbar that is put away cannot take the focus, but stays while it has it.
+/// Focuses the search field. A hidden toolbar cannot take the focus, so show it briefly; the focus then keeps it
+/// visible.
 fn search() {
     let Ok(Some(toolbar)) = document().query_selector(".toolbar") else { return };
     let _ = toolbar.set_attribute("data-called", "");
@@ -185,7 +186,7 @@ fn search() {
     let _ = toolbar.remove_attribute("data-called");
 }
 
-/// Crashes the node whose menu is open or whose event is picked, or recovers it; else asks which.
+/// Crashes or recovers the node whose menu is open or whose event is selected. Otherwise toggles the node chooser.
 fn crash(actions: &Actions, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
     let node = match (pop, pick) {
         (Some(Pop::Lane(node, ..)), _) => node,
@@ -198,7 +199,7 @@ fn crash(actions: &Actions, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
     actions.act(Intervention::Now(action));
 }
 
-/// The menu of what is picked, or of the node at which something has just happened, beside its mark.
+/// Opens the menu of the selection, or else of the latest event's node, next to its mark.
 fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
     let session = work.run.session();
     let trace = session.trace();
@@ -221,7 +222,7 @@ fn picked_event(work: &Work, pick: Option<Pick>) -> Option<(EventId, Key)> {
     session.trace().event(id).map(|event| (id, event.key))
 }
 
-/// The event that a key picks, from what is picked or else from what has just happened.
+/// Returns the event that a key command selects, relative to the selection or else to the latest event.
 fn pick_by_key(work: &Work, pick: Option<Pick>, command: Command) -> Option<EventId> {
     let picked = picked_event(work, pick).map(|(id, _)| id);
     let session = work.run.session();
@@ -237,7 +238,7 @@ fn pick_by_key(work: &Work, pick: Option<Pick>, command: Command) -> Option<Even
     }
 }
 
-/// The event so many places on in the total order.
+/// Returns the event at offset `by` from `from` in the total order.
 fn neighbour(trace: &Trace, from: Option<EventId>, by: isize) -> Option<EventId> {
     let order = trace.order();
     let Some(key) = from.and_then(|id| trace.event(id)).map(|event| event.key) else {

@@ -12,17 +12,15 @@ use yew::prelude::*;
 
 use crate::lab::place::is_labs;
 
-/// A clock in ms, to tell how long something took. Natively, where only tests run, it stands still.
+/// The wall clock in ms, for measuring durations. Always 0 in native tests.
 pub fn ms() -> f64 {
     if cfg!(target_arch = "wasm32") { js_sys::Date::now() } else { 0.0 }
 }
 
-/// What stands in the field that an event comes from.
 pub fn value(event: &Event) -> String {
     field_value(event.target())
 }
 
-/// What stands in the field that is being written in.
 pub fn written(event: &InputEvent) -> String {
     field_value(event.target())
 }
@@ -38,22 +36,18 @@ fn field_value(target: Option<EventTarget>) -> String {
     target.dyn_ref::<HtmlTextAreaElement>().map(HtmlTextAreaElement::value).unwrap_or_default()
 }
 
-/// Whether this is where the keys go.
 pub fn has_focus(element: &HtmlElement) -> bool {
     document().active_element().is_some_and(|active| active == **element)
 }
 
-/// Whether the box that an event comes from is ticked.
 pub fn ticked(event: &Event) -> bool {
     event.target_dyn_into::<HtmlInputElement>().is_some_and(|field| field.checked())
 }
 
-/// To what was open before.
 pub fn back() {
     let _ = gloo::utils::history().back();
 }
 
-/// Presses the button that this finds, if it is there.
 pub fn press(selector: &str) {
     let found = document().query_selector(selector).ok().flatten();
     if let Some(button) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
@@ -61,7 +55,7 @@ pub fn press(selector: &str) {
     }
 }
 
-/// Brings the first such element into sight, and the keys to it.
+/// Scrolls to the first matching element, and focuses it.
 pub fn look_at(selector: &str) {
     let element = document().query_selector(selector).ok().flatten();
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
@@ -70,7 +64,7 @@ pub fn look_at(selector: &str) {
     }
 }
 
-/// Brings the keys to the first such element. In a field, it selects what is written.
+/// Focuses the first matching element. If it is an input, also selects its text.
 pub fn focus(selector: &str) {
     let element = document().query_selector(selector).ok().flatten();
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
@@ -79,7 +73,7 @@ pub fn focus(selector: &str) {
     }
 }
 
-/// Takes the keys away from where an event happened.
+/// Removes the focus from the event's target.
 pub fn let_go(event: &Event) {
     let element = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
     if let Some(element) = element {
@@ -87,18 +81,18 @@ pub fn let_go(event: &Event) {
     }
 }
 
-/// The middle, in the window, of what this finds.
+/// Returns the centre of the first matching element, in client coordinates.
 pub fn middle(selector: &str) -> Option<(f64, f64)> {
     let bounds = document().query_selector(selector).ok().flatten()?.get_bounding_client_rect();
     Some((bounds.left() + bounds.width() / 2.0, bounds.top() + bounds.height() / 2.0))
 }
 
-/// Hands a file with this text to the reader.
+/// Downloads text as a file with the JSON MIME type.
 pub fn download(name: &str, text: &str) {
     hand_over(name, Blob::new_with_options(text, Some("application/json")));
 }
 
-/// Hands a file to the reader.
+/// Downloads a blob as a file.
 pub fn hand_over(name: &str, file: Blob) {
     let url = ObjectUrl::from(file);
     let anchor =
@@ -108,7 +102,7 @@ pub fn hand_over(name: &str, file: Blob) {
         anchor.set_download(name);
         anchor.click();
     }
-    // The browser has taken what it needs by then; a URL that is freed at once may not be read.
+    // Revoke the URL later, because the browser may not have read it yet.
     gloo::timers::callback::Timeout::new(10_000, move || drop(url)).forget();
 }
 
@@ -149,7 +143,6 @@ pub fn fragment() -> String {
     window().location().hash().unwrap_or_default()
 }
 
-/// Whether a reload brought this page.
 pub fn is_reloaded() -> bool {
     let get = |object: JsValue, name: &str| Reflect::get(&object, &name.into()).ok();
     let kind = ["performance", "navigation", "type"].into_iter().try_fold(window().into(), get);
@@ -157,15 +150,15 @@ pub fn is_reloaded() -> bool {
     kind.is_some_and(|kind| kind == 1)
 }
 
-/// Whether the sandbox is a part of another page: of a lab, or of a page that has it in a frame.
+/// Whether the sandbox is mounted in the labs page, or runs in an iframe.
 pub fn is_hosted() -> bool {
     is_labs() || window().parent().ok().flatten().is_some_and(|parent| parent != window())
 }
 
-/// Puts the page on the whole screen or back, and says whether the browser allows that.
+/// Enters or leaves full screen. Returns whether the browser allows it.
 pub fn full_screen(on: bool) -> bool {
     if !on {
-        // A key of the browser's own may have ended it already.
+        // The user may already have left full screen through the browser.
         if fills_screen() {
             request(&document(), "exitFullscreen");
         }
@@ -184,12 +177,11 @@ fn request(target: &JsValue, method: &str) -> bool {
     true
 }
 
-/// Whether the page is on the whole screen.
 pub fn fills_screen() -> bool {
     document().fullscreen_element().is_some()
 }
 
-/// A number from 1 to 999,999, by chance of the browser's own.
+/// A random number from 1 to 999,999.
 pub fn chance() -> u64 {
     (js_sys::Math::random() * 999_999.0) as u64 + 1
 }

@@ -1,6 +1,6 @@
 //! The crash screen: shows the error and offers the scenario instead of a blank page.
 //!
-//! Nothing of the app can be relied on then, so this touches the document alone.
+//! The app cannot be relied on after a panic, so the screen is built with plain DOM calls.
 
 use std::panic::PanicHookInfo;
 
@@ -12,45 +12,43 @@ use crate::address::flush;
 use crate::dom;
 use crate::store::run::protocol;
 
-/// What a page says when it fails.
+/// The texts of the crash screen.
 #[derive(Clone, Copy, Debug)]
 pub struct Apology {
-    /// Says that it has stopped.
     pub title: &'static str,
-    /// What became of what was done.
+    /// Tells the user what happened to their work.
     pub text: &'static str,
-    /// Whether its address is a scenario, to be taken along.
+    /// Whether the URL holds a scenario, which the screen then offers as a link.
     pub scenario: bool,
 }
 
-/// What this page says.
 pub const APOLOGY: Apology = Apology {
     title: "Lightcone has stopped",
     text: "This is a bug in the page, not in your scenario. Reload the page to continue. The link in the box below opens the latest version of your scenario.",
     scenario: true,
 };
 
-/// From now on a failure is shown.
+/// Installs the panic hook that shows the crash screen.
 pub fn show_failures(apology: Apology) {
     yew::set_custom_panic_hook(Box::new(move |info| {
         gloo::console::error!(info.to_string());
-        // If even this fails, the console has said it.
+        // If this fails too, the console still has the error.
         let _ = show(apology, info);
     }));
 }
 
-/// The page cannot begin, since the code of the protocol that its address asks for did not come.
+/// Reports that the page cannot start because a protocol's code failed to download.
 pub fn show_protocol_not_fetched(name: &str) {
     let title = protocol(name).map_or(name, |entry| entry.title);
     show_not_fetched(title, "The address still holds the run.");
 }
 
-/// The page cannot begin, since this part of it did not come. What there is to say beside that comes last.
+/// Reports that the page cannot start because `part` failed to download. `more` is appended to the message.
 pub fn show_not_fetched(part: &str, more: &str) {
     let document = document();
     let Some(line) = document.get_element_by_id("starting-line") else { return };
     line.set_text_content(Some(&format!("{part} could not be loaded: a download failed. {more} ")));
-    // As below: start.js reloads.
+    // start.js handles clicks on `#reload`.
     if let Ok(again) = document.create_element("button") {
         again.set_id("reload");
         again.set_text_content(Some("Try again"));
@@ -82,7 +80,7 @@ fn show(apology: Apology, info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
         page.append_child(&link)?;
     }
     let ways = make("p", "")?;
-    // It is start.js that reloads: here nothing may answer any more.
+    // start.js handles the click, because Rust handlers may not work after a panic.
     let reload = make("button", "Reload")?;
     reload.set_id("reload");
     ways.append_child(&reload)?;
@@ -94,7 +92,7 @@ fn show(apology: Apology, info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     page.append_child(&ways)?;
     page.append_child(&make("pre", &info.to_string())?.into())?;
     body.append_child(&page)?;
-    // What was done last may not stand in the address yet. If writing it down fails as well, all the above stands.
+    // The latest change may not be in the URL yet. Flush last, so that the screen is up even if flushing panics.
     flush();
     link.set_text_content(Some(&address()));
     Ok(())

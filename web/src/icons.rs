@@ -1,112 +1,62 @@
-//! Icons, drawn here so that no font is needed. Each stands beside a word or in a control that has a name.
+//! Inline SVG icons, which need no font. Always pair an icon with text or a labelled control.
 
 use yew::prelude::*;
 
-/// The icons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
-    /// Play.
     Play,
-    /// Pause.
     Pause,
-    /// One step.
     Step,
-    /// One step back.
     StepBack,
-    /// To the next event that matters.
     Next,
-    /// To the one before.
     Previous,
-    /// To the beginning.
     ToStart,
-    /// To the end.
     ToEnd,
-    /// Undo.
     Undo,
-    /// Redo.
     Redo,
-    /// A die: another seed.
     Dice,
-    /// A link.
     Link,
-    /// Something is lost, closed, taken out.
     Cross,
-    /// A copy.
     Copy,
-    /// Stand still.
     Hold,
-    /// Later.
     Later,
-    /// More.
     Plus,
-    /// Less.
     Minus,
-    /// Everything in sight.
     Fit,
-    /// Folded.
     Right,
-    /// Unfolded.
     Down,
-    /// Up.
     Up,
-    /// Fine.
     Check,
-    /// Trouble.
     Alert,
-    /// Light.
     Sun,
-    /// Dark.
     Moon,
-    /// As the system has it.
     Half,
-    /// A larger text.
     Large,
-    /// Set-up.
     Gear,
-    /// A pen.
     Pen,
-    /// A partition.
     Split,
-    /// A side panel.
     Panel,
-    /// Open a file.
     Folder,
-    /// Save a file.
     Save,
-    /// Over and over from the start.
     Reset,
-    /// Look.
     Eye,
-    /// Go there.
     Go,
-    /// What is on disk.
     Disk,
-    /// A question.
     Help,
-    /// More options.
     Sliders,
-    /// An experiment.
     Flask,
-    /// A branch.
     Branch,
-    /// A screen before an audience.
     Screen,
-    /// The slowest request.
     Hourglass,
-    /// A crash.
     Bolt,
-    /// A choice by hand.
     Pointer,
-    /// A menu with more.
     Dots,
-    /// Lessons.
     Book,
-    /// A chart.
     Chart,
 }
 
 impl Sign {
-    /// The path, on a grid of 24, stroked; and whether it is filled.
+    /// Returns the stroked SVG path on a 24×24 grid, and whether it is also filled.
     fn path(self) -> (&'static str, bool) {
         match self {
             Sign::Play => ("M7 4.5v15l13-7.5z", true),
@@ -174,7 +124,7 @@ impl Sign {
     }
 }
 
-/// An icon. It says nothing to a screen reader: the control around it does.
+/// Renders an icon that is hidden from screen readers. The surrounding control must have a label.
 pub fn icon(sign: Sign) -> Html {
     let (path, filled) = sign.path();
     html! {

@@ -1,7 +1,6 @@
-//! Persists a tab's documents across reloads: the exact document, at any length, and its undo and redo history. A full or
-//! forbidden store keeps nothing, and that is no reason to complain.
+//! Persists a tab's documents, undo histories and branches across reloads, as plain text in session storage.
 //!
-//! All is plain text, a part a line. Whatever cannot be read was never kept.
+//! Best effort: full or blocked storage is silently ignored, and unreadable data is treated as absent.
 
 use std::rc::Rc;
 
@@ -15,14 +14,14 @@ use crate::link;
 use crate::store::work::branches::{Branch, Branches};
 use crate::store::work::{History, Moment};
 
-/// The form in which a history is kept.
+/// The version of the history format.
 const FORM: &str = "1";
-/// So many moments are kept each way.
+/// The maximum number of stored undo entries, and likewise of redo entries.
 const MOST: usize = 60;
-/// So many bytes of history are kept in all.
+/// The size limit of a stored history.
 const MOST_BYTES: usize = 400_000;
 
-/// The tab's own store, unless it is forbidden. A page inside another keeps nothing.
+/// Returns session storage, or `None` if it is blocked or the page is embedded.
 fn tab() -> Option<Storage> {
     if embed::is_requested() {
         return None;
@@ -30,12 +29,11 @@ fn tab() -> Option<Storage> {
     window().session_storage().ok().flatten()
 }
 
-/// What the tab keeps in a place.
 pub fn get(place: &str) -> Option<String> {
     tab()?.get_item(place).ok().flatten()
 }
 
-/// Keeps something in a place, or nothing at all there.
+/// Writes to session storage. On failure, removes the key so that no stale value remains.
 pub fn set(place: &str, text: &str) {
     if let Some(store) = tab()
         && store.set_item(place, text).is_err()
@@ -44,7 +42,7 @@ pub fn set(place: &str, text: &str) {
     }
 }
 
-/// The browser's store, for what outlives the tab, unless it is forbidden.
+/// Returns local storage, or `None` if it is blocked or the page is embedded.
 pub fn browser() -> Option<Storage> {
     if embed::is_requested() {
         return None;
@@ -52,7 +50,7 @@ pub fn browser() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
-/// A document as it was kept: a line with its address, one with the address before, and the file.
+/// A stored document: a line with its URL fragment, a line with the previous fragment, then its JSON.
 #[derive(Debug)]
 pub struct Kept(String);
 
@@ -61,13 +59,13 @@ impl Kept {
         self.0.splitn(3, '\n').nth(place).unwrap_or_default()
     }
 
-    /// Whether it is what an address asks for. A page that is left at once is asked for by the address before, which
-    /// could not follow any more.
+    /// Whether the document belongs to this fragment. The previous fragment matches too, because a reload right after a
+    /// change may still use the old URL.
     pub fn is_at(&self, fragment: &str) -> bool {
         self.part(0) == fragment || self.part(1) == fragment
     }
 
-    /// The document, as a file.
+    /// The document's JSON.
     pub fn file(&self) -> &str {
         self.part(2)
     }
@@ -77,14 +75,13 @@ fn document_place(number: u32) -> String {
     format!("lightcone.document.{number}")
 }
 
-/// The document of this number.
 pub fn document(number: u32) -> Option<Kept> {
     get(&document_place(number)).map(Kept)
 }
 
-/// Keeps a document under its address; `stands` is what the address bar still shows.
+/// Stores a document with its fragment. `stands` is the fragment currently in the address bar.
 pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
-    // A page that goes away is written down twice, and only the first time the address is still the one before.
+    // An unloading page saves twice. The second save must keep the previous fragment that the first one recorded.
     let again = if stands == fragment { document(number) } else { None };
     let before = again.as_ref().map_or(stands, |kept| kept.part(1));
     set(&document_place(number), &[fragment, before, file].join("\n"));
@@ -94,13 +91,13 @@ fn history_place(number: u32) -> String {
     format!("lightcone.history.{number}")
 }
 
-/// Keeps a document's history: a line each moment as a link, `-` before those that undo leads to and `+` before those
-/// of redo, each with what comes next at its end.
+/// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. In each stack, the next entry
+/// comes last.
 pub fn keep_history(number: u32, history: &History) {
     set(&history_place(number), &text_of(history, MOST_BYTES));
 }
 
-/// A history as it is kept; nothing, if that were longer than so many bytes.
+/// Serialises a history. Returns an empty string if it exceeds `most` bytes.
 fn text_of(history: &History, most: usize) -> String {
     let mut text = FORM.to_owned();
     write(&mut text, '-', &history.past);
@@ -121,7 +118,7 @@ fn write(text: &mut String, sign: char, moments: &[Moment]) {
     }
 }
 
-/// The history that was kept of a document; none if it is damaged or of another form.
+/// Returns a document's stored history, or an empty one if it is missing, damaged or of another version.
 pub fn history(number: u32) -> History {
     get(&history_place(number)).and_then(|text| read(&text)).unwrap_or_default()
 }
@@ -130,7 +127,6 @@ fn branches_place(number: u32) -> String {
     format!("lightcone.branches.{number}")
 }
 
-/// A branch as it is kept.
 #[derive(Serialize, Deserialize)]
 struct KeptBranch {
     id: u32,
@@ -141,9 +137,8 @@ struct KeptBranch {
     history: String,
 }
 
-/// Keeps the branches of a document.
 pub fn keep_branches(number: u32, branches: &Branches) {
-    // All histories together have the room of one: what does not fit any more is forgotten.
+    // The branches share one size budget. Histories that exceed it are dropped.
     let mut room = MOST_BYTES;
     let kept = |branch: &Branch| {
         let history = text_of(&branch.history, room);
@@ -159,7 +154,7 @@ pub fn keep_branches(number: u32, branches: &Branches) {
     }
 }
 
-/// The branches that were kept of a document; none if they are damaged.
+/// Returns a document's stored branches, or none if they are damaged.
 pub fn branches(number: u32) -> Branches {
     let kept = get(&branches_place(number)).and_then(|text| serde_json::from_str(&text).ok());
     let Some((current, beside, list)): Option<(u32, Option<u32>, Vec<KeptBranch>)> = kept else {

@@ -1,4 +1,4 @@
-//! Parts of the page that the first view does without: each is fetched, as a chunk of WebAssembly, when it is first shown.
+//! Lazy loading for parts that the initial view does not need. Each is a WebAssembly chunk, fetched when first shown.
 //!
 //! ```ignore
 //! lazy::chunk! {
@@ -9,10 +9,11 @@
 //! html! { <Lazy part={TABLE.with(props)} /> }
 //! ```
 //!
-//! The first name is how it is called here, the second the name of its file, unique on the page; then what it is drawn
-//! from, and what draws it, which captures nothing and uses no hooks itself: components that it shows may. All that only
-//! this function reaches lies in the chunk: a call from anywhere else would bring it back into the main module. Where the
-//! page is built in one piece (`cargo test`, plain Trunk), nothing is fetched and the part is drawn at once.
+//! `TABLE` names the static, `table` is the chunk's file name, which must be unique, and `TableProps` is the argument
+//! type. The closure must not capture anything or call hooks, though the components that it renders may use hooks.
+//!
+//! Code that only the closure reaches goes into the chunk. A call from elsewhere pulls that code back into the main
+//! module. Unsplit builds (`cargo test`, plain Trunk) fetch nothing.
 
 use std::any::Any;
 use std::ptr;
@@ -25,10 +26,10 @@ use yew::prelude::*;
 
 use crate::parts::retry::Retry;
 
-/// Draws a part of the page, or makes something else that the first view does without.
+/// A chunk's entry point, which usually renders HTML.
 pub type Draw<P, T = Html> = fn(&P) -> T;
 
-/// A part of the page that comes by itself.
+/// A lazily loaded part of the page.
 #[derive(Debug)]
 pub struct Part<P: 'static, T: 'static = Html> {
     fetch: fn() -> Fetching<Draw<P, T>>,
@@ -36,17 +37,17 @@ pub struct Part<P: 'static, T: 'static = Html> {
 }
 
 impl<P, T> Part<P, T> {
-    /// A part that is had like this; [`chunk!`] says how.
+    /// Called by the `chunk!` macro.
     pub const fn new(fetch: fn() -> Fetching<Draw<P, T>>) -> Part<P, T> {
         Part { fetch, here: OnceLock::new() }
     }
 
-    /// It, if it is here.
+    /// Returns the entry point if the chunk is loaded.
     pub fn get(&self) -> Option<Draw<P, T>> {
         self.here.get().copied()
     }
 
-    /// Fetches it, unless it is here. Ahead of need, that may spare the reader the wait.
+    /// Loads the chunk if needed, and returns its entry point. Can be called early to prefetch.
     pub async fn fetch(&self) -> Result<Draw<P, T>, NotFetched> {
         match self.here.get() {
             Some(draw) => Ok(*draw),
@@ -56,14 +57,14 @@ impl<P, T> Part<P, T> {
 }
 
 impl<P: PartialEq + 'static> Part<P> {
-    /// The part as it is drawn from this.
+    /// Binds the part to its props, for rendering with `Lazy`.
     pub fn with(&'static self, with: P) -> Wanted {
         Wanted(Rc::new(Filled { part: self, with }))
     }
 }
 
-/// A part with what it is drawn from. It does not tell its type: a component for each type of these would be a good part of
-/// what the first view transfers.
+/// A part and its props. Type-erased, because a generic `Lazy` for each props type would enlarge the initial download
+/// considerably.
 #[derive(Clone)]
 pub struct Wanted(Rc<dyn Drawn>);
 
@@ -75,10 +76,9 @@ impl PartialEq for Wanted {
 
 trait Drawn: Any {
     fn is_here(&self) -> bool;
-    /// The part, if it is here.
     fn html(&self) -> Option<Html>;
     fn fetch(&self) -> Fetching<()>;
-    /// Which part it is.
+    /// The address of the static `Part`, as its identity.
     fn address(&self) -> usize;
     fn is_same(&self, other: &dyn Drawn) -> bool;
 }
@@ -112,7 +112,7 @@ impl<P: PartialEq + 'static> Drawn for Filled<P> {
     }
 }
 
-/// Makes a [`Part`]; see the head of this module. The crate that uses it needs a feature `split` and, with that,
+/// Declares a `Part`, as described in the `lazy` module. The calling crate needs a `split` feature that enables
 /// `wasm_split_helpers`.
 #[macro_export]
 macro_rules! chunk {
@@ -135,20 +135,17 @@ macro_rules! chunk {
 
 pub use crate::chunk;
 
-/// Properties of [`Lazy`].
 #[derive(Properties, PartialEq)]
 pub struct LazyProps {
-    /// What to show.
     pub part: Wanted,
 }
 
-/// Shows a part of the page once it is here. Until then it says that it is on its way, and if it did not come, that, with
-/// a way to try again.
+/// Loads and renders a part. Shows a loading notice meanwhile, and a retry button on failure.
 #[component]
 pub fn Lazy(props: &LazyProps) -> Html {
     let part = &props.part.0;
     let came = use_state_eq(|| true);
-    // How often it was tried; it only has to differ from before.
+    // Changing this counter triggers a retry.
     let tries = use_state_eq(|| 0_u32);
     let drawn = use_force_update();
     use_effect_with((part.address(), *tries), {

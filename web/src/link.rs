@@ -11,7 +11,7 @@ use crate::store::look::Look;
 use crate::store::run::{Run, protocol, unknown_protocol};
 use crate::store::work::Work;
 
-/// All that a link or a file holds of the current document.
+/// Captures the current document for a link or a file, with a checksum of the run.
 pub fn document(work: &Work, look: &Look) -> Document {
     sealed(work, look, Seal::of(&*work.run.session(), work.now))
 }
@@ -31,7 +31,7 @@ fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
     }
 }
 
-/// The protocols, each as far as its code is here.
+/// Resolves protocol names using the code loaded so far.
 struct Here;
 
 impl Names for Here {
@@ -52,18 +52,18 @@ pub fn fragment(document: &Document) -> String {
     link::to_fragment(document, Here)
 }
 
-/// Whether a fragment is too long for a link that is to travel.
+/// Whether a fragment is too long to share as a link.
 pub fn is_too_long(fragment: &str) -> bool {
     fragment.len() > MAX_LINK
 }
 
-/// What a link opens; it may be the whole address or its fragment. As long as the code of its protocol is not here, only
-/// the name of that is sure to be right.
+/// Parses a URL or its fragment. Until the protocol's code is loaded, only the protocol name in the result is reliable.
 pub fn from_link(link: &str) -> Result<Document, String> {
     known(link::from_fragment(link, Here).map_err(|bad| bad.to_string())?)
 }
 
-/// What a file opens. As long as the code of its protocol is not here, entries that describe their targets are missing.
+/// Parses a scenario file. Until the protocol's code is loaded, omits script entries that give their target by
+/// description rather than by id.
 pub fn from_file(text: &str) -> Result<Document, String> {
     let (document, named) = link::draft_from_json(text).map_err(|bad| bad.to_string())?;
     let mut document = known(document)?;
@@ -82,13 +82,13 @@ fn known(document: Document) -> Result<Document, String> {
     }
 }
 
-/// What opens when nothing else is asked for.
+/// The default document.
 pub fn first() -> Option<Document> {
     let entry = protocol("raft").or_else(|| lightcone_protocols::all().first())?;
     Some(Document::from((entry.scenario)(None)))
 }
 
-/// One line if the run is no longer what it was when it was saved.
+/// Returns a warning if the run differs from the checksum saved in the document.
 pub fn verdict(document: &Document, run: &Run) -> Option<String> {
     match document.sealed.as_ref()?.compare(&*run.session()) {
         SealVerdict::Same | SealVerdict::NotComputed => None,
@@ -96,7 +96,7 @@ pub fn verdict(document: &Document, run: &Run) -> Option<String> {
     }
 }
 
-/// Just before something happens for the first time after the start: where playing begins, so that it begins at once.
+/// Returns the moment just before the first event after time zero, so that playback starts without an idle wait.
 pub fn first_moment(run: &Run) -> Key {
     const LEAD: Ns = Ns::ms(10);
     let session = run.session();
@@ -108,7 +108,7 @@ pub fn first_moment(run: &Run) -> Key {
     }
 }
 
-/// Where a run stands still that waits for its reader from the outset: after the last event that comes by itself.
+/// For a run that holds all messages from the start, returns the key of its last event. `None` for other runs.
 pub fn still_moment(run: &Run) -> Option<Key> {
     let session = run.session();
     let trace = session.trace();

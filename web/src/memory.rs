@@ -1,20 +1,18 @@
-//! Stops long work before the page's memory ends. WebAssembly has 4 GiB, and an allocation that fails ends the page.
+//! Stops long computations before memory runs out. WebAssembly has 4 GiB, and a failed allocation crashes the page.
 
-/// Work stops when it makes the memory grow beyond so many bytes. The rest is for drawing.
+/// Computation stops if it grows memory beyond this many bytes. The rest is reserved for rendering.
 const MOST: u64 = 2 << 30;
 
-/// Watches the memory during a piece of work.
+/// Detects memory growth past the limit during a computation.
 ///
-/// The memory never shrinks, and what an earlier run freed is used again. So only growth counts.
+/// Only growth counts, because WebAssembly memory never shrinks, and space freed by earlier runs is reused.
 pub struct Watch(u64);
 
 impl Watch {
-    /// Begins to watch.
     pub fn begin() -> Watch {
         Watch(size())
     }
 
-    /// Whether the work must stop.
     pub fn is_full(&self) -> bool {
         size() > MOST.max(self.0)
     }

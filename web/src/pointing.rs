@@ -62,13 +62,13 @@ pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<
     });
 }
 
-/// The first phrase that speaks of the mark under the pointer.
+/// Returns the index of the first phrase that refers to the hovered mark.
 fn phrase_at(event: &Event, run: &Run, phrases: &[Option<Marks>]) -> Option<usize> {
     let target = target::under(event.target(), run.session().trace())?;
     phrases.iter().position(|marks| marks.as_ref().is_some_and(|marks| marks.contains(target)))
 }
 
-/// Lights the elements of these marks, and returns all that it has changed.
+/// Highlights the marks' elements. Returns the changed elements, for cleanup.
 fn light(diagram: Element, run: &Run, marks: &Marks) -> Vec<Element> {
     let session = run.session();
     let is_meant = |element: &Element| {

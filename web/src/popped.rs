@@ -52,7 +52,7 @@ fn overlay(
         None => html! { <span key="nothing" /> },
         Some(Pop::Lane(node, at, when)) => {
             let (run, now, lanes) = (work.run.clone(), work.now, order(look, work));
-            // Nothing happens after the end.
+            // Clamp to the end of the run.
             let when = when.map(|when| when.min(scenario.until));
             let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
             menus(format!("lane {node} {when:?}"), menu)
@@ -77,7 +77,7 @@ fn overlay(
             html! { <Sheet key="what-if" title="What if…" name="what-if">{ verbs(actions, work, pop) }</Sheet> }
         }
         Some(Pop::Teach) => {
-            // A lesson that opens closes the sheet, like every document.
+            // Opening a lesson closes this sheet, as opening any document does.
             html! { <Sheet key="teach" title="Teach this" name="teach"><div class="lesson-list">{ teach::choices(actions, &look.lesson) }</div></Sheet> }
         }
         Some(Pop::More) => {

@@ -1,7 +1,7 @@
-//! The look of the page: each component's stylesheet stands beside it, and all are put together here.
+//! Installs the stylesheets, which live beside their components and are minified by `build.rs`.
 //!
-//! `build.rs` makes them small. The page's policy allows no `<style>` elements and no `style` attributes: sheets are adopted,
-//! and an element is given its own style as a property (`~style={…}`).
+//! The page's content security policy forbids `<style>` elements and `style` attributes. So sheets are adopted, and
+//! inline styles are set as a property (`~style={…}`).
 
 use std::cell::RefCell;
 use std::ptr;
@@ -20,13 +20,13 @@ const SHEETS: &str = concat!(
     include_str!(concat!(env!("OUT_DIR"), "/sights.css")),
 );
 
-/// Puts the stylesheets of all components and of the diagram into effect.
+/// Installs the stylesheets of the initial view and the diagram.
 pub fn begin() {
     let (light, dark) = (variables(Theme::Light), variables(Theme::Dark));
     put(&format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{SHEETS}", rules()));
 }
 
-/// Puts the stylesheet of a part that comes by itself into effect, if it is not yet.
+/// Installs a lazily loaded part's stylesheet, once.
 pub fn adopt(sheet: &'static str) {
     thread_local! {
         static ADOPTED: RefCell<Vec<&'static str>> = const { RefCell::new(Vec::new()) };

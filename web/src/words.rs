@@ -9,24 +9,23 @@ use lightcone_sim::trace::{Cause, EventKind, Trace};
 
 use crate::store::work::{Fault, Intervention};
 
-/// What a node is called on the screen.
 pub fn name(scenario: &Scenario, node: NodeId) -> String {
     scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
 }
 
-/// A time for a glance: three decimals of a second.
+/// Formats a time in seconds, truncated to three decimals.
 pub fn clock(at: Ns) -> String {
     let ms = at.0 / 1_000_000;
     format!("{}.{:03} s", ms / 1_000, ms % 1_000)
 }
 
-/// A moment of a run, or in a log without times only a place.
+/// Formats a time, or a position for a log without timestamps.
 pub fn moment(trace: &Trace, at: Ns) -> String {
     if trace.is_timed() { clock(at) } else { trace.when(at) }
 }
 
-/// A time that somebody wrote into a field. A number without a unit is a question and no time: files mean nanoseconds by
-/// it, and people do not.
+/// Parses a time typed by the user. Requires a unit except for 0, because a bare number would mean nanoseconds, as in
+/// files.
 pub fn time(text: &str) -> Result<Ns, String> {
     let text = text.trim();
     let is_bare = !text.is_empty() && text.chars().all(|c| c.is_ascii_digit() || c == '.');
@@ -42,7 +41,7 @@ pub fn local(ns: i64) -> String {
     format!("{sign}{}", clock(Ns(ns.div_euclid(1_000_000).unsigned_abs() * 1_000_000)))
 }
 
-/// How long until something: `24 ms`, `1.2 s`.
+/// Formats a duration: `24 ms`, `1.20 s`.
 pub fn span(span: Ns) -> String {
     match span.0 {
         0..1_000_000 if span.0 > 0 => "< 1 ms".to_owned(),
@@ -61,7 +60,7 @@ pub fn percent(ppm: i64) -> String {
     format!("{sign}{}{point}{fraction} %", ppm / 10_000)
 }
 
-/// What happened last at the playhead, in a sentence.
+/// Describes the latest event at `now` in a sentence.
 pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String {
     let trace = session.trace();
     let Some(id) = trace.last_event(now) else { return "Nothing has happened yet.".to_owned() };
@@ -83,7 +82,8 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
     format!("{at}: {}{stop}{why}", explained.title)
 }
 
-/// What an entry does in the middle of a step, or when it is over: its own words tell how it begins.
+/// Describes a crash in the middle of a step, or the end of a partition, which the script entry's own sentence does not
+/// cover.
 fn in_a_step_or_over(
     session: &dyn Session,
     scenario: &Scenario,
@@ -105,7 +105,6 @@ fn in_a_step_or_over(
     }
 }
 
-/// An event in a few words.
 pub fn event(session: &dyn Session, id: EventId) -> String {
     session.explain(id).map(|explained| explained.title).unwrap_or_else(|| id.to_string())
 }
@@ -121,7 +120,7 @@ pub fn message_id(scenario: &Scenario, id: MsgId) -> String {
     name(scenario, id.node) + plain.find('#').map_or("", |place| &plain[place..])
 }
 
-/// Nodes one after another: `A, B and C`.
+/// Formats nodes as `A, B and C`.
 pub fn list(nodes: &[NodeId], scenario: &Scenario) -> String {
     let mut text = String::new();
     for (place, &node) in nodes.iter().enumerate() {
@@ -140,7 +139,7 @@ pub fn groups(groups: &[Vec<NodeId>], scenario: &Scenario) -> String {
     groups.iter().map(group).collect::<Vec<_>>().join(" | ")
 }
 
-/// A message: what it says, who sent it to whom, and its id.
+/// Formats a message as its route, label and id.
 pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String {
     match (session.message(id), session.trace().message(id)) {
         (Some(view), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), view.label),
@@ -148,18 +147,16 @@ pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String 
     }
 }
 
-/// A timer: whose, what for, and its id.
+/// Formats a timer as its label, node and id.
 pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String {
     let what = session.timer(id).unwrap_or_else(|| "timer".to_owned());
     format!("{} of {} ({id})", what, name(scenario, id.node))
 }
 
-/// What an entry of the script does.
 pub fn action(action: &Action, scenario: &Scenario, session: &dyn Session) -> String {
     action.sentence(&Named { scenario, session })
 }
 
-/// What things are called on the screen.
 struct Named<'a> {
     scenario: &'a Scenario,
     session: &'a dyn Session,
@@ -191,7 +188,6 @@ impl Words for Named<'_> {
     }
 }
 
-/// What was just done, as a sentence.
 pub fn intervention(intervention: &Intervention, scenario: &Scenario, session: &dyn Session) -> String {
     let action = |done: &Action| action(done, scenario, session);
     match intervention {
@@ -227,16 +223,15 @@ fn entry_of(id: EntryId, scenario: &Scenario) -> Option<&Entry> {
     scenario.script.iter().find(|entry| entry.id == id)
 }
 
-/// Why nothing can be done to the nodes and messages of a log.
 pub const RECORDED: &str = "This was recorded: what has happened cannot be changed.";
 
-/// Why nobody can crash a node or drop a message here, in a recording or a sketch.
+/// The message that explains why a recording or a sketch accepts no interventions.
 pub fn unchangeable(scenario: &Scenario) -> &'static str {
     let is_sketch = lightcone_sim::recorded::is_sketch(scenario);
     if is_sketch { "This is a sketch: change it with its own tools, or in its text." } else { RECORDED }
 }
 
-/// A number with a thin gap at the thousands.
+/// Formats a number with thin spaces as thousands separators.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() + 6);
@@ -249,12 +244,12 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
-/// Who sends what to whom: `A → B`.
+/// Formats a message's sender and receiver as `A → B`.
 pub fn route(scenario: &Scenario, id: MsgId, to: NodeId) -> String {
     format!("{} → {}", name(scenario, id.node), name(scenario, to))
 }
 
-/// What an entry points at, if that is an event or a message.
+/// Returns the event or message that a script entry targets.
 pub fn target(entry: &Entry) -> Option<crate::store::pick::Pick> {
     use crate::store::pick::Pick;
     match entry.action {

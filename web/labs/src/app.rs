@@ -1,4 +1,4 @@
-//! The page as a whole: which lab is open, at which step, and what could not be opened.
+//! The root component: picks the route, and reports labs that fail to open.
 
 use std::rc::Rc;
 
@@ -23,7 +23,6 @@ use crate::origin;
 use crate::progress::use_progress;
 use crate::source::{self, Opening, Refused, describe_refusal};
 
-/// The page.
 #[component]
 pub fn App() -> Html {
     let (place, has_navigated) = use_place();
@@ -54,7 +53,8 @@ pub fn App() -> Html {
         }
         Place::Lab { id, .. } if lectures::is_route(id) => lectures::page(id),
         Place::Lab { id, step } => match ((*opened).clone().filter(|_| id == OPENED), summary_of(id)) {
-            // Another file is another page, though it has the same place.
+            // All opened files share one route, so the key includes the lab's pointer to remount the page for each
+            // file.
             (Some(known), _) => {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
                 html! { <Page {key} step={*step} {known} {progress} {has_navigated} /> }
@@ -75,7 +75,6 @@ pub fn App() -> Html {
     }
 }
 
-/// What could not be opened, and why.
 fn alert(refused: &Refused, dismiss: Callback<MouseEvent>) -> Html {
     let (title, text) = describe_refusal(refused);
     html! {
@@ -89,7 +88,7 @@ fn alert(refused: &Refused, dismiss: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Where the address is, and whether it has changed since the document was loaded.
+/// Returns the current route, and whether it has changed since the page loaded.
 #[hook]
 fn use_place() -> (UseStateHandle<Place>, bool) {
     let place = use_state_eq(Place::current);
@@ -107,7 +106,7 @@ fn use_place() -> (UseStateHandle<Place>, bool) {
     (place, *has_navigated)
 }
 
-/// The way to open a lab from a file; what `?lab=` asks for is opened at once.
+/// Returns the callback that opens a lab file. On mount, opens the lab named by `?lab=`.
 #[hook]
 fn use_opening(
     opened: UseStateSetter<Option<Known>>,
@@ -124,7 +123,7 @@ fn use_opening(
     use_effect_with((), {
         let open = open.clone();
         move |()| {
-            // Who comes back to a step of it finds it open; else it is fetched.
+            // If the URL already points to a step, the lab is open and need not be fetched.
             if let Some(path) = source::lab_of_address()
                 && Place::current() == Place::Home
             {

@@ -12,12 +12,10 @@ use yew::prelude::*;
 
 use crate::source::Refused;
 
-/// A lab and where it comes from.
 #[derive(Clone, Debug)]
 pub struct Known {
-    /// Its id: `raft/election`.
+    /// For example `raft/election`.
     pub id: Rc<str>,
-    /// The lab.
     pub lab: Rc<Lab>,
 }
 
@@ -27,7 +25,6 @@ impl PartialEq for Known {
     }
 }
 
-/// The summary of the lab with this id.
 pub fn summary_of(id: &str) -> Option<&'static Summary> {
     course().iter().find(|lab| lab.id == id)
 }
@@ -38,11 +35,11 @@ thread_local! {
 }
 
 thread_local! {
-    /// Why the lab that the page opened with did not come, until that has been told.
+    /// The id and error of a failed initial fetch, until `use_lab` takes it.
     static MISSING: RefCell<Option<(Rc<str>, Refused)>> = const { RefCell::new(None) };
 }
 
-/// Fetches the lab that the address asks for, before anything is drawn.
+/// Prefetches the lab named in the URL, before the first render.
 pub async fn ahead() {
     let Place::Lab { id, .. } = Place::current() else { return };
     let Some(lab) = summary_of(&id) else { return };
@@ -56,23 +53,20 @@ fn loaded(id: &str) -> Option<Known> {
     HERE.with_borrow(|here| here.get(id).cloned())
 }
 
-/// What came of fetching a lab.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fetched {
-    /// It is on its way, or nobody wants it yet.
+    /// Loading, or not requested yet.
     Coming,
-    /// It is here.
     Here(Known),
-    /// It did not come, or cannot be read.
     Failed(Refused),
 }
 
-/// A lab of the course, fetched once it is `wanted`; and the way to try again.
+/// Fetches a lab of the course once `wanted` is true. Also returns a retry callback.
 #[hook]
 pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     let missing = use_mut_ref(|| MISSING.take().filter(|(missing, _)| **missing == *id).map(|(_, why)| why));
     let fetched = use_state_eq(|| loaded(id).map_or(Fetched::Coming, Fetched::Here));
-    // How often it was tried; it only has to differ from before.
+    // Changing this counter triggers a retry.
     let tries = use_state_eq(|| 0_u32);
     use_effect_with((Rc::<str>::from(id), wanted, *tries), {
         let set = fetched.setter();
@@ -95,7 +89,7 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     ((*fetched).clone(), again)
 }
 
-/// Fetches a lab of the course, unless it is here.
+/// Fetches a lab of the course, unless it is cached.
 pub async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
     if let Some(known) = loaded(id) {
         return Ok(known);
@@ -107,7 +101,7 @@ pub async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
     Ok(known)
 }
 
-/// Reads a lab's text, with the code of the protocols that it names.
+/// Loads the code of the protocols that a lab's text names, then parses the text.
 pub async fn lab(name: &str, text: &str) -> Result<Lab, Refused> {
     code::fetch(text).await.map_err(|why| Refused::Missing(why.to_string()))?;
     read(name, text, &code::loaded()).map_err(Refused::Bad)

@@ -24,7 +24,6 @@ use lightcone_web::failure::{Apology, show_failures};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 
-/// Starts the page of the labs.
 pub fn begin() {
     show_failures(Apology {
         title: "The labs have stopped",
@@ -32,7 +31,8 @@ pub fn begin() {
         scenario: false,
     });
     spawn_local(async {
-        // Until the lab is here, its text stands on the page already (first.js), and stays where its reader has scrolled it.
+        // first.js shows the lab's text while the app loads. Keep the reader's scroll position when the app replaces
+        // it.
         course::ahead().await;
         source::ahead().await;
         let scrolled = text().map(|text| text.scroll_top());
@@ -43,7 +43,6 @@ pub fn begin() {
     });
 }
 
-/// What scrolls the text of a lab.
 fn text() -> Option<Element> {
     document().query_selector(".text-scroll").ok().flatten()
 }

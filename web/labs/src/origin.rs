@@ -7,10 +7,10 @@ use yew::prelude::*;
 
 use crate::{class, lectures};
 
-/// The tab keeps that page's fragment here, so that a reload keeps the way back.
+/// The session storage key of the origin page's URL fragment.
 const KEPT: &str = "lightcone.labs.origin";
 
-/// Remembers a place, unless it is a lab.
+/// Records a route as the origin page, unless it is a lab.
 pub fn remember(place: &Place) {
     match place {
         Place::Home => keep::set(KEPT, "#"),
@@ -22,7 +22,7 @@ pub fn remember(place: &Place) {
     }
 }
 
-/// The link back to that page.
+/// Renders the link back to the origin page.
 pub fn link() -> Html {
     let href = keep::get(KEPT).unwrap_or_else(|| "#".to_owned());
     let name = match href.trim_start_matches('#') {

@@ -14,42 +14,40 @@ use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 const KEPT: &str = "lightcone.labs";
-/// The key under which a tab keeps the run that its reader has made, so that a reload takes nothing away.
+/// The session storage key of the reader's edited run.
 pub const RUN_KEY: &str = "lightcone.labs.run";
-/// So many days after a wrong answer its question is asked again.
+/// The number of days from a wrong answer until its question is due for review.
 const REST: u32 = 3;
 
-/// What the reader has done in all labs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Progress {
     labs: BTreeMap<String, Done>,
-    /// Where they were last: a lab's id and a step.
+    /// The lab id and step that the reader visited last.
     #[serde(skip_serializing_if = "Option::is_none")]
     last: Option<(String, usize)>,
-    /// Whether the browser refused to store this. Then this tab has the only copy.
+    /// Whether the last write to storage failed, so that this tab has the only copy.
     #[serde(skip)]
     is_unsaved: bool,
 }
 
-/// What the reader has done in one lab. Steps count from 0.
+/// The reader's progress in one lab. Steps count from 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Done {
-    /// Steps that were seen.
     pub seen: BTreeSet<usize>,
-    /// Steps whose question was answered.
     pub answered: BTreeSet<usize>,
-    /// Steps whose task was done by the reader's own hand.
+    /// Steps whose task the reader solved without using the revealed solution.
     pub solved: BTreeSet<usize>,
-    /// The answers to each step's question, in the order in which they were given. An answer is kept by its text: a lab may
-    /// get more choices.
+    /// The answers to each step's question, oldest first. Stored as text rather than by index, because a lab may gain
+    /// choices.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     answers: BTreeMap<usize, Vec<String>>,
-    /// The day from which on a step's question is asked again.
+    /// The day on which each step's question is due for review, in days since 1970.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     again: BTreeMap<usize, u32>,
-    /// What the steps that were seen still ask for. Progress that was stored without this list keeps its ticks.
+    /// The outstanding questions and tasks of visited steps. Progress stored without this field has none, so its
+    /// finished labs stay finished.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     open: BTreeSet<(usize, Ask)>,
     /// The reader's own edits for each step's task, as JSON: their last solution, or else their last attempt.
@@ -57,40 +55,38 @@ pub struct Done {
     edits: BTreeMap<usize, String>,
 }
 
-/// What a step asks of the reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ask {
-    /// To answer its question, rightly or not.
+    /// Completed by any answer, right or wrong.
     Question,
-    /// To do its task, or to look at the solution.
+    /// Completed by solving the task or viewing its solution.
     Task,
 }
 
-/// Something that the reader has done, in the lab of this id at this step.
+/// A change to the reader's progress. In variants about a step, the first two fields are the lab's id and the step.
 #[derive(Clone, Debug)]
 pub enum Did {
-    /// They saw the step, which asks this of them.
+    /// Visited a step that has the given questions and tasks.
     See(Rc<str>, usize, Vec<Ask>),
-    /// They gave this answer to its question, and it was right or wrong.
+    /// Answered the step's question. The flag is whether the answer is right.
     Answer(Rc<str>, usize, String, bool),
-    /// They did its task.
     Solve(Rc<str>, usize),
-    /// They tried its task with these edits, which solve it or not.
+    /// Attempted the step's task with these edits, as JSON. The flag is whether they solve it.
     Edit(Rc<str>, usize, String, bool),
-    /// They looked at the solution of its task.
+    /// Viewed the task's solution.
     LookUp(Rc<str>, usize),
-    /// They want all of it forgotten.
     Forget,
-    /// They want this progress added: from a file, or from before it was forgotten.
+    /// Merges in progress from an imported file, or to undo `Forget`.
     Restore(Rc<Progress>),
-    /// They did something in another tab. If both tabs wrote at once, the stored copy lacks this tab's last change.
+    /// Another tab changed the stored progress. If both tabs wrote at once, the stored copy lacks this tab's last
+    /// change.
     Elsewhere,
-    /// They forgot everything in another tab, or may have while this one was suspended.
+    /// Another tab erased the progress, or may have while this tab was suspended.
     Reread,
 }
 
-/// The reader's progress, in step with their other tabs.
+/// Returns the reader's progress, synchronised across tabs.
 #[hook]
 pub fn use_progress() -> UseReducerHandle<Progress> {
     let progress = use_reducer(Progress::recall);
@@ -120,12 +116,12 @@ impl Done {
         self.seen.contains(&step) && self.open_at(step).is_none()
     }
 
-    /// The first thing that a step which was seen still asks for.
+    /// Returns the first outstanding question or task of a visited step.
     pub fn open_at(&self, step: usize) -> Option<Ask> {
         self.open.iter().find(|open| open.0 == step).map(|open| open.1)
     }
 
-    /// The steps that keep a lab of so many steps from its tick.
+    /// `steps` is the lab's number of steps.
     pub fn unfinished(&self, steps: usize) -> impl Iterator<Item = usize> {
         (0..steps).filter(|&step| !self.is_finished(step))
     }
@@ -135,12 +131,11 @@ impl Done {
         self.answered.contains(&step) && !self.is_due(step, today)
     }
 
-    /// Whether the question of a step is asked once more.
+    /// Whether the step's question is due for review.
     pub fn is_due(&self, step: usize, today: u32) -> bool {
         self.again.get(&step).is_some_and(|&day| day <= today)
     }
 
-    /// The steps whose questions are asked once more.
     pub fn due(&self, today: u32) -> impl Iterator<Item = usize> {
         self.again.iter().filter(move |&(_, &day)| day <= today).map(|(&step, _)| step)
     }
@@ -160,7 +155,7 @@ impl Done {
         self.edits.get(&step).map(String::as_str)
     }
 
-    /// The first answer counts: the others are given by who has been told.
+    /// Records an answer. Only the first answer affects the review date, since later ones follow feedback.
     fn answer(&mut self, step: usize, answer: String, is_right: bool, today: u32) {
         if self.is_due(step, today) {
             self.answers.remove(&step);
@@ -178,13 +173,13 @@ impl Done {
         self.open.remove(&(step, Ask::Question));
     }
 
-    /// Orders the rounds in which a question is answered. Each wrong round moves the day of the review on, and a right one ends
-    /// the reviews.
+    /// Returns a key that orders the rounds of answering a question, for merging: the review day after a wrong answer,
+    /// `u32::MAX` after a right one, and `None` if unanswered.
     fn round(&self, step: usize) -> Option<u32> {
         self.again.get(&step).copied().or(self.answers.contains_key(&step).then_some(u32::MAX))
     }
 
-    /// Adds what was done elsewhere. Of each question the later round counts.
+    /// Merges in other progress. For each question, the later round wins.
     fn merge(&mut self, other: &Done) {
         let is_met = |done: &Done, ask: &(usize, Ask)| done.seen.contains(&ask.0) && !done.open.contains(ask);
         let open = self.open.union(&other.open).filter(|ask| !is_met(self, ask) && !is_met(other, ask));
@@ -218,13 +213,11 @@ impl Done {
 }
 
 impl Progress {
-    /// As it is stored.
     pub fn recall() -> Progress {
         let text = keep::browser().and_then(|store| store.get_item(KEPT).ok().flatten());
         text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
     }
 
-    /// What was done in a lab.
     pub fn of(&self, id: &str) -> Done {
         self.labs.get(id).cloned().unwrap_or_default()
     }
@@ -233,35 +226,32 @@ impl Progress {
         self.labs.entry(id.to_owned()).or_default()
     }
 
-    /// Where the reader was last.
     pub fn last(&self) -> Option<(&str, usize)> {
         self.last.as_ref().map(|(id, step)| (id.as_str(), *step))
     }
 
-    /// Whether nothing has been done yet.
     pub fn is_empty(&self) -> bool {
         self.labs.is_empty()
     }
 
-    /// The labs in which something was done, by their ids.
     pub fn labs(&self) -> impl Iterator<Item = &str> {
         self.labs.keys().map(String::as_str)
     }
 
-    /// The part that outlives the tab. A lab from a file is another one next time.
+    /// Returns the progress to persist. Omits the lab opened from a file, whose id may mean a different file next time.
     pub fn lasting(&self) -> Progress {
         let mut lasting = Progress { is_unsaved: false, ..self.clone() };
         lasting.labs.remove(OPENED);
         lasting
     }
 
-    /// Stores it, and says whether the browser allowed that.
+    /// Writes the progress to browser storage, and returns whether that succeeded.
     fn keep(&self) -> bool {
         let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(self)) else { return false };
         if self.is_empty() { store.remove_item(KEPT) } else { store.set_item(KEPT, &text) }.is_ok()
     }
 
-    /// Adds other progress. Nothing that was done in either is lost.
+    /// Merges in other progress, keeping the completed work of both.
     fn merge(&mut self, other: &Progress) {
         for (id, done) in &other.labs {
             self.done(id).merge(done);
@@ -269,7 +259,7 @@ impl Progress {
         self.last = self.last.take().or_else(|| other.last.clone());
     }
 
-    /// The stored progress, with what only this tab knows.
+    /// Returns the stored progress plus the changes that exist only in this tab.
     fn rebased(&self, stored: &Progress, did: &Did) -> Progress {
         let mut progress = stored.clone();
         if self.is_unsaved || (matches!(did, Did::Elsewhere) && !stored.is_empty()) {
@@ -280,7 +270,6 @@ impl Progress {
         progress
     }
 
-    /// The same after something was done.
     fn after(&self, did: Did, today: u32) -> Progress {
         let mut progress = self.clone();
         match did {
@@ -289,7 +278,7 @@ impl Progress {
                 if done.seen.insert(step) {
                     done.open.extend(asks.into_iter().map(|ask| (step, ask)));
                 }
-                // Who answers an old question once more is on the way elsewhere.
+                // A review is a side trip, and should not change where the reader resumes.
                 if !done.is_due(step, today) && *id != *OPENED {
                     progress.last = Some((id.to_string(), step));
                 }
@@ -414,7 +403,7 @@ mod tests {
         assert!(kept.iter().all(is_finished));
     }
 
-    /// As release 0.1 wrote it.
+    /// Uses the storage format of release 0.1.
     #[wasm_bindgen_test(unsupported = test)]
     fn what_an_earlier_page_kept_opens_whole() {
         let kept = r#"{"labs":{"raft/election":{"seen":[0,1,7],"answered":[0],"solved":[5]}}}"#;

@@ -1,10 +1,9 @@
-//! The reader's progress as a file: a backup, and the way to another browser.
+//! Exports and imports the reader's progress, for backup or to move to another browser.
 
 use serde::{Deserialize, Serialize};
 
 use crate::progress::Progress;
 
-/// The name under which it is exported.
 pub const NAME: &str = "lightcone-progress.json";
 /// A larger file is refused unread.
 pub const MAX_BYTES: f64 = 1_048_576.0;
@@ -16,20 +15,16 @@ struct File<P> {
     progress: P,
 }
 
-/// The text of the file.
 pub fn write(progress: &Progress) -> String {
     serde_json::to_string(&File { version: VERSION, progress: progress.lasting() }).unwrap_or_default() + "\n"
 }
 
-/// The version of a text that is a progress file, whether or not the rest can be read.
+/// Returns a progress file's version, even if its contents are invalid. `None` if the text is not a progress file.
 pub fn version(text: &str) -> Option<u32> {
     serde_json::from_str::<File<serde::de::IgnoredAny>>(text).ok().map(|file| file.version)
 }
 
-/// Reads the file.
-///
-/// # Errors
-/// What is wrong with it, in words that follow the file's name.
+/// Parses a progress file. The error is a phrase to append to the file's name.
 pub fn read(text: &str) -> Result<Progress, String> {
     match version(text) {
         Some(VERSION) => serde_json::from_str::<File<Progress>>(text)

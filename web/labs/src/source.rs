@@ -16,17 +16,16 @@ use yew::prelude::*;
 use crate::course::{Known, lab};
 use crate::progress_file;
 
-/// Where the tab keeps the file that is open, so that a reload takes nothing away.
+/// The session storage key of the open lab file, for restoring it after a reload.
 const KEPT: &str = "lightcone.labs.opened";
-/// A file that is larger is no lab.
+/// The size limit of a lab file.
 const MAX_BYTES: f64 = 1_048_576.0;
 
-/// Why a lab could not be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refused {
-    /// It cannot be read: where, and what would be right.
+    /// The lab's text is invalid.
     Bad(BadLab),
-    /// It did not come.
+    /// The lab could not be fetched or read.
     Missing(String),
 }
 
@@ -38,7 +37,6 @@ pub fn describe_refusal(refused: &Refused) -> (String, String) {
     }
 }
 
-/// What came of opening a lab.
 pub type Opening = Result<Known, Refused>;
 
 /// Reads a lab's text and keeps it for a reload.
@@ -53,11 +51,11 @@ async fn opened(name: &str, text: &str) -> Opening {
 }
 
 thread_local! {
-    /// The lab that this tab had open from a file, from [`ahead`] to [`recall`].
+    /// Passes the restored lab file from `ahead` to `recall`.
     static BEFORE: RefCell<Option<Known>> = const { RefCell::new(None) };
 }
 
-/// Reads the lab that this tab had open from a file, before anything is drawn.
+/// Restores this tab's lab file from session storage, before the first render.
 pub async fn ahead() {
     let kept = keep::get(KEPT);
     if let Some((name, text)) = kept.as_deref().and_then(|kept| kept.split_once('\n')) {
@@ -65,12 +63,10 @@ pub async fn ahead() {
     }
 }
 
-/// The lab that this tab had open from a file.
 pub fn recall() -> Option<Known> {
     BEFORE.take()
 }
 
-/// Opens a lecture or a lab.
 async fn open_text(name: &str, text: &str, open: &Callback<Opening>) {
     match crate::lectures::open(name, text) {
         Some(Ok(())) => {}
@@ -79,7 +75,6 @@ async fn open_text(name: &str, text: &str, open: &Callback<Opening>) {
     }
 }
 
-/// Opens a file.
 pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
     let name = file.name();
     if file.size() > MAX_BYTES {
@@ -95,7 +90,6 @@ pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
     });
 }
 
-/// Opens what is dropped on the page.
 pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
     event.prevent_default();
     if let Some(data) = event.data_transfer() {
@@ -103,7 +97,6 @@ pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
     }
 }
 
-/// The lab that the address asks for by `?lab=`, if it does.
 pub fn lab_of_address() -> Option<String> {
     let href = window().location().href().ok()?;
     Url::new(&href).ok()?.search_params().get("lab").filter(|path| !path.is_empty())
@@ -124,7 +117,7 @@ pub fn fetch(path: String, open: Callback<Opening>) {
     });
 }
 
-/// The whole address of a path, if it is on the page's own host.
+/// Resolves a path to an absolute URL. Returns `None` for another origin.
 fn own(path: &str) -> Option<String> {
     let here = window().location();
     let url = Url::new_with_base(path, &here.href().ok()?).ok()?;

@@ -1,40 +1,35 @@
-//! Course navigation: where to begin, where to go on, which lab comes next, and which questions come back.
+//! Course navigation: where to start or resume, the next lab, and the questions due for review.
 
 use lightcone_labs::{Summary, course};
 
 use crate::course::summary_of;
 use crate::progress::{Done, Progress};
 
-/// Where the reader goes on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Onward {
-    /// With the first lab.
     Start(&'static Summary),
-    /// In the lab that they were in, at this step.
+    /// Resume an unfinished lab at this step.
     Continue(&'static Summary, usize),
-    /// With another lab.
     Next(&'static Summary),
-    /// They have finished all of the course.
+    /// The whole course is finished.
     Through,
 }
 
-/// Whether a lab has its tick: the reader has seen all steps, and done what they ask.
+/// Whether the reader has visited all of a lab's steps, and completed their questions and tasks.
 pub fn is_through(lab: &Summary, done: &Done) -> bool {
     done.unfinished(lab.steps.len()).next().is_none()
 }
 
-/// Where to go on in a lab: at the first step that was not seen, else at the first that still asks for something.
+/// Returns the step to resume at: the first unvisited one, or else the first unfinished one.
 pub fn resume(lab: &Summary, done: &Done) -> usize {
     let steps = lab.steps.len();
     (0..steps).find(|step| !done.seen.contains(step)).or_else(|| done.unfinished(steps).next()).unwrap_or(0)
 }
 
-/// The lab that comes after this one.
 pub fn next(id: &str) -> Option<&'static Summary> {
     course().iter().skip_while(|lab| lab.id != id).nth(1)
 }
 
-/// Where the reader goes on.
 pub fn onward(progress: &Progress) -> Onward {
     let is_open = |lab: &Summary| !is_through(lab, &progress.of(&lab.id));
     let last = progress.last().and_then(|(id, step)| Some((summary_of(id)?, step)));
@@ -42,12 +37,12 @@ pub fn onward(progress: &Progress) -> Onward {
     let last = last.map(|(lab, step)| (lab, step.min(lab.steps.len().saturating_sub(1))));
     if let Some((lab, step)) = last.filter(|(lab, _)| is_open(lab)) {
         let done = progress.of(&lab.id);
-        // After the last step there is only what was skipped.
+        // After the last step, go back to the steps that were skipped.
         let is_over = step + 1 == lab.steps.len() && done.is_finished(step);
         return Onward::Continue(lab, if is_over { resume(lab, &done) } else { step });
     }
     if let Some((lab, _)) = last {
-        // From there on, then what was passed over.
+        // Search forward from the last lab, then wrap around to skipped labs.
         let after = course().iter().skip_while(|other| other.id != lab.id);
         return after.chain(course()).find(|lab| is_open(lab)).map_or(Onward::Through, Onward::Next);
     }
@@ -59,7 +54,7 @@ pub fn onward(progress: &Progress) -> Onward {
     first.map_or(Onward::Through, if progress.is_empty() { Onward::Start } else { Onward::Next })
 }
 
-/// The questions that are asked once more: labs and steps.
+/// Returns the lab and step of each question that is due for review.
 pub fn due(progress: &Progress, today: u32) -> Vec<(&'static Summary, usize)> {
     let of = |lab: &'static Summary| {
         let steps: Vec<usize> =
@@ -89,7 +84,7 @@ mod tests {
         let [first, second, third, ..] = course() else { panic!("the course has labs") };
         assert_eq!(at("", ""), Onward::Start(first));
         assert_eq!(next(&first.id), Some(second));
-        // From a page that did not keep where its reader was.
+        // Progress that was stored without `last`.
         assert_eq!(at(&progress_after(second, 2), ""), Onward::Continue(second, 2));
         let through = progress_after(second, second.steps.len());
         let was = |lab: &Summary| format!(r#","last":["{}",0]"#, lab.id);

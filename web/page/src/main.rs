@@ -1,4 +1,5 @@
-//! Starts the page: the sandbox, the same inside another page, the window with a lecturer's notes, or the labs.
+//! The page's WebAssembly entry point. Depending on the URL, it starts the sandbox, an embedded diagram, the presenter
+//! window or the labs. This is the crate's only source file: continue with `web/src/lib.rs`.
 
 mod golden;
 
@@ -14,7 +15,6 @@ use lightcone_web::style;
 use yew::platform::spawn_local;
 
 lazy::chunk! {
-    /// The labs.
     static LABS: labs(()) -> () = |()| {
         lightcone_web::diagram::scene::load();
         lightcone_web_labs::begin();
@@ -41,7 +41,7 @@ fn main() {
     }
     match address::scenario_at_start().filter(|wanted| !chunk::is_here(wanted)) {
         None => start(),
-        // What index.html shows stands until then.
+        // The placeholder in index.html stays up while the protocol's code loads.
         Some(wanted) => spawn_local(async move {
             match chunk::fetch(&wanted).await {
                 Ok(()) => start(),

@@ -1,4 +1,4 @@
-//! From a point of a chart to its cause: the run at that moment, with one request in focus.
+//! Opens the cause of a chart's point: the run at that moment, focused on one request.
 
 use gloo::timers::future::TimeoutFuture;
 use lightcone_diagram::Focus;
@@ -19,16 +19,16 @@ use crate::store::opening::Opening;
 use crate::store::run::protocol;
 use crate::store::work::Work;
 
-/// The focus on a cause's request, if it has one.
 fn focus(cause: &Cause) -> Option<Focus> {
     let on = vec![format!("call {}", cause.call?)];
     Some(Focus { on, from: Some(cause.from), to: Some(cause.to) })
 }
 
-/// A run is traced if a cause lies within so many of its events.
+/// The maximum number of events traced to reach a cause. Beyond that, only an excerpt is recorded.
 const MOST_TRACED: u64 = 200_000;
 
-/// What to open for a cause, and where to look in that: the run up to a little after the cause, or only the stretch around it.
+/// Returns the scenario to open for a cause, and the cause's position in it. The scenario is the run up to shortly
+/// after the cause, or an excerpt if that is too long.
 pub(super) async fn around(scenario: Scenario, cause: Cause) -> (Scenario, Cause) {
     if let Some(recording) = stretch(&scenario, cause).await {
         let cause = Cause { call: None, from: Ns::ZERO, to: recording.until, ..cause };
@@ -38,7 +38,7 @@ pub(super) async fn around(scenario: Scenario, cause: Cause) -> (Scenario, Cause
     (Scenario { until, ..scenario }, cause)
 }
 
-/// The stretch around a cause, if the run up to there is too long to trace.
+/// Records an excerpt around a cause. Returns `None` if the run is short enough to trace in full.
 async fn stretch(scenario: &Scenario, cause: Cause) -> Option<Scenario> {
     let session = (protocol(&scenario.protocol)?.start)(scenario.clone()).ok()?;
     let mut stretch = Stretch::new(Measured::of(&*session).ok()?, cause);
@@ -66,7 +66,7 @@ pub fn cause_document(scenario: &Scenario, cause: &Cause) -> Document {
 
 /// Shows a cause in the sandbox. A run of the same protocol is an edit of the document, so Undo leads back.
 pub(super) fn show(actions: &Actions, work: &Work, (mut scenario, cause): (Scenario, Cause)) {
-    // A longer run begins in the same way.
+    // The measured run may be longer, but has the same prefix.
     if cause.from <= work.scenario.until {
         scenario.until = work.scenario.until;
     }

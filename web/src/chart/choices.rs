@@ -1,4 +1,4 @@
-//! What a reader can plot and sweep in a run, and the short names that links have for charts.
+//! The quantities that can be plotted, the parameters that can be swept, and the charts' short names in links.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Scenario, WorkloadMode};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::store::run::{fitted, protocol};
 
-/// Short name, words, and the quantities as JSON.
+/// (short name, label, quantities as JSON)
 const PLOTS: [(&str, &str, &str); 6] = [
     ("goodput", "Load and goodput", r#"["load","goodput"]"#),
     ("latency", "Latency", r#"["median","p99"]"#),
@@ -18,7 +18,8 @@ const PLOTS: [(&str, &str, &str); 6] = [
     ("classes", "p99 by class", r#"[{"p99":{"by":"class"}}]"#),
 ];
 
-/// The chart that a link's entry stands for: itself, or the one with this short name. Any other name is a gauge's.
+/// Expands a chart's short name to its definition. An unknown name is taken as a gauge, and a definition is returned
+/// unchanged.
 pub fn written_out(chart: &Value) -> Value {
     let Some(name) = chart.as_str() else { return chart.clone() };
     match PLOTS.iter().find(|plot| plot.0 == name) {
@@ -27,7 +28,7 @@ pub fn written_out(chart: &Value) -> Value {
     }
 }
 
-/// The short names of all that can be plotted, with their words: what every run has, then the nodes' gauges.
+/// Returns (short name, label) for the standard plots, followed by the nodes' gauges.
 pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
     let mut all: Vec<(String, String)> =
         PLOTS.iter().map(|plot| (plot.0.to_owned(), plot.1.to_owned())).collect();
@@ -42,18 +43,17 @@ pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
     all
 }
 
-/// A number of a scenario that a chart can sweep.
+/// A numeric scenario parameter that a chart can sweep.
 pub struct Knob {
-    /// Its path in the scenario.
+    /// The parameter's dotted path in the scenario.
     pub key: String,
-    /// What it is called.
     pub label: String,
     value: u64,
     is_time: bool,
 }
 
 impl Knob {
-    /// A sweep around its present value.
+    /// Builds a sweep around the current value.
     pub fn sweep(&self) -> Value {
         let (from, to) = match self.value {
             0 if self.is_time => (0, Ns::ms(100).0),
@@ -66,7 +66,7 @@ impl Knob {
     }
 }
 
-/// The numbers of a scenario: its load, its size, and the protocol's parameters.
+/// Lists a scenario's sweepable values: its load, its size, and the protocol's parameters.
 pub fn knobs(scenario: &Scenario) -> Vec<Knob> {
     let mut all = Vec::new();
     let mut add = |key: &str, label: &str, value, is_time| {
@@ -88,7 +88,7 @@ pub fn knobs(scenario: &Scenario) -> Vec<Knob> {
             add(&format!("params.{name}"), name, value, means.contains(" in ns"));
         }
     }
-    // The numbers that a system of services sets, in its clients' call, its tiers and their calls.
+    // A system of services also has numeric fields in its clients, its tiers and their calls.
     let mut parts = vec![("params.clients".to_owned(), "clients".to_owned(), param("clients"))];
     for tier in param("tiers").as_array().into_iter().flatten() {
         let name = tier["name"].as_str().unwrap_or("server");

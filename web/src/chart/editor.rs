@@ -11,17 +11,15 @@ use crate::parts::pick_list::PickList;
 const FORMS: [(&str, &str); 4] =
     [("time", "over time"), ("histogram", "histogram"), ("cdf", "CDF"), ("sweep", "sweep")];
 
-/// How many seeds a sweep begins with.
+/// The initial number of seeds in a sweep.
 const SEEDS: u32 = 3;
 
-/// A chart as it is being edited.
 pub struct Editor<'a> {
-    /// The chart, written out.
+    /// The chart's full definition, not its short name.
     pub chart: &'a Value,
-    /// Short names and words of what can be plotted.
+    /// (short name, label) of each available plot.
     pub plots: &'a [(String, String)],
     pub scenario: &'a Scenario,
-    /// Takes the changed chart.
     pub onchange: Callback<Value>,
 }
 
@@ -30,14 +28,13 @@ impl Editor<'_> {
         if self.chart["sweep"].is_object() { "sweep" } else { self.chart["kind"].as_str().unwrap_or("time") }
     }
 
-    /// The short name and the words of what it plots.
+    /// The entry of `plots` that matches this chart.
     fn plot(&self) -> Option<&(String, String)> {
         let is_distribution = matches!(self.form(), "histogram" | "cdf") && self.chart["plot"].is_null();
         let is_it = |name: &str| written_out(&name.into())["plot"] == self.chart["plot"];
         self.plots.iter().find(|(name, _)| if is_distribution { name == "latency" } else { is_it(name) })
     }
 
-    /// What it shows, in a few words.
     pub fn title(&self) -> String {
         self.chart["title"]
             .as_str()
@@ -46,7 +43,8 @@ impl Editor<'_> {
             .to_owned()
     }
 
-    /// The two lists. Histograms and CDFs are of latencies, so another quantity is shown over time again.
+    /// Renders the dropdowns for quantity and form. Histograms and CDFs show only latency, so choosing a quantity
+    /// switches them back to a time series.
     pub fn lists(&self) -> Html {
         let name = self.plot().map(|(name, _)| name.clone()).unwrap_or_default();
         let mut choices: Vec<(AttrValue, AttrValue)> =
@@ -73,7 +71,7 @@ impl Editor<'_> {
         }
     }
 
-    /// What a sweep changes, from where to where, and with how many seeds.
+    /// Renders the fields for a sweep's parameter, range and number of seeds.
     pub fn sweep(&self) -> Html {
         if self.form() != "sweep" {
             return html! { <div hidden=true /> };

@@ -19,21 +19,19 @@ use crate::memory::Watch;
 use crate::store::run::protocol;
 use crate::{dom, style};
 
-/// How long a slice is computed, in ms. Several charts take turns.
+/// The duration of one slice of computation. Several charts take turns.
 pub(super) const SLICE_MS: f64 = 15.0;
-/// How many events are computed between two looks at the clock.
+/// The number of events computed between checks of the clock.
 pub(super) const PORTION: u64 = 1_024;
-/// How often a chart that is not finished is drawn, in ms.
+/// The redraw interval of an unfinished chart.
 const DRAW_MS: f64 = 250.0;
 
-/// Properties of [`LiveChart`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct LiveChartProps {
-    /// What to measure.
     pub chart: Rc<Chart>,
-    /// The scenario that its runs begin with.
+    /// The base scenario of the chart's runs.
     pub scenario: Rc<Scenario>,
-    /// A reader has chosen a point: the scenario of its run, and where in that to look.
+    /// Receives a chosen point's scenario, and the cause's position in it.
     pub oncause: Callback<(Scenario, Cause)>,
     /// Size of the smallest text.
     #[prop_or(MIN_TEXT_PX)]
@@ -43,21 +41,21 @@ pub struct LiveChartProps {
     pub playhead: Option<Playhead>,
 }
 
-/// A job as far as it has come.
+/// A snapshot of a chart's computation.
 #[derive(Clone)]
 struct Stage {
     job: Rc<RefCell<Job>>,
     plot: Rc<Plot>,
-    /// In percent; `None`: it is finished.
+    /// In percent. `None` once finished.
     progress: Option<u32>,
-    /// Why a quantity has no points.
+    /// The reason that a quantity has no points.
     gap: Option<String>,
     undecided: Option<String>,
-    /// What it was computed from.
+    /// The inputs of the computation.
     source: (Rc<Chart>, Rc<Scenario>),
 }
 
-/// The chart. After a change the previous one stays until there is something of the next.
+/// Computes and renders a chart. After a change, the previous plot stays until the new one has partial results.
 #[component]
 pub fn LiveChart(props: &LiveChartProps) -> Html {
     style::adopt(CSS);
@@ -89,7 +87,7 @@ pub fn LiveChart(props: &LiveChartProps) -> Html {
         let (job, oncause, own) = (stage.job.clone(), props.oncause.clone(), props.scenario.clone());
         let oncause = Callback::from(move |cause: Cause| {
             let (scenario, oncause) = (job.borrow().scenario(cause.run), oncause.clone());
-            // The page has the trace of its own run.
+            // The page's own run is already traced.
             if scenario == *own {
                 return oncause.emit((scenario, cause));
             }
@@ -107,7 +105,7 @@ pub fn LiveChart(props: &LiveChartProps) -> Html {
     }
 }
 
-/// Computes a chart as long as it is wanted, and shows it now and then.
+/// Computes a chart until it is done or `is_wanted` turns false, passing periodic snapshots to `show`.
 async fn compute(
     source: (Rc<Chart>, Rc<Scenario>),
     is_wanted: &Cell<bool>,

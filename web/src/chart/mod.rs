@@ -1,5 +1,5 @@
-//! Charts on the page. `lightcone_measure` computes them and `lightcone_diagram::chart` draws them. Here they are computed in
-//! slices, get a playhead, and lead from a point to its cause.
+//! Interactive charts. `lightcone_measure` computes them and `lightcone_diagram::chart` draws them. This module runs
+//! the computation in slices, adds a playhead, and links each point to its cause in the run.
 
 mod cause;
 mod choices;
@@ -20,7 +20,6 @@ use crate::lazy::{self, Lazy};
 use crate::store::look::Look;
 use crate::store::work::Work;
 
-/// What only charts show comes with them.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/chart.css"));
 
 lazy::chunk! {
@@ -33,7 +32,7 @@ lazy::chunk! {
     static STRIP: charts(StripProps) = |props| html! { <Strip ..props.clone() /> };
 }
 
-/// The charts that a reader gets who asks for charts, by their short names.
+/// The short names of the default charts.
 pub fn usual() -> Vec<Value> {
     vec!["goodput".into(), "latency".into()]
 }

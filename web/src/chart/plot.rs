@@ -17,20 +17,17 @@ const HOW: &str = "Left and right arrows move from point to point, up and down f
 /// The playhead of a chart over time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Playhead {
-    /// Where it stands.
     pub at: Ns,
-    /// Whether what comes after it is hidden.
+    /// Whether data after the playhead is hidden.
     pub hides: bool,
-    /// A reader has clicked a time, and no point.
+    /// Receives the time of a click that opens no point.
     pub ongo: Callback<Ns>,
 }
 
-/// Properties of [`PlotView`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct PlotViewProps {
-    /// What to show.
     pub plot: Rc<Plot>,
-    /// A reader has chosen a point that has a cause.
+    /// Receives the cause of a chosen point.
     pub oncause: Callback<Cause>,
     /// Size of the smallest text.
     #[prop_or(MIN_TEXT_PX)]
@@ -38,12 +35,12 @@ pub struct PlotViewProps {
     /// The playhead, for a chart over time.
     #[prop_or_default]
     pub playhead: Option<Playhead>,
-    /// A line below the axis. It is about the end of the run, so a playhead that hides the future hides it, too.
+    /// A note below the axis. It concerns the end of the run, so it is hidden along with the future.
     #[prop_or_default]
     pub note: Option<String>,
 }
 
-/// The plot. It is as wide as its parent, and as high as the custom property `--chart-height` says.
+/// Renders a plot at its parent's width, with the height in the CSS variable `--chart-height`.
 #[component]
 pub fn PlotView(props: &PlotViewProps) -> Html {
     style::adopt(CSS);
@@ -92,7 +89,7 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
     }
 }
 
-/// The end of the last window that is over at a time, in seconds.
+/// The end of the last measurement window that is complete at `now`, in seconds.
 fn known(plot: &Plot, now: Ns) -> f64 {
     let ends = plot.lines().flat_map(|(_, line)| &line.points).map(end);
     ends.filter(|&end| end <= now.as_secs_f64()).fold(0.0, f64::max)
@@ -102,7 +99,7 @@ fn end(point: &Point) -> f64 {
     point.span.map_or(point.x, |span| span.1)
 }
 
-/// A plot over time without what comes after a time. Not even its vertical axis tells of that.
+/// Drops the data after `known` seconds, so that not even the vertical scale reveals it.
 fn until(plot: &Plot, known: f64) -> Plot {
     let mut plot = plot.clone();
     for line in plot.panels.iter_mut().flat_map(|panel| &mut panel.lines) {
@@ -113,7 +110,7 @@ fn until(plot: &Plot, known: f64) -> Plot {
     plot
 }
 
-/// The picture, with smaller text if it would be too high for its room.
+/// Draws the plot, shrinking its text if it would be too tall.
 fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f64) -> Drawn {
     let drawn = plot.draw_with_note(Size { width, height, text_px }, note);
     if drawn.height <= height + 1.0 || text_px <= MIN_TEXT_PX {
@@ -162,13 +159,13 @@ fn Table(props: &TableProps) -> Html {
     }
 }
 
-/// What pointer and keys do.
+/// The plot's pointer and keyboard handlers.
 #[derive(Clone)]
 struct Hands {
     props: PlotViewProps,
     node: NodeRef,
     drawn: Option<Rc<Drawn>>,
-    /// The chosen point, by its place among the spots.
+    /// The index of the selected point in `spots`.
     chosen: UseStateHandle<Option<usize>>,
 }
 
@@ -186,7 +183,7 @@ impl Hands {
         self.spots().find(|(place, _)| Some(*place) == *self.chosen).map(|(_, spot)| spot)
     }
 
-    /// Where the pointer is in the picture, and the point there.
+    /// Returns the pointer's x coordinate in the picture, and the point under it.
     fn under(&self, event: &MouseEvent) -> Option<(f64, Option<(usize, Spot)>)> {
         let element = self.node.cast::<Element>()?;
         let bounds = element.get_bounding_client_rect();

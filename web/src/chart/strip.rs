@@ -22,15 +22,13 @@ use crate::store::look::LookAction;
 use crate::store::work::Work;
 use crate::{style, warnings};
 
-/// A document shows at most so many charts.
+/// The maximum number of charts shown.
 const MOST: usize = 6;
 
-/// Properties of [`Strip`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct StripProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// The charts as a link has them.
+    /// Each chart's definition or short name.
     pub charts: Vec<Value>,
     /// Size of the smallest text.
     pub text_px: f64,
@@ -43,7 +41,6 @@ struct Framed {
     chart: Result<Rc<Chart>, String>,
 }
 
-/// The charts side by side.
 #[component]
 pub fn Strip(props: &StripProps) -> Html {
     style::adopt(CSS);
@@ -114,7 +111,7 @@ pub fn Strip(props: &StripProps) -> Html {
     }
 }
 
-/// The title stands above the picture, and not in it.
+/// Parses a chart's definition. Drops the title, which is rendered above the picture instead.
 fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
     chart.as_object_mut().map(|chart| chart.remove("title"));
     let mut chart: Chart = serde_json::from_value(chart).map_err(|why| why.to_string())?;
@@ -130,7 +127,7 @@ fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
     Ok(Rc::new(chart))
 }
 
-/// A window that holds about ten random arrivals, if the usual one holds fewer: with those, a chart shows only chance.
+/// Returns a window that holds about ten Poisson arrivals, if the default holds fewer and would show mostly noise.
 fn window(scenario: &Scenario) -> Option<Ns> {
     let WorkloadMode::Poisson(rate) = scenario.workload.mode else { return None };
     let wanted = (Ns::s(10).0 / u64::from(rate.max(1))).min(scenario.until.0 / 10);

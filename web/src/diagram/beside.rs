@@ -25,40 +25,36 @@ use crate::store::work::branches::Branch;
 use crate::top::options::order;
 use crate::words;
 
-/// What only one of two runs has: it is lit.
+/// The parts that only one of two compared runs has, for highlighting.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lit {
-    /// What the run is called.
+    /// The run's name.
     pub name: AttrValue,
-    /// Its own stretches of lanes.
+    /// The lane stretches that only this run has.
     pub stretches: Rc<Vec<Stretch>>,
 }
 
-/// What [`BESIDE`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct BesideProps {
-    /// The branch that is shown.
+    /// The branch shown in the second diagram.
     pub branch: Branch,
-    /// The branch at work.
+    /// The active branch.
     pub work: Handle<Work>,
-    /// How both are looked at.
     pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
-    /// Whether the window is a phone's.
     pub narrow: bool,
-    /// Whether the room is dark.
     pub dark: bool,
-    /// What is picked in the branch at work.
+    /// The selection in the active branch.
     pub pick: Option<Pick>,
-    /// Told what only the branch at work has.
+    /// Receives the parts that only the active branch has.
     pub onlit: Callback<Option<Lit>>,
-    /// Told what is picked in the other branch.
+    /// Receives the selection in the second diagram.
     pub onelsewhere: Callback<Option<Elsewhere>>,
 }
 
 lazy::chunk! {
-    /// The second diagram. Its playhead and the page's are one: whichever is moved, the other follows.
+    /// The second diagram. Its playhead is synchronised with the main one in both directions.
     pub static BESIDE: beside(BesideProps) = |props| html! { <Beside ..props.clone() /> };
 }
 
@@ -115,7 +111,7 @@ fn Beside(props: &BesideProps) -> Html {
             place.set(Some(to));
             together.emit(difference.at);
             if narrow {
-                // What is looked into would take the room of both diagrams.
+                // Select nothing: the event panel would crowd out both diagrams.
                 return;
             }
             let event = |run: usize| difference.only[run].map(|only| Pick::Event(only.begin()));
@@ -159,13 +155,11 @@ fn Beside(props: &BesideProps) -> Html {
     }
 }
 
-/// Calls with both runs, and what they are called.
 fn read<T>(work: &Work, other: &Work, name: &str, then: impl FnOnce(Two<'_>) -> T) -> T {
     let (first, second) = (work.run.session(), other.run.session());
     then(Two { first: &*first, second: &*second, names: [work.branches.name(), name] })
 }
 
-/// The ways to the difference before and to the next one.
 fn steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
     let step = |sign, label: &'static str, hint, to: Option<usize>| {
         let to = to.filter(|&to| to < count);
@@ -184,7 +178,7 @@ fn steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
     }
 }
 
-/// How many differences there are, and which it is at which one stands, or which is the first.
+/// Describes the number of differences, and the one at `place` (by default the first).
 fn sentence(differences: &Differences, two: Two<'_>, place: Option<usize>) -> String {
     let list = differences.list();
     let place = place.filter(|&place| place < list.len());
@@ -198,7 +192,7 @@ fn sentence(differences: &Differences, two: Two<'_>, place: Option<usize>) -> St
     format!("{count}. {}.", differences.sentence(two, difference))
 }
 
-/// The lanes of the second log as those of the first one stand.
+/// Maps the first log's lane order, hidden lanes and groups onto the second log.
 fn lanes(look: &Look, work: &Work, differences: &Differences) -> LanesOf {
     let partner = |node: NodeId| differences.partner(0, node);
     let group = |group: &Vec<NodeId>| group.iter().copied().filter_map(partner).collect();

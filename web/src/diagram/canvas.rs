@@ -1,5 +1,5 @@
-//! Draws a scene on a canvas when it has too many marks for DOM elements. Its look is that of the same shapes as SVG: for
-//! each kind of mark an element is asked, once, how the style sheet would have it.
+//! Draws a scene on a canvas when it has too many marks for DOM elements. To match the SVG rendering, the computed
+//! style of each kind of mark is read once from a probe element.
 
 use std::f64::consts::TAU;
 
@@ -12,7 +12,7 @@ use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlCanvas
 
 use crate::diagram::layer::{SVG, tag};
 
-/// How a kind of mark looks.
+/// The computed style of a kind of mark.
 struct Paint {
     fill: Option<String>,
     stroke: Option<String>,
@@ -20,19 +20,18 @@ struct Paint {
     dash: Array,
     cap: String,
     opacity: f64,
-    /// All of a font but its size.
+    /// (weight, family)
     font: (String, String),
 }
 
-/// How marks look, as far as that was asked.
+/// A cache of computed styles by layer, tag and class.
 pub struct Paints {
-    /// An `svg` of the diagram's class, in which kinds of marks are tried.
+    /// An `svg` with the diagram's class, into which marks are inserted to read their style.
     probe: Element,
     known: Map<(&'static str, &'static str, String), Option<Paint>>,
 }
 
 impl Paints {
-    /// Nothing is known yet.
     pub fn new(probe: Element) -> Paints {
         Paints { probe, known: Map::new() }
     }
@@ -82,15 +81,13 @@ impl Paint {
     }
 }
 
-/// The number that a text begins with.
 fn leading(text: &str) -> Option<f64> {
     let text = text.trim();
     let end = text.find(|c: char| !(c.is_ascii_digit() || c == '.')).unwrap_or(text.len());
     lightcone_sim::decimal::read(&text[..end])
 }
 
-/// Draws layers on a canvas. The canvas shows what lies from a place of the body on, in so much room; it is as sharp as the
-/// screen.
+/// Draws the given rectangle of the diagram's body on a canvas, at the device's pixel ratio.
 pub fn paint(
     canvas: &HtmlCanvasElement,
     layers: &[Layer],
@@ -105,12 +102,12 @@ pub fn paint(
     else {
         return;
     };
-    // A canvas that was given no room, or too much, draws nothing; there is nobody to tell.
+    // An empty or oversized canvas just draws nothing, so ignore errors.
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, -x * ratio, -y * ratio);
     paint_on(&context, layers, paints);
 }
 
-/// Draws layers where the canvas has been set to.
+/// Draws layers with the context's current transform.
 pub fn paint_on(context: &CanvasRenderingContext2d, layers: &[Layer], paints: &mut Paints) {
     for layer in layers {
         for shape in layer.shapes.iter() {
@@ -199,7 +196,7 @@ fn text(context: &CanvasRenderingContext2d, paint: &Paint, geometry: &Geometry) 
     context.save();
     let turned = context.translate(*x, *y).and_then(|()| context.rotate(rotate.to_radians()));
     if turned.is_ok() {
-        // Where text has an edge, that lies beneath it.
+        // Stroke first, so that the outline lies beneath the fill.
         if paint.stroke.is_some() {
             context.set_line_join("round");
             let _ = context.stroke_text(content, 0.0, 0.0);

@@ -15,31 +15,27 @@ use crate::diagram::target;
 use crate::store::look::LookAction;
 use crate::store::pick::Pick;
 
-/// How near to a mark a click must be, in px: a finger is no needle.
+/// The hit radius of a mark in px, large enough for a finger.
 pub const NEAR: f64 = 14.0;
 
-/// Where in the body a pointer is.
+/// Converts client coordinates to coordinates in the diagram's body.
 pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
     let body = node.cast::<Element>()?.query_selector("svg.body").ok().flatten()?;
     let bounds = body.get_bounding_client_rect();
     Some((x - bounds.left(), y - bounds.top()))
 }
 
-/// What a click means.
 pub enum Click {
-    /// Something is looked into, or nothing any more.
+    /// Sets or clears the selection.
     Pick(Option<Pick>),
-    /// What can be done with a node; at the time that was clicked, where that is on its lane.
+    /// Opens a node's menu. Holds the clicked time if the click was on the node's lane.
     Menu(NodeId, Option<Ns>),
-    /// What can be done with a message.
+    /// Opens a message's menu.
     Message(MsgId),
-    /// The playhead goes there.
     Go(Key),
-    /// Nothing.
     Nothing,
 }
 
-/// Does what a click means.
 pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     match click {
         Click::Pick(pick) => {
@@ -64,7 +60,7 @@ pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     }
 }
 
-/// What a click means, by what is under it or near.
+/// Interprets a click from the mark under or near the pointer.
 pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &MouseEvent) -> Click {
     let trace = session.trace();
     let place = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
@@ -72,13 +68,13 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
     if let Some(Target::Lane(id)) = target
         && let Some((x, y)) = place.filter(|_| !target::is_in_heads(event.target()))
     {
-        // A dot on the lane is small: what is right beside the pointer comes first.
+        // Event dots are small, so prefer a nearby one to the lane.
         return match layout.nearest(session, x, y, NEAR / 2.0) {
             Some(Target::Event(event)) => Click::Pick(Some(Pick::Event(event))),
             _ => Click::Menu(id, Some(time_at(layout, (x, y)))),
         };
     }
-    // The line of the playhead lies over the event to which it has just come.
+    // The playhead's line covers the event that it has just reached.
     if target == Some(Target::Now) {
         let near = place.and_then(|(x, y)| layout.nearest(session, x, y, NEAR));
         return near.and_then(|near| click_on(trace, near)).unwrap_or(Click::Nothing);
@@ -87,7 +83,7 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
     click.or_else(|| Some(near_miss(session, layout, place?))).unwrap_or(Click::Nothing)
 }
 
-/// What a click on a mark means, wherever it stands.
+/// Interprets a click on a mark, regardless of the pointer's position.
 pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
     let event_of = |node, index| Click::Pick(Some(Pick::Event(EventId { node, index })));
     Some(match target {
@@ -109,7 +105,7 @@ pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
     })
 }
 
-/// A click on no mark: what is nearest, or the axis of time.
+/// Interprets a click that hit no mark, as one on a nearby mark or lane, or on the time axis.
 fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
     let (along, across) = match layout.view().flow {
         Flow::LeftToRight => (x, y),
@@ -123,11 +119,11 @@ fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Clic
     let lane = layout.lane_at(across).and_then(|node| Some((node, (layout.lane_y(node)? - across).abs())));
     match lane {
         Some((node, away)) if away < NEAR => Click::Menu(node, Some(time_at(layout, (x, y)))),
-        // Above the first lane and below the last there is only time.
+        // Outside the outermost lanes, a click moves the playhead.
         Some((node, away)) if away > 24.0 && is_outermost(layout, node, across) => {
             Click::Go(Key::end_of(layout.time_at(along)))
         }
-        // From afar there is nothing between lanes to pick.
+        // The overview has nothing to select between lanes.
         _ if layout.is_overview() => Click::Go(Key::end_of(layout.time_at(along))),
         _ => Click::Pick(None),
     }

@@ -8,8 +8,8 @@ use crate::parts::button::Button;
 use crate::store::preferences::PreferencesAction;
 use crate::store::work::WorkAction;
 
-/// The tools of a comparison: how the two are drawn, the way over to the other, and the end of it.
-/// `over` says whether they lie over one another; `None`: they cannot.
+/// Renders the buttons that choose the comparison's layout, switch to the other branch, and end the comparison. `over`
+/// is whether the branches are overlaid, or `None` if they cannot be.
 pub fn compared(actions: &Actions, over: Option<bool>, id: u32, name: &str) -> Html {
     let close = Button::new(Sign::Cross, "End the comparison", actions.working(WorkAction::Beside(None)));
     let go = Button::new(Sign::Go, format!("Go to {name}"), actions.working(WorkAction::Switch(id)));

@@ -1,5 +1,5 @@
-//! Hides words that the edges of the scrolled diagram would cut. A scene is drawn for more than is in sight, so only the page
-//! knows where these edges are.
+//! Hides labels that the edges of the scrolled diagram would clip. The layout draws beyond the viewport, so only the
+//! page knows where those edges are.
 
 use lightcone_diagram::{Flow, Layout};
 use wasm_bindgen::JsCast;
@@ -7,7 +7,7 @@ use web_sys::Element;
 
 /// With more words than this, measuring them all would slow scrolling.
 const MOST_WORDS: u32 = 400;
-/// A word may reach so far beyond an edge, in px: its box is wider than its letters.
+/// The tolerated overhang in px, since a label's box is wider than its letters.
 const SLACK: f64 = 1.0;
 
 const WORDS: &str = "svg.body > g:not(.layer-now) text";
@@ -42,7 +42,7 @@ pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
         let (from, to) = along(&word);
         (word, !is_scene && edges.iter().any(|&edge| from + SLACK < edge && edge < to - SLACK))
     };
-    // All are measured before any is changed, so that the browser lays them out once.
+    // Measure all labels before changing any, to avoid repeated reflows.
     let words = (0..words.length()).filter_map(|place| words.item(place)?.dyn_into().ok());
     for (word, is_cut) in words.map(measured).collect::<Vec<_>>() {
         let _ = word.set_attribute(CUT, if is_cut { "true" } else { "false" });

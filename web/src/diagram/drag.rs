@@ -1,5 +1,5 @@
-//! Dragging: the playhead, arrivals, edges, spans of a lane, a partition across lanes, a clock. What letting go would do
-//! is shown meanwhile, and Escape lets go of it undone.
+//! Handles dragging of the playhead, arrivals, edges, lane spans, partitions and clocks. A drag shows a preview of its
+//! effect, and Escape cancels it.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -22,36 +22,32 @@ use crate::diagram::target;
 use crate::store::run::Run;
 use crate::store::work::Work;
 
-/// So far a pointer may wander and still click.
+/// The pointer movement in px that still counts as a click.
 const SLACK: f64 = 4.0;
 
-/// Dragging in the diagram.
 #[derive(Clone)]
 pub struct Drag {
     pull: Option<Pull>,
     moved: Rc<Cell<bool>>,
-    /// For the element that holds the diagram.
+    /// Attach all four handlers to the diagram's container.
     pub onpointerdown: Callback<PointerEvent>,
-    /// For the element that holds the diagram.
     pub onpointermove: Callback<PointerEvent>,
-    /// For the element that holds the diagram.
     pub onpointerup: Callback<PointerEvent>,
-    /// For the element that holds the diagram.
     pub oncancel: Callback<PointerEvent>,
 }
 
 impl Drag {
-    /// Whether the last press became a drag, so that its click means nothing.
+    /// Whether the last press became a drag, in which case its click should be ignored.
     pub fn has_moved(&self) -> bool {
         self.moved.get()
     }
 
-    /// What is held and pulled, besides the playhead.
+    /// The drag in progress, unless it is of the playhead.
     pub fn pull(&self) -> Option<Pull> {
         self.pull.filter(|pull| pull.handle != Handle::Now && self.has_moved())
     }
 
-    /// How what letting go would do looks in the diagram.
+    /// Renders a preview of the drag's effect.
     pub fn preview(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
         let proposal = self.pull().and_then(|pull| propose(&pull, layout, session, scenario, now));
         match proposal.map(|proposal| proposal.ghost) {
@@ -67,7 +63,7 @@ impl Drag {
         }
     }
 
-    /// The same in words, or nothing.
+    /// Renders a description of the drag's effect, hidden if there is none.
     pub fn words(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
         let proposal = self.pull().and_then(|pull| propose(&pull, layout, session, scenario, now));
         let words = proposal.map(|proposal| proposal.words).unwrap_or_default();
@@ -97,23 +93,17 @@ fn area(layout: &Layout, one: Place, other: Place) -> Html {
     html! { <rect key="area" class="drag-area" {x} {y} {width} {height} rx="4" /> }
 }
 
-/// What is dragged in, and who is told.
+/// The diagram state that a drag reads, and the actions that it triggers.
 #[derive(Clone, PartialEq)]
 pub struct Ground {
-    /// The layout on the page.
     pub plan: Option<Plan>,
-    /// The run.
     pub run: Run,
-    /// The scenario.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
-    /// Ways to change the stores.
     pub actions: Actions,
 }
 
 impl Ground {
-    /// The current document, as it is laid out.
     pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> Ground {
         let (run, scenario) = (work.run.clone(), work.scenario.clone());
         Ground { plan, run, scenario, now: work.now, actions: actions.clone() }
@@ -142,7 +132,7 @@ impl Ground {
     }
 }
 
-/// Dragging in the diagram that this element holds.
+/// Handles dragging in the diagram inside `node`.
 #[hook]
 pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
     let pull = use_state_eq(|| None::<Pull>);
@@ -153,12 +143,12 @@ pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
         let (pull, moved, node, ground) = (pull.setter(), moved.clone(), node.clone(), ground.clone());
         Callback::from(move |event: PointerEvent| {
             moved.set(false);
-            // A second finger zooms, and drags nothing.
+            // A second finger starts a zoom, which cancels the drag.
             if !event.is_primary() || event.button() != 0 {
                 return pull.set(None);
             }
             let (Some(plan), Some(from)) = (&ground.plan, ground.place(&node, &event)) else { return };
-            // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+            // Release the borrow of the session before acting: a borrowed session cannot be computed further.
             let held = {
                 let session = ground.run.session();
                 let target = target::pointed_at(&event, session.trace());
@@ -177,7 +167,7 @@ pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
             let away = (to.along - held.from.along).hypot(to.across - held.from.across);
             if !moved.get() && away > SLACK {
                 moved.set(true);
-                // From here on all moves are the diagram's, wherever the pointer is.
+                // Keep receiving moves when the pointer leaves the diagram.
                 if let Some(element) = node.cast::<Element>() {
                     let _ = element.set_pointer_capture(event.pointer_id());
                 }
@@ -209,7 +199,7 @@ pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
     Drag { pull: *pull, moved, onpointerdown, onpointermove, onpointerup, oncancel }
 }
 
-/// Escape lets go of what is held, and nothing is done.
+/// Cancels the drag on Escape.
 #[hook]
 fn use_escape(pull: &UseStateHandle<Option<Pull>>) {
     let set = pull.setter();

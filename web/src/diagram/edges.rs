@@ -4,12 +4,11 @@ use lightcone_sim::ids::EntryId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
-/// The entry with this number.
 pub fn find(scenario: &Scenario, id: EntryId) -> Option<&Entry> {
     scenario.script.iter().find(|entry| entry.id == id)
 }
 
-/// The entry beginning at another time, and before its end.
+/// Moves an entry's start to `at`, but no later than its end.
 pub fn begin(entry: &Entry, at: Ns) -> Entry {
     let latest = match entry.action {
         Action::Partition { until: Some(until), .. }
@@ -20,7 +19,7 @@ pub fn begin(entry: &Entry, at: Ns) -> Entry {
     Entry { at: at.min(latest), rank: 0, ..entry.clone() }
 }
 
-/// The entry ending at another time; one that is itself an end moves there.
+/// Moves an entry's end to `at`, but no earlier than its start. An entry without a duration moves as a whole.
 pub fn end(entry: &Entry, at: Ns) -> Entry {
     match entry.action {
         Action::Partition { .. } | Action::Cut { .. } | Action::Load { .. } => {
@@ -36,7 +35,7 @@ pub fn end(entry: &Entry, at: Ns) -> Entry {
     }
 }
 
-/// The entry at another time, as long as it was.
+/// Moves an entry to `at`, keeping its duration.
 pub fn moved(entry: &Entry, at: Ns) -> Entry {
     let mut changed = Entry { at, rank: 0, ..entry.clone() };
     if let Action::Partition { until: Some(until), .. }

@@ -10,27 +10,27 @@ use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;
 use crate::store::work::Work;
 
-/// What fits leaves a little room beyond the playhead: it stands at this part of the window.
+/// The playhead's position after fitting, as a fraction of the viewport.
 const FITS: f64 = 0.86;
-/// The least that fitting zooms to, of the natural size.
+/// The minimum zoom when fitting, relative to the natural zoom.
 const LEAST_FIT: f64 = 1e-4;
-/// With more events than this to a px, a run of so many events is seen from afar: there is no room for a mark each.
+/// Thresholds for switching to the overview: (events per px, events in the run).
 const FAR: (f64, usize) = (2.0, 1_000);
-/// With more events than this nobody tries whether all marks fit.
+/// Above this many events, fitting goes straight to the overview.
 const HOPELESS: usize = 20_000;
 
-/// The greatest zoom at which there is no room for a mark each, of the natural one; 0 for a short run.
+/// Returns the zoom below which the overview is used, relative to the natural zoom. 0 for a short run.
 pub fn nearest_far(natural: f64, run: &Run) -> f64 {
     let session = run.session();
     let (count, seconds) = (session.trace().order().len(), session.trace().reached().as_secs_f64());
     if count < FAR.1 { 0.0 } else { count as f64 / (seconds * natural * FAR.0) }
 }
 
-/// Whether a run is so long, and so far away, that its marks would be a smear.
+/// Whether marks would be too dense at this zoom, so that the overview should be shown.
 pub fn is_far(look: &Look, natural: f64, run: &Run) -> bool {
     let nearest = nearest_far(natural, run);
     let dense = look.zoom < nearest;
-    // What is fitted in warped time is as near as it can be, unless its marks find no room.
+    // A run fitted in warped time needs the overview only if its marks did not fit.
     let far = match look.fitted {
         Some(_) if look.view.scale == TimeScale::Warped => look.cramped,
         _ => dense,
@@ -38,8 +38,8 @@ pub fn is_far(look: &Look, natural: f64, run: &Run) -> bool {
     far && look.view.scale != TimeScale::Logical && nearest > 0.0
 }
 
-/// Keeps all so far in sight while the person wants it so: it is measured when that is asked for, and again in a window
-/// of another size, but not at every step.
+/// Zooms to show the run up to the playhead while `fits` is set. Refits when the size, view or document changes, but
+/// not on every step.
 #[hook]
 pub fn use_fit(
     work: &Work,
@@ -51,7 +51,7 @@ pub fn use_fit(
 ) {
     let look = actions.look.clone();
     let (run, now, until) = (work.run.clone(), work.now, work.scenario.until);
-    // Whether it is seen from afar follows from this, and not this from that.
+    // `overview` is derived from the zoom computed here, so it must not be an input.
     let view = View { overview: false, ..view.clone() };
     use_effect_with((fits, size, view, work.number), move |(fits, size, view, _)| {
         if let (true, Some(size)) = (*fits, *size) {
@@ -83,7 +83,8 @@ pub fn use_fit(
     });
 }
 
-/// Comes so near that a stretch of time is in sight which was asked for. Where time is not true, marks have room at any zoom.
+/// Zooms to show the time span in `look.opens`. Only the true time scale needs this: the others keep marks apart at any
+/// zoom.
 #[hook]
 pub fn use_shown(look: &Look, plan: Option<&Plan>, node: &NodeRef, natural: f64, actions: &Actions) {
     let frame = plan.map(|plan| (plan.0.view().flow, plan.0.pinned()));
@@ -101,12 +102,13 @@ pub fn use_shown(look: &Look, plan: Option<&Plan>, node: &NodeRef, natural: f64,
     });
 }
 
-/// What is to be in sight takes this part of the window.
+/// The fraction of the viewport that a requested time span fills.
 const SHOWN: f64 = 0.82;
 
-/// The greatest zoom, at most the natural one, at which something stands within what fits. `at` gives its place and the
-/// room at a zoom. Marks keep apart whatever the zoom; where they need more than the room, nothing is crowded in vain,
-/// and the answer is that it does not fit.
+/// Finds the largest zoom, up to 1, at which a target lies within the viewport. `at(zoom)` returns the target's
+/// position and the viewport's length. Returns the zoom and whether the target fits.
+///
+/// Marks keep a minimum spacing, so the target may not fit at any zoom. In that case, zooms out only as far as helps.
 pub fn fitting(at: impl Fn(f64) -> (f64, f64)) -> (f64, bool) {
     let (least, room) = at(LEAST_FIT);
     let goal = (room * FITS).max(least * 1.1);

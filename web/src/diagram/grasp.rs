@@ -13,91 +13,81 @@ use crate::diagram::edges::{begin, end, find, moved};
 use crate::store::work::Intervention;
 use crate::words;
 
-/// How near to a lane a press is meant for it, in px.
+/// A press within this many px of a lane grabs the lane.
 const ON_LANE: f64 = 8.0;
-/// A pull on a head by so many px sets the clock by this much, or its rate by this much.
+/// The change to a clock per px dragged: its offset in ns here, and its drift in ppm below.
 const SKEW_PER_PX: i64 = 5_000_000;
 const DRIFT_PER_PX: i64 = 5_000;
-/// What is pulled out of the field is a partition that ends if it is at least so long, in px; else it stays.
+/// A partition dragged out at least this many px along the time axis gets an end time. A shorter drag makes it
+/// open-ended.
 const LONG: f64 = 24.0;
 
-/// A place of the body: along the time axis and across the lanes.
+/// A point in the diagram's body, in px along the time axis and across the lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Place {
-    /// In px along the time axis.
     pub along: f64,
-    /// In px across the lanes.
     pub across: f64,
 }
 
-/// What is held.
+/// The item being dragged.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Handle {
     /// The playhead.
     Now,
-    /// Where a message arrives.
+    /// A message's arrowhead.
     Head(MsgId),
-    /// Where a cut begins.
+    /// The start of a script entry with a duration, such as a cut.
     Begin(EntryId),
-    /// Where it ends.
+    /// The end of a script entry with a duration.
     End(EntryId),
     /// An event that the script causes, on its lane.
     Intervention(EntryId, NodeId),
     /// A span of a lane.
     Lane(NodeId),
-    /// A node's clock, by its name at the lane's head.
+    /// A node's clock, dragged by the name at the head of its lane.
     Clock(NodeId),
-    /// The field between the lanes.
+    /// The empty space between lanes. Dragging there creates a partition.
     Field,
 }
 
-/// A handle, and how far it was pulled.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Pull {
-    /// What is held.
     pub handle: Handle,
-    /// Where it was taken up.
     pub from: Place,
-    /// Where it is now.
     pub to: Place,
 }
 
-/// What letting go means.
+/// The action to take on drop.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
-    /// The playhead goes there.
     Go(Key),
-    /// This is done.
     Do(Intervention),
-    /// What befalls a node in this span is asked.
+    /// Opens the menu of faults for a node between two times.
     Ask(NodeId, Ns, Ns),
 }
 
-/// How it is shown beforehand.
+/// The preview shape of a drag.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Ghost {
-    /// Nothing but words.
+    /// No shape, only the description.
     Words,
     /// A line across all lanes.
     Line(f64),
-    /// An arrow.
     Arrow(Place, Place),
     /// A span of a lane, or of several: from, to.
     Area(Place, Place),
 }
 
-/// What letting go now would do.
+/// The effect of dropping at the current position, with its preview and description.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Proposal {
-    /// It.
     pub outcome: Outcome,
-    /// How it looks.
     pub ghost: Ghost,
-    /// The same in words.
     pub words: String,
 }
 
-/// What a press holds. Fingers scroll where there is no handle; a mouse and a pen hold lanes, clocks and the field too.
+/// Returns the item that a press grabs. Only a `fine` pointer (mouse or pen) grabs lanes, clocks and empty space; a
+/// finger scrolls there.
 pub fn handle(
     target: Option<Target>,
     place: Place,
@@ -131,7 +121,7 @@ pub fn handle(
     fine.then_some(held)
 }
 
-/// What letting go would do; `None`: nothing.
+/// Returns the effect of dropping now, if any.
 pub fn propose(
     pull: &Pull,
     layout: &Layout,
@@ -178,7 +168,7 @@ pub fn propose(
     })
 }
 
-/// The message arrives then, but not before it was sent.
+/// Proposes that a message arrives at `at`, but no earlier than just after it was sent.
 fn arrival(
     message: MsgId,
     at: Ns,
@@ -212,7 +202,7 @@ fn arrival(
     })
 }
 
-/// Along the time axis a clock is set, across it is made to run faster or slower.
+/// Dragging along the time axis changes a clock's offset. Dragging across changes its drift.
 fn clock(node: NodeId, pull: &Pull, session: &dyn Session, scenario: &Scenario, now: Key) -> Proposal {
     let (along, across) = (pull.to.along - pull.from.along, pull.from.across - pull.to.across);
     let clock = session.trace().lane(node).map(|lane| *lane.clock.segment(now.at, now.rank));
@@ -231,13 +221,14 @@ fn clock(node: NodeId, pull: &Pull, session: &dyn Session, scenario: &Scenario, 
     }
 }
 
-/// The lanes that were swept are cut off from the others, while it was swept or from then on.
+/// Proposes a partition between the lanes that the drag covers and the rest.
 fn partition(pull: &Pull, layout: &Layout, scenario: &Scenario, (a, b): (Ns, Ns)) -> Option<Proposal> {
     let (low, high) = ordered_px(pull.from.across, pull.to.across);
     let swept = |&node: &NodeId| layout.lane_y(node).is_some_and(|lane| low <= lane && lane <= high);
     let nodes = scenario.node_set();
     let inside: Vec<NodeId> = nodes.iter().filter(swept).collect();
-    // Where no client was swept, clients reach all, as with a switch between machine rooms.
+    // Unless the drag covers a client, clients can still reach all servers, as when a switch between machine rooms
+    // fails.
     let clients = inside.iter().any(|node| node.is_client());
     let outside: Vec<NodeId> =
         nodes.iter().filter(|node| !swept(node) && (clients || !node.is_client())).collect();
@@ -273,7 +264,8 @@ fn ordered_px(a: f64, b: f64) -> (f64, f64) {
     if a <= b { (a, b) } else { (b, a) }
 }
 
-/// The time at a place, as round as a pixel is wide: what a hand puts somewhere reads well in the script.
+/// Returns the time at a position, rounded to the largest power of ten that fits in one px, so that dragged times are
+/// readable in the script.
 pub fn snapped(layout: &Layout, along: f64) -> Ns {
     let along = along.max(0.0);
     let at = layout.time_at(along);

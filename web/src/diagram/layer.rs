@@ -17,14 +17,11 @@ use crate::diagram::{cut, target};
 
 pub(super) const SVG: &str = "http://www.w3.org/2000/svg";
 
-/// Properties of [`Layer`].
 #[derive(Properties, PartialEq)]
 pub struct LayerProps {
-    /// What to draw.
     pub layer: LayerData,
 }
 
-/// One layer of a scene.
 #[component]
 pub fn Layer(props: &LayerProps) -> Html {
     let group = use_memo(props.layer.name, |name| RefCell::new(Group::new(name)));

@@ -12,7 +12,7 @@ use crate::parts::button::Button;
 use crate::parts::pop::Sheet;
 use crate::words;
 
-/// Asks how many times the load is to be, for how long, and how quickly it gets there.
+/// A form for the load's factor, duration and ramp-up time.
 #[component]
 pub fn LoadMenu(props: &Crash) -> Html {
     let Crash { actions, work, .. } = props;

@@ -19,19 +19,15 @@ use crate::lazy;
 use crate::store::pick::Pick;
 use crate::store::work::Work;
 
-/// What a key asks for in the diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// To another mark.
     Go(Way),
-    /// What can be done there.
     Menu,
 }
 
-/// What names the one among many marks that has the focus.
 const ACTIVE: &str = "aria-activedescendant";
 
-/// What this key asks for in a diagram in which time runs this way.
+/// Maps a key to a navigation step. Arrow keys follow the diagram's orientation.
 fn step(key: &str, flow: Flow) -> Option<Step> {
     let way = match (key, flow) {
         ("ArrowRight", Flow::LeftToRight) | ("ArrowDown", Flow::TopToBottom) => Way::On,
@@ -46,26 +42,23 @@ fn step(key: &str, flow: Flow) -> Option<Step> {
     Some(Step::Go(way))
 }
 
-/// What [`Spoken`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct SpokenProps {
-    /// The element that scrolls and has the focus.
+    /// The diagram's focusable scroll container.
     pub node: NodeRef,
-    /// The id of what is told, which that element names as its active one.
+    /// The DOM id of the description, which the container references in `aria-activedescendant`.
     pub id: AttrValue,
-    /// Which way time runs.
     pub flow: Flow,
-    /// How wide the heads are.
+    /// The size of the lane heads along the time axis, in px.
     pub gutter: f64,
-    /// What is picked, in a sentence.
+    /// A sentence that describes the selection.
     pub words: AttrValue,
-    /// Where it stands in the body.
+    /// The selection's position in the diagram's body.
     pub at: Option<(f64, f64)>,
-    /// Told what a key asks for.
     pub onstep: Callback<Step>,
 }
 
-/// Hears the keys of a diagram, tells what is picked, and keeps that in sight.
+/// Handles the diagram's keys, announces the selection to screen readers, and scrolls it into view.
 #[component]
 pub fn Spoken(props: &SpokenProps) -> Html {
     use_effect_with((props.node.clone(), props.flow, props.onstep.clone()), |(node, flow, onstep)| {
@@ -83,7 +76,7 @@ pub fn Spoken(props: &SpokenProps) -> Html {
         });
         move || drop(listener)
     });
-    // What is not told yet cannot be active.
+    // Set the active descendant only while its element exists.
     use_effect_with((props.node.clone(), props.id.clone(), props.words.is_empty()), |(node, id, nothing)| {
         let element = node.cast::<Element>();
         if let Some(element) = element.as_ref().filter(|_| !nothing) {
@@ -100,7 +93,7 @@ pub fn Spoken(props: &SpokenProps) -> Html {
             }
         }
     });
-    // Where the focus is elsewhere, nobody would hear what has become active here.
+    // Screen readers announce the active descendant only under focus, so use a live region otherwise.
     let aloud = if is_focused { AttrValue::default() } else { props.words.clone() };
     html! {
         <>
@@ -114,10 +107,10 @@ pub fn Spoken(props: &SpokenProps) -> Html {
     }
 }
 
-/// So much air is left about what is brought into sight, in px.
+/// The margin in px around a mark that is scrolled into view.
 const AIR: f64 = 48.0;
 
-/// Scrolls no farther than it must for a place of the body to be in sight.
+/// Scrolls the minimum distance that makes a point of the body visible.
 fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64)) {
     let (wide, high) = (f64::from(element.client_width()), f64::from(element.client_height()));
     let (wide, high) = if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) };
@@ -131,26 +124,22 @@ fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64)) {
     element.set_scroll_top(nearer(element.scroll_top(), high, y));
 }
 
-/// What [`MARKS`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct MarksProps {
-    /// The element that scrolls and has the focus.
+    /// The diagram's focusable scroll container.
     pub node: NodeRef,
-    /// The id of what is told.
+    /// The DOM id of the selection's description.
     pub id: AttrValue,
-    /// The layout on the page.
     pub plan: Plan,
-    /// The current document.
     pub work: Handle<Work>,
-    /// What is picked.
     pub pick: Option<Pick>,
     /// A clicked mark is not scrolled to: it must stay under the pointer.
     pub is_clicked: bool,
 }
 
 lazy::chunk! {
-    /// Screen-reader and keyboard support for the diagram of one run. It is wanted where the diagram has the focus or
-    /// something is picked.
+    /// Screen-reader and keyboard support for a single run's diagram. Loaded when the diagram gets the focus or a mark
+    /// is selected.
     pub static MARKS: marks(MarksProps) = |props| html! { <Marks ..props.clone() /> };
 }
 
@@ -159,7 +148,6 @@ pub fn described_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
-/// What is picked, as stores call it.
 pub fn pick_of(mark: Selected) -> Pick {
     match mark {
         Selected::Event(id) => Pick::Event(id),
@@ -192,7 +180,7 @@ fn Marks(props: &MarksProps) -> Html {
                     drop(session);
                     actions.pop.set(pop);
                 }
-                // The first key begins where the run stands.
+                // With no selection, start at the playhead.
                 (Step::Go(_), None) => actions.pick.set(here),
                 (Step::Go(way), Some(pick)) => {
                     if let Some(mark) = plan.0.walk(trace, selected(pick), way, until) {
@@ -207,7 +195,7 @@ fn Marks(props: &MarksProps) -> Html {
     html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {onstep} /> }
 }
 
-/// The menu of what is picked, beside its mark.
+/// Returns the selection's menu, positioned at its mark.
 pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<Pop> {
     let place = layout.mark_at(trace, selected(pick)).and_then(|(x, y)| {
         let body = document().query_selector("svg.body").ok().flatten()?.get_bounding_client_rect();
@@ -217,7 +205,7 @@ pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<P
     Some(match pick {
         Pick::Message(id) => Pop::Message(id, place),
         Pick::Event(id) => {
-            // What has just happened is followed by what is done now.
+            // For the latest event, act at the playhead so that the action comes after the event.
             let at = trace.event(id)?.at();
             Pop::Lane(id.node, place, (trace.last_event(now) != Some(id)).then_some(at))
         }

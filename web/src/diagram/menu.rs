@@ -27,29 +27,23 @@ use crate::store::work::{Intervention, Work, WorkAction};
 use crate::top::options::moved;
 use crate::words;
 
-/// How long a while is, to begin with.
+/// The default duration in the "For a while…" menu.
 const WHILE: Ns = Ns::ms(500);
 
-/// Properties of [`LaneMenu`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct LaneMenuProps {
-    /// Whose lane.
     pub node: NodeId,
-    /// Where in the window it was clicked.
+    /// The menu's position in the window.
     pub at: (f64, f64),
-    /// The time that was clicked; without, all of it happens at the playhead.
+    /// The time at which actions apply. `None` means the playhead.
     pub when: Option<Ns>,
-    /// The run.
     pub run: Run,
-    /// The scenario.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
-    /// Lanes in order.
     pub lanes: Vec<NodeId>,
 }
 
-/// A node's menu. All of it happens at the time of its title.
+/// A node's menu. Its actions apply at the time shown in its title.
 #[component]
 pub fn LaneMenu(props: &LaneMenuProps) -> Html {
     let actions = use_actions();
@@ -115,7 +109,6 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
     }
 }
 
-/// Asks what may ever happen from the time of the title on.
 fn explore_from(actions: &Actions, when: Option<Ns>) -> Html {
     let onclick = {
         let actions = actions.clone();
@@ -127,13 +120,12 @@ fn explore_from(actions: &Actions, when: Option<Ns>) -> Html {
     Button::new(Sign::Eye, "Explore from here…", onclick).worded().hint("can this ever happen?").html()
 }
 
-/// Whether a node runs. One that has yet to start does: nobody has to recover it.
+/// A node that has not started yet counts as up, since it needs no recovery.
 fn condition(session: &dyn Session, now: Key, node: NodeId) -> Condition {
     let has_started = session.trace().node_count_until(node, now) > 0;
     session.node(node, now).filter(|_| has_started).map_or(Condition::Up, |state| state.condition)
 }
 
-/// What crashes a node, or recovers one that is down.
 pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action {
     match condition(session, now, node) {
         Condition::Down => Action::Recover { node },
@@ -141,14 +133,11 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
     }
 }
 
-/// What [`crash_list`] and [`Skew`] ask about.
+/// The props shared by the crash, skew and load menus.
 #[derive(Clone, Properties, PartialEq)]
 pub struct Crash {
-    /// Ways to change the stores.
     pub actions: Actions,
-    /// The current document.
     pub work: Handle<Work>,
-    /// Lanes in order.
     pub lanes: Vec<NodeId>,
 }
 
@@ -178,7 +167,6 @@ pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
     }
 }
 
-/// Asks whose clock to skew, and how.
 #[component]
 pub fn Skew(props: &Crash) -> Html {
     let Crash { actions, work, lanes } = props;
@@ -201,7 +189,6 @@ pub fn Skew(props: &Crash) -> Html {
     }
 }
 
-/// Cuts one node off from all others, or heals all links.
 fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
     let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
     let cut = gesture::cut_off(scenario, node, None);
@@ -213,7 +200,7 @@ fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns
     }
 }
 
-/// A client's operation, at this server or by this client.
+/// Renders the form for a client operation, with `node` preselected as the client or the server.
 #[hook]
 fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
     let ops = protocol(&scenario.protocol).map_or(&[][..], |entry| entry.ops);
@@ -267,7 +254,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
     }
 }
 
-/// A node's clock: set ahead or back, or running fast or slow.
+/// Renders buttons that set a node's clock offset and drift.
 fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
     let session = run.session();
     let offset = |ms: i64| {
@@ -291,7 +278,7 @@ fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Opt
     }
 }
 
-/// How a lane is called, and where it stands.
+/// Renders the controls that rename, move and hide a lane.
 fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {
     let onchange = {
         let actions = actions.clone();

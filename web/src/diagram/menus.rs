@@ -1,4 +1,4 @@
-//! The menus of the diagram, which come together, as one chunk: of a lane, of a span of it, of an arrow, and the options.
+//! Bundles the diagram's menus into one lazily loaded chunk.
 
 use yew::prelude::*;
 
@@ -10,29 +10,19 @@ use crate::lazy;
 use crate::top::more::{More, more};
 use crate::top::options::{Options, options};
 
-/// A menu, and what it is about.
 #[derive(Clone, PartialEq)]
 pub enum Menu {
-    /// Of a lane.
     Lane(LaneMenuProps),
-    /// Of a span of a lane.
     Span(SpanMenuProps),
-    /// Of a message.
     Message(MessageMenuProps),
-    /// Which node crashes.
     Crash(Crash),
-    /// How the diagram is drawn.
     Options(Options),
-    /// Whose clock is skewed.
     Skew(Crash),
-    /// What has no place in a bar.
     More(More),
-    /// How the load changes.
     Load(Crash),
 }
 
 lazy::chunk! {
-    /// The menus.
     pub static MENUS: menus(Menu) = |menu| match menu {
         Menu::Lane(props) => html! { <LaneMenu ..props.clone() /> },
         Menu::Span(props) => html! { <SpanMenu ..props.clone() /> },

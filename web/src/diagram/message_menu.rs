@@ -16,19 +16,15 @@ use crate::parts::pop::Sheet;
 use crate::store::work::{Intervention, Work};
 use crate::words;
 
-/// Properties of [`MessageMenu`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct MessageMenuProps {
-    /// Which.
     pub id: MsgId,
-    /// Where in the window.
+    /// The menu's position in the window.
     pub at: (f64, f64),
-    /// The current document.
     pub work: Handle<Work>,
 }
 
-/// A message's menu. It is about the message, whenever it is under way: what is done to one that has arrived already
-/// happens just behind its sending.
+/// A message's menu. Actions apply at the playhead if the message is in flight, and otherwise just after it was sent.
 #[component]
 pub fn MessageMenu(props: &MessageMenuProps) -> Html {
     let actions = use_actions();

@@ -15,32 +15,25 @@ use crate::lazy;
 use crate::store::run::Run;
 use crate::words;
 
-/// How much more than the window a picture must be for a map to be of use, and how many events there must be: for fewer
-/// the scrubber does.
+/// Thresholds for showing the minimap: (diagram length in viewports, events). For fewer events the scrubber suffices.
 const WORTH: (f64, usize) = (1.25, 3_000);
-/// How many events a log needs: its reader does not know what is in it.
+/// The event threshold for an imported log, which is lower because the reader does not know its contents.
 const LOG_EVENTS: usize = 25;
 
-/// What [`MINIMAP`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct MinimapProps {
-    /// The layout on the page.
     pub plan: Plan,
-    /// The run.
     pub run: Run,
-    /// The playhead.
     pub now: Key,
-    /// Where the run ends.
     pub until: Ns,
-    /// Whether what comes after the playhead is hidden.
+    /// Whether events after the playhead are hidden.
     pub quiz: bool,
-    /// What scrolls.
+    /// The diagram's scroll container.
     pub scroll: NodeRef,
-    /// Whether the room is dark.
     pub dark: bool,
 }
 
-/// Whether a picture is so long that a map of it is of use.
+/// Whether the diagram is long enough to need a minimap.
 pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
     let least = if is_single_log { LOG_EVENTS } else { WORTH.1 };
     let along = if plan.0.view().flow == Flow::LeftToRight { width } else { height };
@@ -48,7 +41,6 @@ pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_
 }
 
 lazy::chunk! {
-    /// The map.
     pub static MINIMAP: minimap(MinimapProps) = |props| html! { <Minimap ..props.clone() /> };
 }
 
@@ -104,7 +96,7 @@ fn Minimap(props: &MinimapProps) -> Html {
     }
 }
 
-/// From when to when the run is in sight.
+/// Tracks the time range in the viewport.
 #[hook]
 fn use_sight(plan: &Plan, scroll: &NodeRef) -> (Ns, Ns) {
     let sight = use_state_eq(|| (Ns::ZERO, Ns::ZERO));

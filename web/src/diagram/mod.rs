@@ -1,4 +1,4 @@
-//! The diagram: where it stands on the page, how it scrolls and zooms, and what pointing at it does.
+//! The diagram pane: layout, scrolling, zooming and pointer input.
 
 pub mod beside;
 pub mod canvas;

@@ -1,5 +1,5 @@
-//! More node actions: further clock faults, slow steps, a slow disk, and Byzantine behaviour. And with a message: other
-//! numbers in it.
+//! Additional menu items: clock faults, slow steps, slow disks and Byzantine behaviour for nodes, and field rewriting
+//! for messages.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -16,10 +16,10 @@ use crate::parts::pick_list::PickList;
 use crate::store::run::Run;
 use crate::store::work::Intervention;
 
-/// So many messages tell which numbers a node could lie about.
+/// The maximum number of messages scanned for fields that a node could lie about.
 const LOOKED_AT: usize = 400;
 
-/// A row of buttons with a name, each of which does one thing at a time or at the playhead.
+/// Renders a labelled row of buttons. Each applies its action at `when`, or at the playhead if that is `None`.
 fn row(actions: &Actions, when: Option<Ns>, name: &'static str, deeds: Vec<(&'static str, Action)>) -> Html {
     let id = name.replace(' ', "-");
     let button = |(word, action): (&'static str, Action)| {
@@ -33,7 +33,6 @@ fn row(actions: &Actions, when: Option<Ns>, name: &'static str, deeds: Vec<(&'st
     }
 }
 
-/// A clock that changes in one way.
 fn clock(node: NodeId, change: impl FnOnce(&mut Change)) -> Action {
     let mut with = Change::default();
     change(&mut with);
@@ -49,7 +48,7 @@ struct Change {
     uncertainty: Option<Ns>,
 }
 
-/// The rest of a node's menu.
+/// Renders the collapsible section of a node's menu.
 pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Option<Ns>) -> Html {
     let session = run.session();
     let shown = session.trace().lane(node).map_or(0, |lane| {
@@ -72,7 +71,7 @@ pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Op
     ];
     let bound = |ms: u64| clock(node, |change| change.uncertainty = Some(Ns::ms(ms)));
     let bounds = vec![("0", bound(0)), ("10 ms", bound(10)), ("100 ms", bound(100))];
-    // What opens below the edge of the menu is brought into sight.
+    // The section may expand past the bottom of the menu.
     let ontoggle = Callback::from(|event: Event| {
         if let Some(part) = event.target_dyn_into::<Element>() {
             part.scroll_into_view_with_bool(false);
@@ -92,7 +91,7 @@ pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Op
     }
 }
 
-/// The numbers that a node's messages hold, by name, with what the last of them said.
+/// Returns the numeric fields in a node's first `LOOKED_AT` messages, each with its last value.
 fn numbers(session: &dyn Session, node: NodeId) -> Vec<(&'static str, i64)> {
     let mut found: Map<&'static str, i64> = Map::new();
     let count = session.trace().lane(node).map_or(0, |lane| lane.messages.len());
@@ -104,7 +103,6 @@ fn numbers(session: &dyn Session, node: NodeId) -> Vec<(&'static str, i64)> {
     found.iter().map(|(&name, &value)| (name, value)).collect()
 }
 
-/// A field in which a number is written; what is none is put back.
 fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html {
     let onchange = Callback::from(move |event: Event| {
         if let Ok(written) = dom::value(&event).trim().parse::<i64>() {
@@ -116,14 +114,13 @@ fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html 
     }
 }
 
-/// The other nodes, each with the name that people see.
+/// Returns (id, display name) for every other node.
 fn recipients(session: &dyn Session, node: NodeId) -> Vec<(AttrValue, AttrValue)> {
     let named =
         |other: NodeId| (other.to_string().into(), session.scenario().named_of_all(other.to_string()).into());
     session.trace().nodes().iter().filter(|&other| other != node).map(named).collect()
 }
 
-/// Properties of [`Lies`].
 #[derive(Properties, PartialEq)]
 struct LiesProps {
     actions: Actions,
@@ -133,10 +130,9 @@ struct LiesProps {
     recipients: Vec<(AttrValue, AttrValue)>,
 }
 
-/// The recipient that stands for all nodes.
 const EVERYBODY: &str = "everybody";
 
-/// A node says another number from here on, whatever is true: to everybody, or to one node.
+/// A form that makes a node send a false value in a message field, to all nodes or to one.
 #[component]
 fn Lies(props: &LiesProps) -> Html {
     let recipient = use_state_eq(|| EVERYBODY.to_owned());
@@ -160,7 +156,7 @@ fn Lies(props: &LiesProps) -> Html {
     }
 }
 
-/// The numbers in a message, each of which can be altered on its way.
+/// Renders an input for each numeric field of a message, to alter it in flight.
 pub fn rewrite_rows(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clone + 'static) -> Vec<Html> {
     let field = |(name, value): (&'static str, i64)| {
         let act = act.clone();

@@ -1,4 +1,4 @@
-//! Another branch beside the one at work, whatever it is drawn as: its run, at the same playhead.
+//! The state of the second branch in a comparison: its run, playhead and selection.
 
 use std::rc::Rc;
 
@@ -13,8 +13,8 @@ use crate::store::pick::Pick;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
-/// The other branch as a document of its own. Actions on it apply to the branch. One that cannot be opened, such as a long
-/// log after a reload, is shown no longer.
+/// Opens the other branch in its own store, and writes edits back to the branch. Ends the comparison if the branch
+/// cannot be opened, such as a long log after a reload.
 #[hook]
 pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
     let actions = use_actions();
@@ -49,7 +49,7 @@ pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
     other
 }
 
-/// What two runs differ in, compared by identity.
+/// The differences between two runs, compared by pointer.
 #[derive(Clone, Debug)]
 pub struct Compared(pub Rc<Differences>);
 
@@ -59,8 +59,8 @@ impl PartialEq for Compared {
     }
 }
 
-/// Lets both playheads stand at the same place of their runs: whichever is moved, the other follows. Two simulated runs have
-/// one time; of two logs, `compared` says what belongs together. Gives the way to move both.
+/// Synchronises two playheads in both directions. Simulated runs share a time axis; for logs, `compared` maps between
+/// positions. Returns a callback that sets both playheads.
 #[hook]
 pub fn use_together(
     work: &Handle<Work>,
@@ -68,7 +68,7 @@ pub fn use_together(
     compared: Option<Compared>,
 ) -> Callback<[Key; 2]> {
     let actions = use_actions();
-    // Where both stand, and by what that was found.
+    // The last synchronised playheads, and the mapping that was used.
     let both = use_mut_ref(|| ([work.now, other.now], None::<Compared>));
     let across = {
         let (runs, compared) = ([work.run.clone(), other.run.clone()], compared.clone());
@@ -112,7 +112,7 @@ pub fn use_together(
     })
 }
 
-/// A branch at the playhead of the one at work, if it runs. A quiz hides what lies ahead in either.
+/// Opens a branch at the active branch's playhead. If that branch hides the future, so does this one.
 fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
     let scenario = (*branch.scenario).clone();
     let mut work = Work::open(branch.id, scenario, Some(beside.now), beside.hides())?;
@@ -120,20 +120,18 @@ fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
     Ok(work)
 }
 
-/// Something that is looked into in the other branch.
+/// A selection in the other branch.
 #[derive(Clone, PartialEq)]
 pub struct Elsewhere {
-    /// What the branch is called.
     pub name: AttrValue,
     /// The branch, as a document of its own.
     pub work: Handle<Work>,
-    /// Ways to change that document, and what is picked in it.
+    /// Actions bound to the other branch's document and selection.
     pub actions: Actions,
-    /// What is looked into.
     pub pick: Pick,
 }
 
-/// What is picked in the other branch. It is let go of as soon as something is picked in the branch at work.
+/// Returns the other branch's selection, which is cleared when a mark is selected in the active branch.
 #[hook]
 pub fn use_theirs(
     pick: Option<Pick>,

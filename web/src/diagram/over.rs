@@ -35,31 +35,27 @@ use crate::style;
 use crate::views::sights::sights;
 use crate::words;
 
-/// What [`OVER`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct OverProps {
-    /// The branch that is laid over the one at work.
+    /// The branch overlaid on the active one.
     pub branch: Branch,
-    /// The branch at work.
+    /// The active branch.
     pub work: Handle<Work>,
-    /// How both are looked at.
     pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
     /// Whether the window is a phone's.
     pub narrow: bool,
-    /// What is picked in the branch at work.
+    /// The selection in the active branch.
     pub pick: Option<Pick>,
-    /// Whether the options are open.
     pub options_open: bool,
-    /// Where the layout is told to those who play it.
+    /// Publishes the layout for playback.
     pub shown: Shown,
-    /// Told what is picked in the other branch.
+    /// Receives the selection in the other branch.
     pub onelsewhere: Callback<Option<Elsewhere>>,
 }
 
 lazy::chunk! {
-    /// The diagram of two branches.
     pub static OVER: over(OverProps) = |props| html! { <Over ..props.clone() /> };
 }
 
@@ -73,7 +69,7 @@ impl PartialEq for Both {
     }
 }
 
-/// Both runs, and what they are called: the branch at work first.
+/// Both runs and their names, the active branch first.
 #[derive(Clone, PartialEq)]
 struct Runs {
     work: Run,
@@ -82,7 +78,6 @@ struct Runs {
 }
 
 impl Runs {
-    /// Calls with both as they are read here.
     fn read<T>(&self, then: impl FnOnce(Two<'_>) -> T) -> T {
         let (first, second) = (self.work.session(), self.other.session());
         then(Two { first: &*first, second: &*second, names: [&self.names.0, &self.names.1] })
@@ -115,7 +110,7 @@ fn Over(props: &OverProps) -> Html {
     let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
     let onpointerdown = {
         let (drag, run) = (drag.onpointerdown.clone(), work.run.clone());
-        // Of two runs at once nothing is pulled but the playhead.
+        // In an overlay, only the playhead can be dragged.
         Callback::from(move |event: PointerEvent| {
             if target::under(event.target(), run.session().trace()) == Some(Target::Now) {
                 drag.emit(event);
@@ -186,7 +181,7 @@ fn Over(props: &OverProps) -> Html {
     }
 }
 
-/// What keys do: from mark to mark, in the branch that one is in, and from lane to lane and side to side.
+/// Returns the handler for keyboard navigation between the marks of both branches.
 fn steps(
     actions: &Actions,
     (runs, both): (&Runs, &Both),
@@ -210,7 +205,7 @@ fn steps(
             }
         });
         match (step, went) {
-            // What can be done is done to the branch at work.
+            // Only marks of the active branch have a menu.
             (Step::Menu, _) => {
                 let pop = pick
                     .filter(|_| side != Side::Second)
@@ -230,7 +225,6 @@ fn steps(
     })
 }
 
-/// What both are called: the branch at work first.
 fn names(props: &OverProps) -> (String, String) {
     (props.work.branches.name().to_owned(), props.branch.name.clone())
 }
@@ -254,7 +248,7 @@ fn use_both(runs: &Runs, view: &View, space: Option<Space>) -> Option<Both> {
     (*both).clone()
 }
 
-/// Keeps all so far in sight while the person wants it so, as the diagram of one run does.
+/// The overlay's counterpart of `fit::use_fit`.
 #[hook]
 fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view: &View, actions: &Actions) {
     let fits = props.look.fitted.is_some();
@@ -280,7 +274,7 @@ fn stage(scene: &Scene) -> Html {
     };
     let layer = |layer: &LayerData| {
         let key = format!("{} {}", layer.name, layer.chunk);
-        // What only the other branch has is named as that branch names it.
+        // Tag each layer with its branch, because the ids of its marks refer to that branch's trace.
         let side = if layer.name.starts_with("other-") { "second" } else { "first" };
         html! { <g {key} data-side={side}><Layer layer={layer.clone()} /></g> }
     };
@@ -295,7 +289,7 @@ fn stage(scene: &Scene) -> Html {
     }
 }
 
-/// What is drawn how, and how much of each there is; of a future that is hidden nothing.
+/// Renders the legend with event counts, ignoring events after `until`.
 fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
     let (one, other) = overlay.common().only_until(two.first.trace(), two.second.trace(), until);
     let both = two.first.trace().count_until(until).saturating_sub(one);
@@ -319,7 +313,7 @@ fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
     }
 }
 
-/// What a click means, and in which branch.
+/// Interprets a click, and returns the branch that it refers to.
 fn meaning(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) -> (Side, Click) {
     let element = event.target_dyn_into::<Element>();
     let is_other = element
@@ -368,7 +362,7 @@ fn time(overlay: &Overlay, place: (f64, f64)) -> Option<Ns> {
     (plan.view().scale != TimeScale::Logical).then(|| plan.time_at(along(overlay, place)))
 }
 
-/// Above the first lane and below the last there is only time.
+/// Returns the time at a point outside all lanes, where a click moves the playhead.
 fn beyond(overlay: &Overlay, (x, y): (f64, f64)) -> Option<Key> {
     let plan = overlay.plan();
     let across = if plan.view().flow == Flow::LeftToRight { y } else { x };

@@ -12,25 +12,20 @@ use crate::diagram::tail::Tail;
 use crate::lazy;
 use crate::store::run::Run;
 
-/// What [`OVERVIEW`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct OverviewProps {
-    /// The layout, of a view from afar.
     pub plan: Plan,
-    /// The run.
     pub run: Run,
-    /// The playhead, what is selected, and what is in sight.
     pub frame: Frame,
-    /// What only this run has, of two that are compared.
+    /// In a comparison, the parts that only this run has.
     pub lit: Option<Lit>,
-    /// What letting go of something would do.
+    /// The drag preview and search highlights.
     pub ghost: Html,
-    /// Whether the room is dark: a canvas does not see that by itself.
+    /// The canvas must be repainted when the theme changes.
     pub dark: bool,
 }
 
 lazy::chunk! {
-    /// The run from afar.
     pub static OVERVIEW: overview(OverviewProps) = |props| html! { <FromAfar ..props.clone() /> };
 }
 

@@ -34,62 +34,53 @@ use crate::store::pick::Pick;
 use crate::store::work::{Touch, Work};
 use crate::views::sights::sights;
 
-/// How one goes through a diagram with keys.
+/// The diagram's keyboard instructions, for screen readers.
 pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
-/// How close lanes come where there is little room, in heights of the text.
+/// The lane spacing when space is tight, in text heights.
 const TIGHT: f64 = 2.8;
-/// The same for two logs that are compared.
+/// The lane spacing when comparing two logs, in text heights.
 const TIGHTEST: f64 = 2.0;
-/// How long the light cone of an edit glows, in ms.
+/// The duration of the glow on an edit's light cone.
 const GLOW_MS: u32 = 3_000;
 
-/// Draws marks over the diagram, given its layout, the playhead, and the part in sight.
+/// Draws marks over the diagram, given its layout, the playhead, and the visible range.
 pub type DrawMarks = Callback<(plan::Plan, Key, Option<(f64, f64)>), Html>;
 
-/// Properties of [`Pane`].
 #[derive(Properties, PartialEq)]
 pub struct PaneProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// How it is looked at.
     pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
-    /// What is picked.
     pub pick: Option<Pick>,
     /// Whether the window is a phone's.
     pub narrow: bool,
-    /// Whether the options are open.
     pub options_open: bool,
-    /// Whether the room is dark.
     pub dark: bool,
-    /// Where the layout is told to those who play it.
+    /// Publishes the layout for playback.
     pub shown: plan::Shown,
-    /// More marks, such as the verdict on what clients saw.
+    /// Extra marks, such as a consistency verdict.
     #[prop_or_default]
     pub marks: Option<DrawMarks>,
-    /// What only this run has of two that are compared: it is lit, whatever the last edit was.
+    /// In a comparison, the parts that only this run has. Their highlight replaces the last edit's glow.
     #[prop_or_default]
     pub lit: Option<Lit>,
-    /// The lanes in order, and those that are hidden, where they are not those of the look: in the second of two logs.
+    /// Overrides the look's lane arrangement, for the second of two compared logs.
     #[prop_or_default]
     pub lanes: Option<LanesOf>,
-    /// Whether it is the second of two, and the first one's tools are its own.
+    /// Whether this is the second pane of a comparison, which has no toolbar of its own.
     #[prop_or_default]
     pub fixed: bool,
-    /// Whether a step looks the same however one came to it.
+    /// Whether a step's viewport is independent of how the reader reached it.
     #[prop_or_default]
     pub steady: bool,
 }
 
-/// How the lanes of a run stand.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LanesOf {
-    /// Their order.
     pub order: Vec<NodeId>,
-    /// Those that are left out.
     pub hidden: Set<NodeId>,
-    /// Those that are one.
+    /// Each group is drawn as a single lane.
     pub groups: Vec<Vec<NodeId>>,
 }
 
@@ -107,7 +98,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let space = size
         .filter(|_| !staged.is_awaited)
         .map(|size| zoomed(&view, plan::space(size, flow, *natural), props.look.zoom));
-    // Lanes that run from left to right come closer before one has to scroll to see them all.
+    // Pack horizontal lanes more tightly, so that more fit without scrolling.
     let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
     let tight = flow == Flow::LeftToRight || compares || props.look.bare;
     let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
@@ -145,7 +136,7 @@ pub fn Pane(props: &PaneProps) -> Html {
             (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             if let Some(plan) = plan.as_ref().filter(|_| !drag.has_moved()) {
-                // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+                // Release the borrow of the session before acting: a borrowed session cannot be computed further.
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
                     Some(action) => actions.look.dispatch(action),
@@ -192,7 +183,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         let wanted = wanted.setter();
         Callback::from(move |_: FocusEvent| wanted.set(true))
     };
-    // These keys are the marks' own here, though what hears them may still be on its way: they must not step the run.
+    // These keys navigate between marks. They must not step the run while the chunk that handles them is still loading.
     let onkeydown = Callback::from(|event: KeyboardEvent| {
         let with = event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key();
         let key = event.key();
@@ -284,7 +275,7 @@ fn extent(plan: Option<&plan::Plan>) -> Html {
     html! { <div class="scroll-extent" ~style={style.unwrap_or_default()} /> }
 }
 
-/// What a click opens that is folded: events in one mark, or nodes in one lane.
+/// Returns the action that unfolds the clicked event group or lane group, if the click hit one.
 fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
     match click {
         Click::Pick(Some(Pick::Event(id))) => layout.is_bunch(*id).then_some(LookAction::Unfold(*id)),
@@ -296,7 +287,7 @@ fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
     }
 }
 
-/// The diagram's own view: the person's, and what follows from the window and the document.
+/// Combines the user's view options with those derived from the window and the document.
 fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
     let look = &props.look;
     let flow = match (look.turned, props.narrow) {
@@ -309,16 +300,15 @@ fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
     }
-    // Two runs that are compared keep one order, whatever their partitions are.
+    // Compared runs need the same lane order, even if their partitions differ.
     if view.order.is_empty() && (props.fixed || props.work.branches.shown().is_some()) {
         view.order = props.work.run.nodes().iter().collect();
     }
-    // What only one of two runs has must not hide in a count.
+    // Folding events into a count could hide differences between compared runs.
     view.fold_local &= props.lit.is_none();
     View { flow, text_px: props.text_px, hide_future: props.work.hides(), overview, ..view }
 }
 
-/// What is picked, as the diagrams call it.
 pub fn selected(pick: Pick) -> Selected {
     match pick {
         Pick::Event(id) => Selected::Event(id),
@@ -326,7 +316,7 @@ pub fn selected(pick: Pick) -> Selected {
     }
 }
 
-/// The light cone of the last edit, for a moment after it, or as long as it is traced.
+/// Returns the last edit's light cone for `GLOW_MS` after the edit, or for as long as `traced` is set.
 #[hook]
 fn use_glow(touched: Option<Touch>, traced: bool) -> Option<Cone> {
     let over = use_state_eq(|| 0);

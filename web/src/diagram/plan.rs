@@ -17,7 +17,7 @@ use crate::lazy;
 use crate::store::run::Run;
 use crate::store::work::{Work, WorkAction};
 
-/// No frame of playing passes over more than this.
+/// The most simulated time that one playback frame skips in a break of the axis.
 const LEAP: Ns = Ns::ms(250);
 
 /// A layout, compared by identity.
@@ -30,7 +30,7 @@ impl PartialEq for Plan {
     }
 }
 
-/// The layout that is on the page, for those who play it.
+/// The displayed layout and its scale in px per second, shared with playback.
 #[derive(Clone, Default)]
 pub struct Shown(Rc<RefCell<Option<(Plan, f64)>>>);
 
@@ -41,32 +41,31 @@ impl PartialEq for Shown {
 }
 
 impl Shown {
-    /// This layout is on the page, at so many px a second.
     pub fn show(&self, plan: Option<Plan>, px_per_s: f64) {
         *self.0.borrow_mut() = plan.map(|plan| (plan, px_per_s));
     }
 
-    /// The layout that is on the page, if there is one.
     pub fn plan(&self) -> Option<Plan> {
         self.0.borrow().as_ref().map(|(plan, _)| plan.clone())
     }
 
-    /// No layout is on the page: time passes at an even pace.
+    /// Removes the layout, so that playback runs at an even pace.
     pub fn clear(&self) {
         self.0.borrow_mut().take();
     }
 
-    /// How much of the run passes from `now` on while the playhead goes this share of a way, evenly on the screen.
+    /// Returns the simulated time that passes from `now` when the playhead advances by `share` of the screen distance
+    /// between `from` and `to`.
     pub fn share(&self, (from, to): (Key, Key), now: Key, share: f64) -> Ns {
         let evenly = Ns((to.at.since(from.at).0 as f64 * share) as u64 + 1);
         let Some(Plan(layout)) = self.plan() else { return evenly };
         let x = |moment: Key| layout.x_of(moment.instant());
         let passed = layout.time_at(x(now) + (x(to) - x(from)) * share).since(now.at);
-        // Where time takes no room, it must still pass.
+        // Always make progress, even where the axis gives time no width.
         passed.max(Ns(evenly.0 / 3 + 1))
     }
 
-    /// How much of the run passes where so much would at an even pace: more in a break of the axis.
+    /// Adjusts the simulated time `passed` in one playback frame, to speed through breaks in the axis.
     pub fn pace(&self, now: Key, passed: Ns) -> Ns {
         let shown = self.0.borrow();
         let Some((Plan(layout), px_per_s)) = shown.as_ref() else { return passed };
@@ -78,15 +77,15 @@ impl Shown {
     }
 }
 
-/// A run that is shorter than the window is stretched, so that its words find room. It is measured when a document opens
-/// and not at its edits, which must not move the past.
+/// Returns the factor that stretches a short run to fill the window, making room for labels. Edits do not recompute it,
+/// because they must not shift past events.
 #[hook]
 pub fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
-    // No longer run stands in a window.
+    // A run with more events never fits in a window.
     const SHORT: usize = 1_000;
     let run = work.run.clone();
     let whole = run.is_done();
-    // A sketch stays in sight while it grows.
+    // Refit a sketch as it grows.
     let end = run.session().trace().is_sketch().then_some(work.scenario.until);
     *use_memo(((work.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
         Some(size) if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT => {
@@ -96,7 +95,6 @@ pub fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: 
     })
 }
 
-/// The room that a window of this size gives.
 pub fn space((width, height): (f64, f64), flow: Flow, px_per_s: f64) -> Space {
     match flow {
         Flow::LeftToRight => Space { across_px: height, along_px: width, px_per_s },
@@ -139,7 +137,7 @@ pub fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
     *fetched || can_format(stamps)
 }
 
-/// The layout of a run, once the room is known.
+/// Lays out the run. Returns `None` until the available space is known.
 #[hook]
 pub fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool) -> Option<Plan> {
     let before = use_mut_ref(|| None::<(Run, Plan)>);
@@ -148,7 +146,7 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool
         let session = run.session();
         let layout = match (before.take(), (*space)?) {
             (_, space) if view.focus.is_some() => (scene::code()?.framed)(&*session, view, space),
-            // Zooming asks for the same run again and again.
+            // Zooming lays out the same run repeatedly, so reuse the previous layout.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
             (Some((known, Plan(layout))), space) => layout.edited(&*known.session(), &*session, view, space),
             (None, space) => Layout::new(&*session, view, space),

@@ -1,4 +1,4 @@
-//! A scene in the pane: when its focus holds, how it is framed, and the motion from one scene to the next.
+//! Scenes in the diagram pane: applying a focus, framing it, and animating between scenes.
 
 use std::rc::Rc;
 use std::sync::OnceLock;
@@ -26,25 +26,24 @@ use crate::store::work::{Work, WorkAction};
 
 /// Zoomed out farther than this, a scene gives way to the whole run.
 const FARTHEST: f64 = 0.3;
-/// How long the picture moves between two scenes, in ms.
+/// The duration of the transition between two scenes.
 const MOTION_MS: f64 = 320.0;
-/// The picture begins to move at most this many times wider or narrower than it ends.
+/// The maximum stretch or shrink factor at the start of a transition.
 const MOST_STRETCH: f64 = 2.5;
 
 /// The code that only scenes need.
 #[derive(Clone, Copy)]
 pub struct Code {
-    /// [`Layout::framed`].
     pub framed: fn(&dyn Session, &View, Space) -> Layout,
     /// The marks of a focus, if the run has them.
     pub find: fn(&dyn Session, &Focus) -> Option<Marks>,
-    /// Draws the pictures of state.
+    /// Renders the nodes' state pictures.
     pub tail: fn(TailProps) -> Html,
 }
 
 static CODE: OnceLock<Code> = OnceLock::new();
 
-/// Makes scenes work. A chunk that calls this brings their code along.
+/// Installs the scene functions. Calling this links their code into the caller's chunk.
 pub fn load() {
     load_scenes();
     CODE.get_or_init(|| Code {
@@ -54,7 +53,6 @@ pub fn load() {
     });
 }
 
-/// The code of scenes, if it has been loaded.
 pub fn code() -> Option<Code> {
     #[cfg(not(feature = "split"))]
     load();
@@ -62,11 +60,10 @@ pub fn code() -> Option<Code> {
 }
 
 lazy::chunk! {
-    /// Loads the code of scenes.
     static SCENES: scenes(()) -> () = |()| load();
 }
 
-/// Fetches the code of scenes if it is needed. Returns whether it is still on its way.
+/// Fetches the scene chunk if it is needed. Returns whether it is still loading.
 #[hook]
 fn use_code(is_needed: bool) -> bool {
     let actions = use_actions();
@@ -90,20 +87,20 @@ fn use_code(is_needed: bool) -> bool {
 
 const NOT_HERE: &str = "This scene could not be loaded: a download failed. The diagram shows the whole run.";
 
-/// What the pane shows of a scene.
 pub struct Staged {
-    /// The focus, as long as it holds.
+    /// `None` if there is no focus, or the reader has left it.
     pub focus: Option<Focus>,
-    /// The pictures of state.
+    /// The names of the state pictures to show.
     pub state: Option<Vec<String>>,
     /// The button that leaves the focus, or comes back to it.
     pub button: Html,
-    /// Whether the scene's code is on its way. Until it is here, nothing is drawn.
+    /// Whether the scene chunk is still loading. Nothing is drawn meanwhile.
     pub is_awaited: bool,
 }
 
-/// The scene of the lesson's stop, or else that of the document. Its focus holds while the playhead is within its span, or
-/// between that and where the document opened. After an edit it is about the whole span, so that the edit's effects are seen.
+/// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in
+/// its time span, extended to include the opening position. After an edit, the focus covers all marks in the span, to
+/// show the edit's effects.
 #[hook]
 pub fn use_scene(work: &Work, look: &Look) -> Staged {
     let (focus, state) = match work.scene() {
@@ -133,7 +130,8 @@ pub fn use_scene(work: &Work, look: &Look) -> Staged {
     Staged { focus: focus.filter(|_| !is_left).map(widened), state, button, is_awaited }
 }
 
-/// The room that a view is laid out in. A focus fills it, so it is the room that grows with the zoom.
+/// Applies a zoom factor. A focused view always fills its space, so zooming enlarges the space instead of the time
+/// scale.
 pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
     match view.focus {
         Some(_) => Space { along_px: space.along_px * zoom, ..space },
@@ -141,7 +139,7 @@ pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
     }
 }
 
-/// Moves the picture from where the previous scene of this run had it. Call it after the hook that scrolls.
+/// Animates the transition from the previous scene of the same run. Must be called after `use_scroll`.
 #[hook]
 pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
     let before = use_mut_ref(|| None::<(Plan, f64, u64)>);
@@ -162,7 +160,8 @@ pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
     });
 }
 
-/// The factor and the shift that put what is in sight where the previous layout had it, or as near as still shows some of it.
+/// Returns the (scale, shift) that starts a transition. It maps the visible range to its position in the old layout,
+/// clamped to stay partly on screen.
 fn first_place(
     (old, old_scrolled): (&Layout, f64),
     layout: &Layout,

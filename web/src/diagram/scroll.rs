@@ -1,4 +1,4 @@
-//! Scrolling: the part of the diagram that is in sight, and the playhead kept in it.
+//! Tracks the diagram's viewport, and scrolls to keep the playhead in it.
 
 use gloo::events::EventListener;
 use gloo::render::request_animation_frame;
@@ -19,53 +19,50 @@ use crate::store::look::Look;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: f64 = 256.0;
-/// While playing, the playhead comes no farther than this part of what is in sight.
+/// During playback, the diagram scrolls when the playhead passes this fraction of the viewport.
 const FAR: f64 = 0.72;
-/// While it stands still, no farther than this.
+/// While paused, the diagram scrolls when the playhead passes this fraction of the viewport.
 const NEAR_END: f64 = 0.92;
 
-/// While the future is hidden, what is past takes this part of what is in sight.
+/// The fraction of the viewport given to the past while the future is hidden.
 const PAST: f64 = 0.6;
-/// So much before the time at which a link has it begin is in sight, in px.
+/// The margin in px before a link's start time.
 const LEAD: f64 = 12.0;
-/// Half the width of the time above the playhead, in heights of the text: it is not cut off by the heads.
+/// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
 const CLOCK: f64 = 3.2;
 
-/// What stays in its place of the window when the layout changes.
+/// The position to keep fixed in the viewport when the layout changes.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Anchor {
-    /// A time, and how far from the edge of the window it stands; set by the wheel and by two fingers.
+    /// The centre of a wheel or pinch zoom: its time, and its distance in px from the viewport's start.
     pub pointed: Option<(Ns, f64)>,
-    /// Whether wheel or fingers are still at it: what is pointed at then outlasts a layout that comes for another reason.
+    /// Whether a zoom gesture is in progress. If so, `pointed` survives unrelated layout changes.
     pub held: bool,
-    /// How far from the edge of the window the playhead stands.
+    /// The playhead's distance in px from the viewport's start.
     pub now: f64,
-    /// The number of the link that was followed last, and the playhead then. While that stays where it was, so does what is
-    /// in sight, though the layout may only come to rest.
+    /// The number of the last opened link, and the playhead at that time. Until the playhead moves, new layouts keep
+    /// the link's viewport.
     pub opened: Option<(u32, Key)>,
-    /// How often the playhead had been sent somewhere when that was last followed, and where it was then.
+    /// The last handled value of `Playing::gone`, and the playhead at that time.
     pub gone: Option<(u32, Key)>,
 }
 
-/// What is kept in sight.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Playing {
-    /// The playhead.
     pub now: Key,
-    /// How often it was sent somewhere.
+    /// Counts the playhead's jumps.
     pub gone: u32,
-    /// Whether it moves by itself.
     pub playing: bool,
-    /// Whether all before it is to be in sight too.
+    /// Whether everything before the playhead should be visible too.
     pub fits: bool,
-    /// Where a link has what is in sight begin, and the number of that link: it counts once.
+    /// The viewport's start time requested by a link, and the link's number, so that it is applied only once.
     pub opens: (Option<Ns>, u32),
     /// Whether the viewport depends only on the playhead's target, not on the previous viewport, so that a revisited step
     /// looks the same.
     pub steady: bool,
 }
 
-/// What is in sight along the time axis, in px of the body.
+/// Handles scrolling and zooming. Returns the range of the time axis to draw, in px: the viewport plus a margin.
 #[hook]
 pub fn use_scroll(
     node: &NodeRef,
@@ -81,7 +78,7 @@ pub fn use_scroll(
     latest.borrow_mut().clone_from(&plan);
     let before = use_mut_ref(|| None::<Plan>);
 
-    // A new layout is drawn at once where it will be scrolled to, and not first where the one before it was.
+    // Predict a new layout's scroll position, to avoid first drawing it at the old one.
     let ahead = plan.as_ref().and_then(|plan| {
         let known = before.borrow();
         let first = known.is_none();
@@ -106,7 +103,7 @@ pub fn use_scroll(
             }
         }
     });
-    // After the scrolling, so that it is not measured where it is no longer.
+    // Must run after the effect above, to measure the new scroll position.
     use_layout_effect((plan, flow, size), {
         let (node, set) = (node.clone(), seen.setter());
         move |(_, flow, _)| {
@@ -134,7 +131,7 @@ pub fn use_scroll(
             move || drop(frame)
         }
     });
-    // Turning the diagram scrolls it, and after a slow render that event comes before any effect.
+    // Changing the flow fires a scroll event, which after a slow render arrives before any effect runs.
     let latest_flow = use_latest(flow);
     use_effect_with((), {
         let (node, set) = (node.clone(), seen.setter());
@@ -152,7 +149,7 @@ pub fn use_scroll(
     ahead.or(*seen)
 }
 
-/// Scrolls as a new layout or a move of the playhead asks for, and notes in the anchor where that leaves it.
+/// Scrolls in response to a new layout or a moved playhead, and updates the anchor.
 fn scroll_for(
     element: &Element,
     anchor: &mut Anchor,
@@ -160,7 +157,7 @@ fn scroll_for(
     playing: Playing,
 ) {
     let (flow, is_new) = (plan.0.view().flow, before != Some(plan));
-    // A zoom beyond its limit brings no new layout, so what it pointed at is still there.
+    // Zooming past the limit produces no new layout and leaves a stale zoom centre, so drop it.
     anchor.pointed = anchor.pointed.filter(|_| is_new || anchor.held);
     let x = plan.0.x_of(playing.now.instant());
     let whole = room(element, flow, plan.0.pinned());
@@ -180,7 +177,7 @@ fn scroll_for(
     anchor.now = x - offset(element, flow);
 }
 
-/// Where it is scrolled to so that what is anchored stays in its place, if anything has to be done for that.
+/// Returns the scroll offset that keeps the anchor in place, or `None` if no scrolling is needed.
 fn kept_at(
     anchor: Anchor,
     plan: &Plan,
@@ -226,24 +223,24 @@ fn kept_at(
     }
 }
 
-/// Where what is in sight begins if it is to begin at a time. While the future is hidden, its room is for what led here.
+/// Returns the scroll offset for a viewport that starts at `from`. If the future is hidden, may start earlier to show
+/// more of the past.
 fn begin(plan: &Plan, from: Ns, now: f64, room: f64) -> f64 {
     let from = plan.0.x_of((from, 0)) - LEAD;
     if plan.0.view().hide_future { from.min(now - room * PAST) } else { from }
 }
 
-/// Begins a little sooner where that cuts off no word, if the playhead stays in sight.
+/// Moves the viewport's start back to avoid clipping a label, unless that pushes the playhead out of view.
 fn cleared(plan: &Plan, from: f64, now: f64, room: f64) -> f64 {
     let sooner = plan.0.clear_edge(from);
     if now - sooner > room * NEAR_END { from } else { sooner }
 }
 
-/// How far it is scrolled along time.
+/// The scroll offset along the time axis, in px.
 pub fn offset(element: &Element, flow: Flow) -> f64 {
     f64::from(if flow == Flow::LeftToRight { element.scroll_left() } else { element.scroll_top() })
 }
 
-/// Scrolls along time to a place.
 pub fn scroll_to(element: &Element, flow: Flow, to: f64) {
     let to = to.max(0.0).round() as i32;
     if flow == Flow::LeftToRight {
@@ -253,13 +250,13 @@ pub fn scroll_to(element: &Element, flow: Flow, to: f64) {
     }
 }
 
-/// How much of the time axis is in sight.
+/// The visible length of the time axis, in px.
 pub fn room(element: &Element, flow: Flow, gutter: f64) -> f64 {
     f64::from(if flow == Flow::LeftToRight { element.client_width() } else { element.client_height() })
         - gutter
 }
 
-/// From when to when the run is in sight.
+/// The time range in the viewport.
 pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
     let from = offset(element, layout.view().flow);
     let to = from + room(element, layout.view().flow, layout.pinned());
@@ -275,7 +272,6 @@ fn about(from: f64, room: f64) -> (f64, f64) {
     (((from / STEP).floor() - 1.0) * STEP, ((to / STEP).ceil() + 1.0) * STEP)
 }
 
-/// Keeps the playhead in sight.
 fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: bool) {
     let sight = (offset(element, flow), room(element, flow, plan.0.pinned()));
     if let Some(to) = followed(x, sight, reach(plan, playing)) {
@@ -283,19 +279,20 @@ fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: bool) {
     }
 }
 
-/// How far the playhead comes in what is in sight, and where it stands after it had to be followed, as parts of that.
+/// Returns two playhead positions as fractions of the viewport: the one that triggers scrolling, and the one after
+/// scrolling.
 fn reach(plan: &Plan, playing: bool) -> (f64, f64) {
     match (playing, plan.0.view().hide_future) {
-        // A scene stays as it was framed.
+        // Keep a scene's framing for as long as the playhead is visible.
         _ if plan.0.window().is_some() => (1.0, NEAR_END),
         (true, _) => (FAR, FAR),
-        // What is past tells what happens, and what comes needs no room.
+        // The hidden future needs little room, so show more of the past.
         (false, true) => (NEAR_END, FAR),
         (false, false) => (NEAR_END, 0.5),
     }
 }
 
-/// Where it has to be scrolled to for a place to be in sight, if it is not.
+/// Returns the scroll offset that brings `x` back into range, or `None` if it is in range.
 fn followed(x: f64, (offset, room): (f64, f64), (farthest, then): (f64, f64)) -> Option<f64> {
     let at = x - offset;
     if at > room * farthest {

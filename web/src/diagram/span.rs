@@ -15,22 +15,17 @@ use crate::parts::pop::Sheet;
 use crate::store::work::{Fault, Intervention};
 use crate::words;
 
-/// Properties of [`SpanMenu`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct SpanMenuProps {
-    /// Whose lane.
     pub node: NodeId,
-    /// From when, as it was drawn.
     pub from: Ns,
-    /// Until when.
     pub to: Ns,
-    /// Where in the window.
+    /// The menu's position in the window.
     pub at: (f64, f64),
-    /// The scenario.
     pub scenario: Rc<Scenario>,
 }
 
-/// Two times that can be written more exactly than a hand draws them, and what may happen between them.
+/// A menu with editable start and end times, and the faults that can be applied between them.
 #[component]
 pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     let actions = use_actions();

@@ -1,4 +1,4 @@
-//! The pictures of state. They stay at the end of the lanes while the body scrolls.
+//! The nodes' state pictures, pinned to the end of the lanes while the body scrolls.
 
 use gloo::events::EventListener;
 use lightcone_diagram::Flow;
@@ -10,21 +10,17 @@ use crate::diagram::layer::Layer;
 use crate::diagram::plan::Plan;
 use crate::store::run::Run;
 
-/// The lanes in sight are followed in steps of this many px, so that scrolling redraws only occasionally.
+/// The visible lanes are tracked in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: i32 = 256;
 
-/// Properties of [`Tail`].
 #[derive(Properties, PartialEq)]
 pub struct TailProps {
-    /// The layout.
     pub plan: Plan,
-    /// The run.
     pub run: Run,
-    /// The playhead.
     pub now: Key,
 }
 
-/// The pictures of the lanes in sight.
+/// Renders the state pictures of the visible lanes.
 #[component]
 pub fn Tail(props: &TailProps) -> Html {
     let node = use_node_ref();
@@ -52,7 +48,7 @@ pub fn Tail(props: &TailProps) -> Html {
         Flow::LeftToRight => (layout.gutter(), 0.0, layout.tail(), layout.across().ceil()),
         Flow::TopToBottom => (0.0, layout.gutter(), layout.across().ceil(), layout.tail()),
     };
-    // The body goes on beneath the pictures, and must not hear what is done to them.
+    // The body extends beneath the pictures, and must not receive their pointer events.
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
     let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
     html! {

@@ -7,7 +7,6 @@ use lightcone_sim::trace::{Cause, Trace};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, MouseEvent};
 
-/// The attribute that holds it.
 pub const ATTRIBUTE: &str = "data-target";
 
 /// A target as text: `event A:12`.
@@ -26,7 +25,7 @@ pub fn to_text(target: &Target) -> String {
     }
 }
 
-/// The target of this text. Operations are looked up in the trace.
+/// The inverse of `to_text`. Operations are looked up in the trace.
 pub fn from_text(text: &str, trace: &Trace) -> Option<Target> {
     let (kind, id) = text.split_once(' ').unwrap_or((text, ""));
     let entry = || id.parse().ok().map(EntryId);
@@ -49,20 +48,20 @@ fn op(text: &str, trace: &Trace) -> Option<OpId> {
     trace.ops().map(|op| op.id).find(|id| id.to_string() == text)
 }
 
-/// Whether an event of the page points at the heads of the lanes, which stay where they are when the body is scrolled.
+/// Whether a DOM event's target is in the pinned lane heads.
 pub fn is_in_heads(target: Option<EventTarget>) -> bool {
     let element = target.and_then(|target| target.dyn_into::<Element>().ok());
     element.is_some_and(|element| element.closest("svg.heads").is_ok_and(|heads| heads.is_some()))
 }
 
-/// The target that an event of the page points at.
+/// Returns the mark that contains a DOM event's target.
 pub fn under(target: Option<EventTarget>, trace: &Trace) -> Option<Target> {
     let element = target?.dyn_into::<Element>().ok()?;
     let marked = element.closest(&format!("[{ATTRIBUTE}]")).ok().flatten()?;
     from_text(&marked.get_attribute(ATTRIBUTE)?, trace)
 }
 
-/// The same. After an edit the line of the present lies over the mark of what was done, and it is the mark that is meant.
+/// Like `under`, but prefers a script entry's mark to the playhead's line, which covers that mark right after an edit.
 pub fn pointed_at(event: &MouseEvent, trace: &Trace) -> Option<Target> {
     let first = under(event.target(), trace);
     if !matches!(first, Some(Target::Now)) {

@@ -10,29 +10,22 @@ use crate::parts::pick_list::PickList;
 use crate::store::look::LookAction;
 use crate::store::work::WorkAction;
 
-/// What the toolbar shows.
 pub struct Toolbar {
-    /// As what the run can be shown.
+    /// The view switcher.
     pub sights: Html,
-    /// The search field.
     pub search: Html,
-    /// What distance along the time axis means.
     pub scale: TimeScale,
-    /// What stands on arrows.
     pub labels: Labels,
-    /// Whether the options are open.
     pub options_open: bool,
-    /// Whether what the last edit may have changed stays in sight, if there was an edit.
+    /// Whether the last edit's light cone stays highlighted. `None` if there was no edit.
     pub changed: Option<bool>,
-    /// Whether all so far is in sight because the person asked for it.
+    /// Whether zoom to fit is on.
     pub fits: bool,
-    /// Whether all so far does not fit even so.
+    /// Whether the run overflows despite zoom to fit.
     pub cramped: bool,
-    /// Whether the run is seen from afar.
     pub overview: bool,
 }
 
-/// The toolbar of the diagram.
 pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
     let scale = match shown.scale {
         TimeScale::True => "true",
@@ -82,7 +75,6 @@ fn same(words: [&'static str; 3]) -> Vec<(AttrValue, AttrValue)> {
     words.map(|word| (AttrValue::from(word), AttrValue::from(word))).to_vec()
 }
 
-/// What stands on messages.
 pub fn labels(actions: &Actions, shown: Labels) -> Html {
     let value = match shown {
         Labels::None => "none",
@@ -102,7 +94,6 @@ pub fn labels(actions: &Actions, shown: Labels) -> Html {
     html! { <PickList label="Labels" choices={same(["none", "kinds", "full"])} {value} {onpick} name="labels" /> }
 }
 
-/// More options of a diagram.
 pub fn more(actions: &Actions, open: bool) -> Html {
     let button =
         Button::new(Sign::Sliders, "Diagram options", actions.popping((!open).then_some(Pop::Options)));

@@ -1,8 +1,8 @@
-//! Zooming about a place of the diagram: with the wheel and Ctrl, with two fingers, and from afar with a double click. The
-//! wheel alone scrolls along time.
+//! Zooms around a point with Ctrl+wheel, a pinch, or a double click in the overview. The wheel alone scrolls along
+//! time.
 //!
-//! To lay out and draw a picture anew takes longer than a frame. So what is there is stretched at once, as a map is, and
-//! drawn anew when wheel or fingers rest. From afar it is drawn anew at once.
+//! A new layout takes longer than a frame, so a gesture only stretches the current picture, which is redrawn when the
+//! gesture pauses. The overview is redrawn immediately.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -20,28 +20,26 @@ use crate::diagram::scroll::{Anchor, offset, scroll_to};
 use crate::store::Store;
 use crate::store::look::{Look, LookAction};
 
-/// Fingers that move less than this part of their distance draw nothing anew.
+/// A pinch is ignored until the distance between the fingers changes by this fraction.
 const FINEST: f64 = 0.02;
-/// So long after the last turn of the wheel what was stretched is drawn anew, in ms.
+/// The delay from the last zoom input to the redraw.
 const REST_MS: u32 = 90;
 /// A picture stretched or shrunk by more than this is redrawn at once.
 const MOST: f64 = 3.0;
 
-/// What zooming needs: the element that scrolls, what it shows, and what is to stay in its place.
 struct Zoom {
     element: Element,
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,
     anchor: Rc<RefCell<Anchor>>,
     look: Store<Look>,
-    /// Two fingers: how far apart they were when the diagram was last drawn, and the time between them.
+    /// During a pinch: the finger distance at the last zoom step, and the time at the pinch's centre.
     pinch: Cell<Option<(f64, Ns)>>,
-    /// How much the picture on the page is stretched, until it is drawn anew.
+    /// The scale factor applied by CSS since the last redraw.
     stretched: Cell<f64>,
     rest: RefCell<Option<Timeout>>,
 }
 
-/// The wheel and two fingers.
 #[hook]
 pub fn use_zoom(
     node: &NodeRef,
@@ -82,14 +80,14 @@ pub fn use_zoom(
 }
 
 impl Zoom {
-    /// How far a place of the window is from where the axis begins to be in sight.
+    /// Converts client coordinates to a distance from the start of the visible time axis.
     fn away(&self, plan: &Plan, (x, y): (f64, f64)) -> f64 {
         let bounds = self.element.get_bounding_client_rect();
         let away = if self.flow == Flow::LeftToRight { x - bounds.left() } else { y - bounds.top() };
         away - plan.0.gutter()
     }
 
-    /// What stands at a place of the window: while the picture is stretched, what that was about.
+    /// Returns the zoom centre as (time, distance). While the picture is stretched, keeps the previous centre.
     fn about(&self, plan: &Plan, away: f64) -> (Ns, f64) {
         match self.anchor.borrow().pointed {
             Some(about) if self.stretched.get() != 1.0 => about,
@@ -97,7 +95,7 @@ impl Zoom {
         }
     }
 
-    /// Zooms by a factor about a time that stands so far from where the axis begins to be in sight.
+    /// Zooms by `factor`, keeping `time` at `away` px from the start of the visible time axis.
     fn by(self: &Rc<Zoom>, plan: &Plan, factor: f64, (time, away): (Ns, f64)) {
         self.anchor.borrow_mut().pointed = Some((time, away));
         if plan.0.is_overview() {
@@ -109,7 +107,7 @@ impl Zoom {
         if !(MOST.recip()..MOST).contains(&stretched) {
             return self.draw_anew();
         }
-        // The time stays where it is, and all else comes nearer to it or goes farther from it.
+        // Scale around the position of `time`.
         let (x, scroll) = (plan.0.x_of((time, 0)), offset(&self.element, self.flow));
         let shift = scroll + away - x * stretched;
         let transform = match self.flow {
@@ -121,11 +119,11 @@ impl Zoom {
         *self.rest.borrow_mut() = Some(Timeout::new(REST_MS, move || zoom.draw_anew()));
     }
 
-    /// Draws what was stretched anew, at the size that it has been given.
+    /// Replaces the CSS stretch with a real zoom.
     fn draw_anew(&self) {
         self.rest.borrow_mut().take();
         let stretched = self.stretched.replace(1.0);
-        // The new picture comes before the next frame, so the old one is not seen again.
+        // The new layout renders before the next frame, so removing the transform does not flicker.
         self.transform("");
         let mut anchor = self.anchor.borrow_mut();
         anchor.held = false;
@@ -140,12 +138,11 @@ impl Zoom {
     fn transform(&self, transform: &str) {
         let body = self.element.query_selector("svg.body").ok().flatten();
         let Some(body) = body.and_then(|body| body.dyn_into::<SvgElement>().ok()) else { return };
-        // Both are names that there are.
         let _ = body.style().set_property("transform-origin", "0 0");
         let _ = body.style().set_property("transform", transform);
     }
 
-    /// From afar, a double click comes so near that each mark has its place.
+    /// Zooms from the overview to the natural scale, around a double click.
     fn come_near(&self, event: &MouseEvent) {
         let Some(plan) = self.plan.borrow().clone().filter(|plan| plan.0.is_overview()) else { return };
         let away = self.away(&plan, (f64::from(event.client_x()), f64::from(event.client_y())));
@@ -162,7 +159,7 @@ impl Zoom {
             let about = self.about(&plan, away);
             return self.by(&plan, (-event.delta_y() * 0.002).exp(), about);
         }
-        // In a frame that has not the focus, the wheel belongs to the page around it.
+        // In an unfocused embed, the wheel scrolls the host page.
         if self.element.closest(".embed:not(.held)").ok().flatten().is_some() {
             return;
         }
@@ -174,7 +171,7 @@ impl Zoom {
         }
     }
 
-    /// Two fingers zoom about the time between them, which stays between them. One finger scrolls, as everywhere.
+    /// Handles pinch zoom around the fingers' midpoint. One finger scrolls natively.
     fn touch(self: &Rc<Zoom>, event: &TouchEvent) {
         let touches = event.touches();
         let finger =

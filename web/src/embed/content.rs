@@ -13,14 +13,11 @@ use crate::sandbox::open::ready;
 use crate::store::look::{Look, ViewKind};
 use crate::store::work::Work;
 
-/// How labs begin among addresses.
 const LAB: &str = "lab/";
 /// The largest text in a diagram, in px.
 const LARGEST: f64 = 48.0;
 
-/// What a frame shows.
 pub enum Content {
-    /// A run.
     Run(Box<Document>),
     /// A lab, by its id.
     Lab(String, Lesson),
@@ -32,7 +29,7 @@ impl Content {
         // The fragment may contain another `#`, in the name of a message.
         let whole = if address.contains("://") { address.split_once('#') } else { None };
         let (page, fragment) = whole.unwrap_or(("", address));
-        // The address of a lab on the page of the labs.
+        // Also accept URLs of the labs page, whose fragments have no `lab/` prefix.
         let is_labs =
             page.split('?').next().is_some_and(|page| page.trim_end_matches("index.html").ends_with("labs/"));
         let lab = if is_labs { Some(fragment) } else { fragment.strip_prefix(LAB) };
@@ -48,7 +45,6 @@ impl Content {
         }
     }
 
-    /// What is shown, in a few words.
     pub fn title(&self) -> String {
         match self {
             Content::Run(document) => {
@@ -59,7 +55,7 @@ impl Content {
         }
     }
 
-    /// A step as it will stand in a frame. `number` is its number among all that the frame has shown.
+    /// Opens a step's document. `number` is its sequence number among the documents that this frame has loaded.
     pub fn open(&self, number: u32, step: usize, view: Option<ViewKind>) -> Result<(Work, Look), String> {
         let document = match self {
             Content::Run(document) => (**document).clone(),
@@ -71,22 +67,21 @@ impl Content {
     }
 }
 
-/// The diagram alone, and as what the address wants it.
 fn shaped(look: Look, view: Option<ViewKind>) -> Look {
     Look { bare: true, sight: view.unwrap_or(look.sight), ..look }
 }
 
-/// The size of the smallest text in a frame of this size: it grows with the frame, so that a wall is read from afar.
+/// The smallest font size in a frame of this size. It grows with the frame, to be legible when projected.
 pub fn text_px((width, height): (f64, f64)) -> f64 {
     (width / 71.0).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
 }
 
-/// Whether time runs down in a frame of this size.
+/// Whether the frame is narrow and tall enough for time to run downward.
 pub fn is_narrow((width, height): (f64, f64)) -> bool {
     width < 760.0 && height > width * 1.2
 }
 
-/// What a link opens, with the code that runs it.
+/// Parses a link, and loads its protocol's code.
 async fn run(fragment: &str) -> Result<Document, String> {
     let read = || match fragment {
         "" => link::first().ok_or_else(|| "There is no protocol here.".to_owned()),
@@ -94,7 +89,7 @@ async fn run(fragment: &str) -> Result<Document, String> {
     };
     let bad = |why: String| format!("This link could not be opened: {}.", why.trim_end_matches('.'));
     chunk::fetch(&read().map_err(bad)?.scenario).await.map_err(|why| bad(why.to_string()))?;
-    // Only with that code it is sure to be right.
+    // Parse again: the result is reliable only once the protocol's code is loaded.
     read().map_err(bad)
 }
 

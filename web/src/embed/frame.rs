@@ -25,24 +25,23 @@ use crate::style;
 
 const SHEET: &str = include_str!(concat!(env!("OUT_DIR"), "/embed.css"));
 
-/// Something that has been fetched and stands ready.
+/// Content that is loaded and ready to show.
 pub struct Opened {
-    /// What it is.
     pub content: Content,
-    /// Its number among all that the frame has shown.
+    /// The sequence number of the load.
     pub number: u32,
-    /// The step that it opens at, from 0, as it stands then.
+    /// The initial step, from 0.
     pub step: usize,
-    /// The document of that step.
+    /// The initial step's document.
     pub first: (Work, Look),
-    /// The message that asked for it.
+    /// The id of the message that requested the load.
     pub id: Option<Value>,
 }
 
-/// Hears what is asked, with the id of the message that asks.
+/// Receives a request and its message id.
 type Listening = Callback<(Ask, Option<Value>)>;
 
-/// Where what is on the page hears what it is asked.
+/// The slot in which the mounted `Stage` registers its request callback.
 #[derive(Clone, Default)]
 pub struct RequestHandler(pub Rc<RefCell<Option<Listening>>>);
 
@@ -52,14 +51,12 @@ impl PartialEq for RequestHandler {
     }
 }
 
-/// What the frame shows, or why it shows nothing.
 enum Shown {
     Nothing,
     Opened(Rc<Opened>),
     Bad(String),
 }
 
-/// The frame.
 #[component]
 pub fn Frame() -> Html {
     let options = use_memo((), |()| {
@@ -151,7 +148,8 @@ impl PartialEq for Opened {
     }
 }
 
-/// Fetches and shows what it is asked for, with the id of the message that asks. If that does not come, what is there stays.
+/// Returns a callback that takes an address and a message id, and loads the content. On failure, the current content
+/// stays.
 #[hook]
 fn use_opening(
     shown: &UseStateHandle<Shown>,
@@ -166,7 +164,7 @@ fn use_opening(
         let (set, host, options, last, is_here) =
             (set.clone(), host.clone(), options.clone(), last.clone(), is_here.clone());
         spawn_local(async move {
-            // Of many that come at once only the last is opened.
+            // Yield first, so that only the last of a burst of requests is loaded.
             TimeoutFuture::new(0).await;
             let superseded = || last.get() != number;
             let fail = |text: String| {
@@ -199,8 +197,9 @@ fn use_opening(
 
 const SUPERSEDED: &str = "A newer request replaced this one.";
 
-/// A frame lets the page around it show through only where both say that they are light, which is what a page says that says
-/// nothing. What is then scrolled below the heads of the lanes has to end where they begin, since nothing covers it.
+/// Applies the theme's background. An iframe is transparent only if its `color-scheme` matches the host's, which is
+/// light by default. Transparent lane heads cannot cover the scrolled body, so the scroll offsets are passed to CSS for
+/// clipping.
 #[hook]
 fn use_ground(theme: Theme, colour: Option<String>) {
     use_effect_with((theme, colour), |(theme, colour)| {

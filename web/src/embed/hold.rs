@@ -13,10 +13,10 @@ use crate::embed::host::HostChannel;
 use crate::embed::message::Notice;
 use crate::embed::options::Keys;
 
-/// A finger that moves at least this far sideways swipes, in px.
+/// The minimum horizontal distance of a swipe.
 const SWIPE_PX: f64 = 40.0;
 
-/// Whether the frame has the focus. A click gives it, and so does a tap; a finger that moves does not.
+/// Tracks whether the frame has the focus. A click or tap focuses it, but a swipe does not.
 #[hook]
 pub fn use_hold() -> bool {
     let held = use_state_eq(|| document().has_focus().unwrap_or_default());
@@ -31,7 +31,7 @@ pub fn use_hold() -> bool {
     *held
 }
 
-/// In a deck, a swipe over a frame that has not the focus turns the slide: the deck hears the arrow key that does the same.
+/// In a slide deck, forwards swipes over an unfocused frame to the host as arrow keys, so that they change the slide.
 #[hook]
 pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
     use_effect_with((keys != Keys::Usual && !held, host.clone()), |(is_deck, host)| {
@@ -58,7 +58,7 @@ pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
     });
 }
 
-/// The arrow key that does the same as a finger that moved so far, if that was a swipe.
+/// Returns the arrow key for a finger movement, or `None` if it was not a horizontal swipe.
 fn swiped(x: f64, y: f64) -> Option<Notice> {
     let key = if x < 0.0 { "ArrowRight" } else { "ArrowLeft" };
     (x.abs() >= SWIPE_PX && x.abs() > 2.0 * y.abs()).then(|| Notice::Key {

@@ -14,16 +14,15 @@ use yew::prelude::*;
 use crate::dom;
 use crate::embed::message::{FIELDS, LONGEST, Letter, Notice, read};
 
-/// The way to the embedding window, if there is one.
 #[derive(Clone, Debug)]
 pub struct HostChannel(Rc<Ends>);
 
 #[derive(Debug)]
 struct Ends {
     around: Option<Window>,
-    /// Whose messages are accepted; by default, the embedding page's.
+    /// The origins to accept messages from. `None` accepts the parent window at any origin.
     origins: Option<Vec<String>>,
-    /// To whom it is spoken.
+    /// The target origin for `postMessage`.
     to: RefCell<String>,
 }
 
@@ -34,7 +33,7 @@ impl PartialEq for HostChannel {
 }
 
 impl HostChannel {
-    /// The way to the window that embeds this one. Where only some origins are heard, only they are told anything.
+    /// Connects to the parent window, if any. `origins` restricts both incoming and outgoing messages.
     pub fn new(origins: Option<Vec<String>>) -> HostChannel {
         let around = if dom::is_hosted() { window().parent().ok().flatten() } else { None };
         let to = match &origins {
@@ -54,7 +53,7 @@ impl HostChannel {
         if let Some(around) = self.0.around.as_ref().filter(|_| !to.is_empty())
             && let Ok(message) = JSON::parse(&notice.message(id).to_string())
         {
-            // A window that has gone hears nothing, and need not.
+            // The parent window may be gone.
             let _ = around.post_message(&message, &to);
         }
     }
@@ -85,7 +84,8 @@ impl HostChannel {
     }
 }
 
-/// A field's text, number or truth. Of a text that is far too long only so much is taken that this is seen.
+/// Converts a string, number or boolean to JSON, and anything else to null. Strings are truncated to just over
+/// `LONGEST`.
 fn plain(value: &JsValue) -> Value {
     if let Some(text) = value.dyn_ref::<JsString>() {
         return Value::from(String::from(text.slice(0, LONGEST as u32 + 1)));
@@ -93,7 +93,6 @@ fn plain(value: &JsValue) -> Value {
     value.as_f64().map(Value::from).or(value.as_bool().map(Value::from)).unwrap_or_default()
 }
 
-/// Hears the embedding window.
 #[hook]
 pub fn use_host(host: &HostChannel, obey: Callback<Letter>) {
     use_effect_with((host.clone(), obey), |(host, obey)| {

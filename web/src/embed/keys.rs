@@ -1,4 +1,4 @@
-//! Keys: a few step and play, and all others are the embedding page's.
+//! The embed's keyboard shortcuts. Other keys are forwarded to the host page.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
@@ -13,7 +13,6 @@ use crate::embed::stage::Ask;
 use crate::hooks::keys::is_held;
 use crate::hooks::latest::use_latest;
 
-/// What a key does in the frame, if anything.
 fn ask(event: &KeyboardEvent) -> Option<Ask> {
     let ctrl = event.ctrl_key() || event.meta_key();
     match (event.key().as_str(), ctrl, event.shift_key()) {
@@ -40,7 +39,7 @@ fn is_used(keys: Keys, ask: Ask) -> bool {
     }
 }
 
-/// Hears keys wherever the focus is in the frame. `close` is there while something is open that Escape closes.
+/// Handles keys anywhere in the frame. `close` is `Some` while there is something for Escape to close.
 #[hook]
 pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close: Option<Callback<()>>) {
     let close = use_latest(close);
@@ -49,7 +48,7 @@ pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close
         let options = EventListenerOptions::enable_prevent_default();
         let down = EventListener::new_with_options(&document(), "keydown", options, move |event| {
             let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-            // What the diagram has used for its marks, what is written in a field, and what presses a button is nobody else's.
+            // Skip keys that the diagram or a focused field or button consumes.
             if event.default_prevented() || is_held(&event.key()) {
                 return;
             }

@@ -1,60 +1,51 @@
-//! Messages between the embedding window and the frame. Nothing here touches a browser.
+//! Messages between the embedding window and the frame, as documented in docs/frames.md. Uses no browser APIs.
 //!
-//! docs/frames.md tells it for those who embed. A message is an object; of one that comes in only [`FIELDS`] are looked
-//! at, each as text, number or truth, so that whatever else stands in it does nothing.
+//! An incoming message is an object. Only its `FIELDS` are read, each as a string, number or boolean.
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::embed::options::{Keys, Theme, colour, named};
 
-/// The version of the messages.
 pub const VERSION: u32 = 1;
-/// The fields of a message that are looked at.
+/// The fields that are read from an incoming message.
 pub const FIELDS: [&str; 8] = [MARK, "type", "id", "step", "src", "use", "theme", "ground"];
 /// The longest text that a field may hold, in characters.
 pub const LONGEST: usize = 200_000;
 
-/// The field that makes a message ours, with the version.
+/// The field that identifies a Lightcone message. Its value is the version.
 const MARK: &str = "lightcone";
-/// No run and no lab has so many steps.
+/// The largest accepted step number.
 const STEPS: f64 = 1e9;
-/// The longest name that a request may have for itself, in characters.
+/// The maximum length of a request id, in characters.
 const LONGEST_ID: usize = 100;
-/// So much of what was wrong is repeated, in characters.
+/// The maximum number of characters of input that an error quotes.
 const QUOTED: usize = 40;
 
-/// What the embedding window asks for.
+/// A request from the embedding window.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Request {
-    /// To a step, counted from 1.
+    /// Steps count from 1.
     GoTo(usize),
-    /// One step on.
     Next,
-    /// One step back.
     Previous,
-    /// To show something else.
     Load(String),
-    /// To play.
     Play,
-    /// To stand still.
     Pause,
-    /// To tell how things stand.
     State,
-    /// For a picture of what is shown.
     Figure,
-    /// To use these keys.
+    /// Sets which keys the frame handles.
     Keys(Keys),
-    /// Another theme, and the colour of its ground if it has one of its own.
+    /// Sets the theme, with an optional background colour.
     Theme(Theme, Option<String>),
 }
 
-/// A message that is, or claims to be, one of ours.
+/// An incoming message that has the `lightcone` field. It may still be invalid.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Letter {
-    /// The sender's id for it. Replies carry the same id.
+    /// An id chosen by the sender, and echoed in replies.
     pub id: Option<Value>,
-    /// Its type, if it has one.
+    /// The message's `type` field, or empty.
     pub of: String,
     /// The request, or why it is invalid.
     pub request: Result<Request, String>,
@@ -113,19 +104,19 @@ fn short(text: &str) -> String {
     text.chars().take(QUOTED).collect()
 }
 
-/// What the frame tells the embedding window.
+/// A message to the embedding window.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 pub enum Notice {
-    /// It shows its first picture.
+    /// The content has rendered for the first time.
     Ready { step: usize, steps: usize, title: String, version: &'static str },
-    /// It has gone to another step, or was asked to go to one.
+    /// Sent when the step changes, and in reply to any request to change it.
     StepChanged { step: usize, steps: usize },
-    /// How things stand; `at` is the playhead in ns.
+    /// `at` is the playhead in ns.
     State { step: usize, steps: usize, title: String, playing: bool, at: String },
-    /// A picture of what it shows, for paper.
+    /// A static picture for printing.
     Figure { svg: String },
-    /// A key that it does not use.
+    /// A key press that the frame does not handle.
     #[serde(rename_all = "camelCase")]
     Key {
         key: String,
@@ -136,14 +127,14 @@ pub enum Notice {
         meta_key: bool,
         repeat: bool,
     },
-    /// The height in px that its content wants at its present width.
+    /// The preferred height at the current width, in px.
     Resize { width: u32, height: u32 },
-    /// What could not be done, and the type of the message that asked for it.
+    /// `of` is the type of the request that failed.
     Error { text: String, of: String },
 }
 
 impl Notice {
-    /// The message, in answer to what bears this id.
+    /// Serialises the notice, as a reply to the request `id` if given.
     pub fn message(&self, id: Option<&Value>) -> Value {
         let mut message = json!(self);
         message[MARK] = Value::from(VERSION);
@@ -224,7 +215,6 @@ mod tests {
         assert_eq!(endless.id, None);
     }
 
-    /// Numbers that look random, the same every time.
     struct Chance(u64);
 
     impl Chance {

@@ -1,8 +1,8 @@
-//! The page inside another: in a slide, a book, a notebook. The diagram with a few buttons, in a frame that asks for
-//! `?embed`; docs/frames.md tells what can be asked for, and what the frame and the page around it say to each other.
+//! The embedded view for slides, books and notebooks: the diagram and a few buttons, in an iframe whose URL has
+//! `?embed`. docs/frames.md describes its options and its messages to and from the host page.
 //!
-//! It is the page's own stores, diagram and menus ([`stage`]) around what is shown ([`content`]), and it leaves no trace: it
-//! writes neither its address nor what the browser keeps, and never takes the focus by itself. All of it is a chunk.
+//! `content` loads the run or lab, and `stage` shows it with the sandbox's stores, diagram and menus. An embed never
+//! writes to its URL or to browser storage, and never takes the focus by itself. The module is a lazily loaded chunk.
 
 mod content;
 mod figure;
@@ -24,7 +24,6 @@ use yew::prelude::*;
 use crate::lazy::{self, Lazy, LazyProps};
 
 lazy::chunk! {
-    /// The page inside another.
     static EMBED: embed(()) = |()| {
         crate::diagram::scene::load();
         html! { <frame::Frame /> }
@@ -37,10 +36,10 @@ pub fn is_requested() -> bool {
     window().location().search().is_ok_and(|search| search.split('&').any(is_it))
 }
 
-/// Starts it. What index.html shows stands until it is here.
+/// Loads and mounts the embedded view. The placeholder in index.html stays up meanwhile.
 pub fn start() {
     spawn_local(async {
-        // If it does not come, that is told in its place.
+        // `Lazy` displays the error if the fetch fails.
         let _ = EMBED.fetch().await;
         yew::Renderer::<Lazy>::with_props(LazyProps { part: EMBED.with(()) }).render();
     });

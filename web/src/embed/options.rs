@@ -2,24 +2,20 @@
 
 use crate::store::look::ViewKind;
 
-/// The ground that the picture stands on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {
-    /// Light or dark, as the reader's system has it.
+    /// Follows the system's colour scheme.
     #[default]
     Auto,
-    /// Light.
     Light,
-    /// Dark.
     Dark,
-    /// The ground of the page around it, which is light.
+    /// No background, for a light host page.
     Transparent,
-    /// The ground of the page around it, which is dark.
+    /// No background, for a dark host page.
     TransparentDark,
 }
 
 impl Theme {
-    /// Every theme with its name.
     pub const ALL: [(&str, Theme); 5] = [
         ("auto", Theme::Auto),
         ("light", Theme::Light),
@@ -28,36 +24,34 @@ impl Theme {
         ("transparent-dark", Theme::TransparentDark),
     ];
 
-    /// Whether it lets the page around show through.
     pub fn is_transparent(self) -> bool {
         matches!(self, Theme::Transparent | Theme::TransparentDark)
     }
 
-    /// Whether its ground is dark, on a system that is or is not.
+    /// `system` is whether the system's colour scheme is dark.
     pub fn is_dark(self, system: bool) -> bool {
         matches!(self, Theme::Dark | Theme::TransparentDark) || (self == Theme::Auto && system)
     }
 }
 
-/// Which keys the frame uses itself.
+/// The keys that the frame handles rather than forwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Keys {
-    /// Those that step and play.
+    /// All of the embed's shortcuts.
     #[default]
     Usual,
     /// Only the key for full screen. Decks need the others.
     FullScreen,
-    /// None: all are the embedding page's.
+    /// All keys go to the host page.
     None,
 }
 
 impl Keys {
-    /// Every choice with its name.
     pub const ALL: [(&str, Keys); 3] =
         [("usual", Keys::Usual), ("fullscreen", Keys::FullScreen), ("none", Keys::None)];
 }
 
-/// A colour as CSS writes it, if the text is no more than that.
+/// Returns the trimmed text if it is a single CSS colour in hex or functional notation.
 pub fn colour(text: &str) -> Option<String> {
     const FORMS: [&str; 10] = ["rgb", "rgba", "hsl", "hsla", "hwb", "lab", "lch", "oklab", "oklch", "color"];
     let text = text.trim();
@@ -75,27 +69,23 @@ pub fn colour(text: &str) -> Option<String> {
     is_colour.then(|| text.to_owned())
 }
 
-/// What bears a name.
 pub fn named<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     all.iter().find(|(known, _)| *known == name).map(|&(_, what)| what)
 }
 
-/// What an embedding address asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// The ground.
     pub theme: Theme,
-    /// Its colour, if it is not that of the theme.
+    /// A background colour that overrides the theme's.
     pub ground: Option<String>,
-    /// As what the run is shown, whatever its link says.
+    /// Overrides the view named in the link.
     pub view: Option<ViewKind>,
-    /// Which keys the frame uses.
     pub keys: Keys,
-    /// Whether words stand below the diagram.
+    /// Whether to show the caption below the diagram.
     pub caption: bool,
-    /// Whether buttons do.
+    /// Whether to show the buttons below the diagram.
     pub controls: bool,
-    /// The origins whose messages are heard; without, those of the embedding window, whatever its origin.
+    /// The origins to accept messages from. `None` accepts the parent window at any origin.
     pub origins: Option<Vec<String>>,
 }
 
@@ -118,7 +108,7 @@ impl Options {
     }
 }
 
-/// An origin as browsers write it: `https://host:port`.
+/// Validates an origin, and normalises it to the form `https://host:port`.
 fn origin(text: &str) -> Option<String> {
     let text = text.trim().trim_end_matches('/').to_ascii_lowercase();
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"))?;

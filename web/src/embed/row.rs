@@ -13,26 +13,22 @@ use crate::parts::button::Button;
 use crate::store::look::Look;
 use crate::store::work::Work;
 
-/// With more steps than this, how many there are is not told.
+/// Above this many steps, the total is not shown.
 const MANY: usize = 99;
 
-/// What the row shows.
 pub struct Row<'a> {
-    /// The step, from 1, and how many there are.
+    /// (current step from 1, number of steps)
     pub place: (usize, usize),
-    /// Whether the run plays.
     pub playing: bool,
-    /// Whether there is an edit to take back.
     pub can_undo: bool,
-    /// A heading, and what happens or is told; either may be empty.
+    /// The caption's heading and text. Either may be empty.
     pub words: (String, AttrValue),
-    /// What could not be done.
+    /// An error to show instead of the caption.
     pub trouble: Option<AttrValue>,
-    /// What the address asks for.
     pub options: &'a Options,
 }
 
-/// The row; `whole` gives the address of the whole page.
+/// `whole` returns the URL for the "Open the whole page" link.
 pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) -> Html {
     let Row { place: (step, steps), playing, can_undo, words: (heading, text), trouble, options } = shown;
     let is_bad = trouble.is_some();
@@ -42,7 +38,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
         Callback::from(move |_: MouseEvent| obey.emit(ask))
     };
     let (sign, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
-    // Its address holds the run as it stands, so it is made when it is wanted.
+    // The URL encodes the current run, so build it on click.
     let onclick = Callback::from(move |event: MouseEvent| {
         if let Some(anchor) =
             event.target_dyn_into::<web_sys::Element>().and_then(|target| target.closest("a").ok()?)
@@ -50,7 +46,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
             let _ = anchor.set_attribute("href", &whole.emit(()));
         }
     });
-    // A run of one's own goes on for as many steps as it has events, which is nothing to count down.
+    // A run can have a step for every event, and such a total is not useful.
     let place = if steps > MANY { step.to_string() } else { format!("{step} of {steps}") };
     html! {
         <footer class="embed-row">
@@ -74,7 +70,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
     }
 }
 
-/// The address of the whole page: with a lab's text as long as nothing was done to its run, else with the run.
+/// Returns the URL of the full page: the labs page for an unedited lab, and otherwise the sandbox with the current run.
 pub fn whole(content: &Content, step: usize, work: &Work) -> String {
     let page = dom::page();
     match content {

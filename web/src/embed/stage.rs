@@ -40,52 +40,38 @@ use crate::store::preferences::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};
 use crate::words;
 
-/// What keys, buttons and messages ask for.
+/// A command from a key, a button or the host page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ask {
-    /// To a step, from 1, or to the last one.
+    /// Goes to a step, counted from 1 and clamped to the last.
     GoTo(usize),
-    /// One step on.
     Next,
-    /// One step back.
     Previous,
-    /// To play or to stand still; without, the other of the two.
+    /// Plays (`true`), pauses (`false`) or toggles (`None`).
     Play(Option<bool>),
-    /// One edit back.
     Undo,
-    /// One edit forth.
     Redo,
-    /// To fill the screen, or to stop doing so.
+    /// Toggles full screen.
     FillScreen,
-    /// To report the current state.
     ReportState,
-    /// For a picture of what is shown.
     Figure,
 }
 
-/// Properties of [`Stage`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What is shown.
     pub opened: Rc<Opened>,
-    /// Classes of the page.
     pub class: Classes,
-    /// Whether the ground is dark.
     pub dark: bool,
-    /// What the address asks for.
     pub options: Rc<Options>,
-    /// Which keys the frame uses.
     pub keys: Keys,
-    /// The way to the embedding window.
     pub host: HostChannel,
-    /// Where this hears what it is asked.
     pub handler: RequestHandler,
 }
 
-/// An answer that is given once what was asked for stands on the page.
+/// A request and its id, to be answered once its effect has rendered.
 type Answer = (Ask, Option<Value>);
 
-/// How things stand, for those who ask.
+/// The state that is reported to the host page.
 #[derive(Clone, Copy, PartialEq)]
 struct Now {
     step: usize,
@@ -94,7 +80,6 @@ struct Now {
     at: Ns,
 }
 
-/// What is shown.
 #[component]
 pub fn Stage(props: &Props) -> Html {
     let Props { opened, options, host, .. } = props;
@@ -176,7 +161,7 @@ pub fn Stage(props: &Props) -> Html {
     let class = classes!(props.class.clone(), narrow.then_some("narrow"), held.then_some("held"));
     let has_own_charts = player.is_some();
     let charts = chart::wanted(&work, &look, has_own_charts);
-    // Clocks and labels stand between the lanes of a sketch, so it gets the room of two more.
+    // A sketch has clocks and labels between its lanes, so allow two extra rows.
     let rows = work.run.nodes().len() + 2 * usize::from(work.run.session().trace().is_sketch());
     // Charts take a third of the frame.
     let height = wanted_height(size.0, rows) * if charts.is_some() { 3 } else { 2 } / 2;
@@ -211,7 +196,7 @@ fn mount(opened: &Opened, view: Option<ViewKind>) -> (Actions, Option<Player>) {
     )
 }
 
-/// A heading and a sentence: what a lab tells, or what has just happened.
+/// Returns the heading and text of a lab's step, or a description of a run's latest event.
 fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue) {
     match content {
         Content::Lab(_, lesson) => {
@@ -225,14 +210,14 @@ fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue
     }
 }
 
-/// The height, in px, that a diagram of so many lanes wants at a width, with the row below it.
+/// The preferred height in px of the diagram and its button row.
 fn wanted_height(width: f64, lanes: usize) -> u32 {
-    // At the size of text that belongs to the width: it must not grow because the frame does what it was told.
+    // Derive the font size from the width alone, or resizing to this height would increase it again.
     let text = text_px((width, f64::INFINITY));
     ((lanes as f64 * 3.7 + 9.0) * text).round() as u32
 }
 
-/// Tells the embedding window which height is wanted.
+/// Reports the preferred height to the embedding window.
 #[hook]
 fn use_wanting(host: &HostChannel, width: f64, height: u32) {
     use_effect_with((host.clone(), width.round() as u32, height), |(host, width, height)| {
@@ -240,7 +225,7 @@ fn use_wanting(host: &HostChannel, width: f64, height: u32) {
     });
 }
 
-/// What plays stands still where what is shown ends; once more started, it goes on to the end of the run.
+/// Pauses playback at `end`. If resumed, playback continues to `until`.
 #[hook]
 fn use_end(work: &Handle<Work>, end: Ns, until: Ns) {
     let now = work.now.at;
@@ -262,7 +247,6 @@ const TOO_LARGE: &str = "This run is too large for a figure.";
 const NO_FULL_SCREEN: &str =
     "The page around this diagram does not allow full screen: its frame needs allow=\"fullscreen\".";
 
-/// Does what keys, buttons and messages ask for.
 #[hook]
 fn use_obeying(actions: &Actions, player: &Option<Player>, steps: &Rc<Option<Steps>>) -> Callback<Ask> {
     let steps = use_latest(steps.clone());
@@ -308,7 +292,7 @@ fn step_run(actions: &Actions, steps: &Steps, ask: Ask) {
 
 fn step_lab(player: &Player, ask: Ask) {
     match ask {
-        // The key End leaves the last step as it is.
+        // Pressing End on the last step must not reset it.
         Ask::GoTo(step) if step > player.beats.len() && *player.position.get() + 1 == player.beats.len() => {}
         Ask::GoTo(step) => player.go(step.saturating_sub(1)),
         _ => player.advance(ask == Ask::Next),
@@ -325,7 +309,7 @@ fn use_reporting(
     stands: bool,
 ) {
     let (request_count, answers) = requests;
-    // A frame that is hidden is not measured, and is ready all the same.
+    // A hidden frame is never measured, so report it as ready after this delay.
     const HIDDEN_MS: u32 = 300;
     let latest = use_mut_ref(|| now);
     *latest.borrow_mut() = now;

@@ -6,20 +6,20 @@ use lightcone_sim::time::Ns;
 
 use crate::store::gesture;
 
-/// No more steps than these are counted; what lies beyond is reached by playing.
+/// The maximum number of steps. The rest of the run can be reached by playing.
 const MOST: usize = 10_000;
 
-/// The steps of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Steps {
-    /// Where the playhead is at each.
+    /// The playhead's position at each step.
     stops: Vec<Key>,
-    /// Whether the network waits for the person, so that there is always one more as long as something can happen.
+    /// Whether the network holds all messages and something is pending, so that one more step is possible after the
+    /// last stop.
     is_held: bool,
 }
 
 impl Steps {
-    /// Those from a moment to the end of what is shown.
+    /// Collects the steps from `first` to `end`.
     pub fn of(session: &dyn Session, first: Key, end: Ns) -> Steps {
         let trace = session.trace();
         let next = |&now: &Key| trace.step(now).filter(|next| next.at <= end);
@@ -29,7 +29,6 @@ impl Steps {
         Steps { stops, is_held }
     }
 
-    /// How many there are.
     pub fn count(&self) -> usize {
         self.stops.len() + usize::from(self.is_held)
     }
@@ -39,7 +38,7 @@ impl Steps {
         self.stops.partition_point(|&stop| stop <= now).max(1)
     }
 
-    /// Where the playhead is at a step, or at the last one there is, and how often one has to step on from there.
+    /// Returns the last known stop at or before `step`, and the number of further steps needed to reach `step`.
     pub fn stop(&self, step: usize) -> (Key, usize) {
         let place = step.clamp(1, self.count());
         let known = place.min(self.stops.len());

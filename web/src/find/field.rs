@@ -16,10 +16,10 @@ use crate::store::pick::Pick;
 use crate::store::search::{Search, SearchAction};
 use crate::store::work::Work;
 
-/// What can be asked.
+/// The search field's tooltip.
 const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
-/// The field, what came of it, and a way to the slowest request.
+/// Renders the search field with its results and buttons.
 pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
         let look = actions.look.clone();

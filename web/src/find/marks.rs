@@ -13,22 +13,16 @@ use crate::diagram::plan::Plan;
 use crate::store::run::Run;
 use crate::store::search::Found;
 
-/// What [`Marks`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct MarksProps {
-    /// The layout on the page.
     pub plan: Plan,
-    /// Its run.
     pub run: Run,
-    /// What was found.
     pub found: Option<Found>,
-    /// The request that is lit.
     pub request: Option<EventId>,
-    /// What is in sight along the time axis.
+    /// The visible range of the time axis, in px.
     pub window: Option<(f64, f64)>,
 }
 
-/// Marks over a diagram.
 #[component]
 pub fn Marks(props: &MarksProps) -> Html {
     let path = use_memo((props.run.clone(), props.request), |(run, request)| {

@@ -1,6 +1,6 @@
-//! Search in a run, and the critical path of a request: in the toolbar, on the diagram and beside it.
+//! Event search and a request's critical path, shown in the toolbar, on the diagram and in a panel.
 //!
-//! The field itself is a part of the page. All that is heavy comes when something is asked for, as one chunk.
+//! The search field is in the main module. The rest is one chunk, loaded on first use.
 
 mod field;
 mod marks;
@@ -30,36 +30,33 @@ use crate::style;
 
 pub use self::field::field;
 
-/// The look of all of it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/find.css"));
 
-/// Which part of it is shown.
+/// The components in this chunk.
 #[derive(Clone, PartialEq)]
 pub enum Find {
-    /// How many were found, or what is wrong with the question.
+    /// The match count, or the error in the query.
     Results(ResultsProps),
     /// Search matches and highlights on a diagram.
     Marks(MarksProps),
-    /// What a request's duration consisted of.
+    /// The breakdown of a request's duration.
     Request(RequestProps),
     /// The drawing pad, for the text of the search field.
     Pad(AttrValue),
 }
 
 impl Find {
-    /// How many were found.
     pub fn results(work: Handle<Work>, search: Search, pick: Option<Pick>) -> Find {
         Find::Results(ResultsProps { work, search, pick })
     }
 
-    /// What is lit on a layout, as far as that is in sight; `None`: nothing is.
+    /// Returns the highlights for the visible `window`, or `None` if there is no search result or highlighted request.
     pub fn marks(plan: Plan, run: Run, search: &Search, window: Option<(f64, f64)>) -> Option<Find> {
         let (found, request) = (search.found.clone(), search.request);
         let is_lit = found.is_some() || request.is_some();
         is_lit.then_some(Find::Marks(MarksProps { plan, run, found, request, window }))
     }
 
-    /// What a request's duration consisted of.
     pub fn request(run: Run, request: EventId, pick: Option<Pick>) -> Find {
         Find::Request(RequestProps { run, request, pick })
     }
@@ -79,7 +76,7 @@ lazy::chunk! {
     };
 }
 
-/// Lights the critical path of a request and comes so near that all of it is in sight.
+/// Highlights a request's critical path, and zooms to fit it.
 pub fn light(actions: &Actions, run: &Run, request: EventId) {
     let extent = {
         let session = run.session();

@@ -18,14 +18,12 @@ const SHAPES: [(&str, &str); 3] =
 const ROW: usize = 44;
 const HOW: &str = "Click a lane to add an event. Drag from lane to lane to add a message, or press the sender's letter and then the receiver's. Lanes stand for any distinct hosts.";
 
-/// Properties of [`Pad`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct PadProps {
     /// The text of the search field.
     pub query: AttrValue,
 }
 
-/// The pad, as a sheet.
 #[component]
 pub fn Pad(props: &PadProps) -> Html {
     let actions = use_actions();
@@ -86,7 +84,7 @@ fn motif_in(query: &str) -> Motif {
     query.split(' ').find_map(|term| term.strip_prefix(PATTERN_KEY)?.parse().ok()).unwrap_or_default()
 }
 
-/// A query with another pattern, and with its other terms as they are.
+/// Replaces the pattern in a query, keeping its other terms.
 fn with_motif(query: &str, motif: &Motif) -> String {
     let others: Vec<&str> = query.split(' ').filter(|term| !term.starts_with(PATTERN_KEY)).collect();
     let own = if motif.0.is_empty() { String::new() } else { format!("{PATTERN_KEY}{motif}") };
@@ -102,7 +100,6 @@ fn status(motif: &Motif) -> String {
     }
 }
 
-/// Properties of [`Lanes`].
 #[derive(Properties, PartialEq)]
 struct LanesProps {
     motif: Motif,
@@ -117,7 +114,7 @@ fn Lanes(props: &LanesProps) -> Html {
     let chosen = use_state_eq(|| None::<usize>);
     let sender = chosen.filter(|&lane| lane < lanes);
     let drag = use_state_eq(|| None::<Item>);
-    // A finger's events all go to the element that it touched first, so the lane follows from the height.
+    // Touch events all go to the element touched first, so derive the lane from the y coordinate.
     let pointer = |act: fn(&UseStateHandle<Option<Item>>, usize, &Callback<Item>)| {
         let (node, drag, onadd) = (node.clone(), drag.clone(), props.onadd.clone());
         Callback::from(move |event: PointerEvent| {
@@ -155,7 +152,7 @@ fn Lanes(props: &LanesProps) -> Html {
     }
 }
 
-/// A lane and its letter. Once a sender is chosen, both end the message.
+/// Renders a lane and its letter. Once a sender is chosen, clicking either makes this lane the receiver.
 fn lane(
     place: usize,
     sender: Option<usize>,

@@ -1,4 +1,4 @@
-//! A breakdown of a request's duration as a list: each part with its share, and when in the request it was.
+//! Breaks a request's duration down into parts, each with its share and timing.
 
 use lightcone_diagram::critical::{CriticalPath, Share, critical_path};
 use lightcone_diagram::text::brief;
@@ -12,18 +12,14 @@ use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::words;
 
-/// What [`Request`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct RequestProps {
-    /// The run.
     pub run: Run,
     /// The event at which the request begins.
     pub request: EventId,
-    /// What is picked.
     pub pick: Option<Pick>,
 }
 
-/// The list.
 #[component]
 pub fn Request(props: &RequestProps) -> Html {
     let actions = use_actions();
@@ -63,7 +59,7 @@ pub fn Request(props: &RequestProps) -> Html {
     }
 }
 
-/// `GET at gateway took 412 ms, 61 % of it for UPDATE at store.`
+/// Summarises a request's duration, and its largest contributor.
 fn summary(session: &dyn Session, path: &CriticalPath, shares: &[Share]) -> String {
     let name = |event: EventId| words::name(session.scenario(), event.node);
     let what = session.words(path.request).map_or_else(|| words::event(session, path.request), str::to_owned);
@@ -71,7 +67,7 @@ fn summary(session: &dyn Session, path: &CriticalPath, shares: &[Share]) -> Stri
         Some(_) => format!("{what} at {} took {}", name(path.request), brief(path.lasted())),
         None => format!("{what}: answered after {}", brief(path.lasted())),
     };
-    // The same thing that a host did several times is one reason.
+    // Sum up repeats of the same work on the same host.
     let mut reasons: Vec<(&Share, u64, Ns)> = Vec::new();
     for share in shares {
         let is_same = |one: &Share| one.event.node == share.event.node && one.what == share.what;
@@ -94,7 +90,7 @@ fn percent(took: Ns, path: &CriticalPath) -> String {
     if part < 1.0 { "< 1 %".to_owned() } else { format!("{part:.0} %") }
 }
 
-/// When in the request it was.
+/// Renders a bar that locates a time span within the request.
 fn stretch(path: &CriticalPath, (from, to): (Ns, Ns)) -> Html {
     let part = |time: Ns| 100.0 * time.0 as f64 / path.lasted().0.max(1) as f64;
     let style = format!("left: {}%; width: {}%", part(from.since(path.from)), part(to.since(from)));

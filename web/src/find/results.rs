@@ -21,29 +21,24 @@ use crate::store::search::{Found, SLOWEST, Search, SearchAction};
 use crate::store::work::Work;
 use crate::words::grouped;
 
-/// What [`Results`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct ResultsProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// What is asked for.
     pub search: Search,
-    /// What is picked.
     pub pick: Option<Pick>,
 }
 
-/// Questions after requests: what was found is lit.
+/// Query terms that search for requests, whose critical paths are then highlighted.
 const ASK_FOR_REQUESTS: [&str; 2] = [SLOWEST, "is:request"];
 
-/// What came of a question: all events found, and the first of each match.
+/// (all matching events, the first event of each match)
 type Outcome = Result<(Found, Found), BadQuery>;
 
-/// How many were found.
 #[component]
 pub fn Results(props: &ResultsProps) -> Html {
     let actions = use_actions();
     let (run, text) = (&props.work.run, &props.search.text);
-    // A quiz tells nothing of what is to come.
+    // Do not search a hidden future.
     let until = if props.work.hides() { props.work.now } else { Key::end_of(Ns::NEVER) };
     let outcome = use_outcome(run, until, text);
     use_effect_with(outcome.clone(), {
@@ -90,7 +85,7 @@ pub fn Results(props: &ResultsProps) -> Html {
     }
 }
 
-/// What is found in a run. Its text is put together once.
+/// Runs the query. The search index is cached across queries.
 #[hook]
 fn use_outcome(run: &Run, until: Key, text: &AttrValue) -> Rc<Outcome> {
     let index = use_memo((run.clone(), until), |(run, until)| Index::new(&*run.session(), *until));
@@ -102,14 +97,14 @@ fn use_outcome(run: &Run, until: Key, text: &AttrValue) -> Rc<Outcome> {
     })
 }
 
-/// Which of the events found is picked; else how many come before what is picked.
+/// Returns `Ok` with the selection's index in `found`, or `Err` with the number of results before it.
 fn place(session: &dyn Session, found: &[EventId], pick: Option<Pick>) -> Result<usize, usize> {
     let key = |id: EventId| session.trace().event(id).map(|event| event.key);
     let picked = pick.and_then(|pick| pick.event(session.trace())).and_then(key);
     found.binary_search_by_key(&picked, |&id| key(id))
 }
 
-/// Goes to the next event found, or to the one before, each time that is asked for; from the last to the first.
+/// Handles requests for the next or previous result, wrapping around at the ends.
 #[hook]
 fn use_steps(actions: &Actions, run: &Run, search: &Search, found: &Rc<Vec<EventId>>, pick: Option<Pick>) {
     let ((steps, back), gone) = (search.steps, search.gone);
@@ -129,7 +124,7 @@ fn use_steps(actions: &Actions, run: &Run, search: &Search, found: &Rc<Vec<Event
             };
             let next = found[next % found.len()];
             actions.pick.set(Some(Pick::Event(next)));
-            // Who looks for requests wants to see what they waited for.
+            // For a request, also show what it waited for.
             if lights {
                 light(&actions, &run, next);
             }

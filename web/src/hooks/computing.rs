@@ -8,11 +8,11 @@ use yew::prelude::*;
 use crate::hooks::store::Handle;
 use crate::store::work::{Work, WorkAction};
 
-/// Goes on computing until there is nothing left.
+/// Schedules slices of computation until the run is complete.
 #[hook]
 pub fn use_computing(work: &Handle<Work>) {
     let dispatcher = work.store();
-    // The next edit of a long run need not compute all of it again. Should that not come, it does.
+    // Prefetch the code that lets edits resume a long run. Without it, they recompute the run from the start.
     use_effect_with(work.under_way().is_some(), |&is_long| {
         if is_long {
             spawn_local(async {
@@ -20,7 +20,7 @@ pub fn use_computing(work: &Handle<Work>) {
             });
         }
     });
-    // Every stretch has events of its own, so each makes way for the next.
+    // Each slice changes this effect's dependencies, which schedules the next slice.
     use_effect_with((work.number, work.run.clone(), work.under_way()), move |(_, _, under_way)| {
         let timer = under_way.map(|_| Timeout::new(0, move || dispatcher.dispatch(WorkAction::Continue)));
         move || drop(timer)

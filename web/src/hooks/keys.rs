@@ -13,126 +13,96 @@ use crate::dom;
 use crate::hooks::latest::use_latest;
 use crate::store::look::ViewKind;
 
-/// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command {
     /// Play or pause.
     Play,
-    /// What Space is for: to play or pause, before an audience a step.
+    /// Steps when presenting, and toggles playback otherwise.
     Space,
-    /// What a clicker's key for a blank screen is for: before an audience that, else to play or pause.
+    /// A clicker's blank-screen key. Outside a presentation, toggles playback.
     Blank,
-    /// Before an audience, or not.
+    /// Toggles presentation mode.
     Present,
-    /// A red dot to point with, or not.
+    /// Toggles the laser pointer.
     Laser,
-    /// The window with notes.
+    /// Opens the presenter window.
     Notes,
-    /// One step.
     Step,
-    /// One step back.
     StepBack,
-    /// To the next event that matters, or (`false`) to the one before.
+    /// Goes to the next (`true`) or previous notable event.
     Highlight(bool),
-    /// What a clicker's keys are for: on, or (`false`) back; before an audience by events that matter, else by steps.
+    /// A clicker's forward (`true`) or back key. Moves by notable events when presenting, and by steps otherwise.
     Click(bool),
     /// Hides future events, or shows them again.
     Veil,
-    /// To the beginning.
     ToStart,
-    /// To the end.
     ToEnd,
-    /// Faster.
     Faster,
-    /// Slower.
     Slower,
-    /// Undo.
     Undo,
-    /// Redo.
     Redo,
-    /// The list of keys.
     Help,
-    /// Pick the next event.
     PickNext,
-    /// Pick the event before.
     PickBefore,
     /// Pick an event on the lane above.
     PickUp,
     /// Pick an event on the lane below.
     PickDown,
-    /// Pick what has just happened.
+    /// Selects the latest event at the playhead.
     PickHere,
-    /// Pick what follows from what is picked.
     PickEffect,
-    /// Pick what it follows from.
     PickCause,
-    /// The menu of what is picked.
+    /// Opens the selection's menu.
     Menu,
-    /// Where the run may be gone to.
     Jump,
-    /// To the next leader.
     NextLeader,
-    /// To the next violation.
     NextViolation,
-    /// To the next event of the node that is looked into.
+    /// Goes to the selected node's next event.
     NextHere,
-    /// To what is picked.
     GoToPick,
-    /// Close what is open, unpick what is picked.
+    /// Closes the open menu, or else clears the selection.
     Escape,
-    /// Into the search field.
     Search,
-    /// To the next event that a search found, or (`true`) to the one before. Without a search: to the next difference of two runs
-    /// that are compared.
+    /// Goes to the next (`false`) or previous (`true`) search result. Without a search, moves between the differences
+    /// of compared runs.
     Found(bool),
-    /// What the last edit may have changed stays in sight, or no longer.
+    /// Toggles the highlight on the last edit's light cone.
     Trace,
-    /// The run before the last edit beside this one.
+    /// Compares the run with its version before the last edit.
     Before,
-    /// Does what the open sheet is for.
+    /// Confirms the partition editor.
     Agree,
-    /// Larger.
     ZoomIn,
-    /// Smaller.
     ZoomOut,
-    /// All so far in sight, or no longer.
+    /// Toggles zoom to fit.
     Fit,
-    /// A branch begins here.
     Branch,
-    /// Two branches that are compared lie over one another, or side by side.
+    /// Switches compared branches between overlaid and side by side.
     Over,
-    /// The partition editor.
     Partition,
     /// Crash a node, or recover it.
     Crash,
-    /// The run is shown as this.
     See(ViewKind),
-    /// Text before an audience, or not.
+    /// Toggles large text.
     Large,
-    /// Link and file.
     Share,
-    /// The panels are put away or come back.
+    /// Shows or hides the side panels.
     Aside,
-    /// *Choose the next message* is switched on or off.
+    /// Toggles *Choose the next message*.
     Choose,
-    /// To the next of the messages to choose from, or (`false`) to the one before.
+    /// Focuses the next (`true`) or previous message in the list of choices.
     Choice(bool),
 }
 
-/// A key as it was pressed.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pressed<'a> {
-    /// Its name.
     pub key: &'a str,
     /// With Ctrl or ⌘.
     pub ctrl: bool,
-    /// With Shift.
     pub shift: bool,
-    /// With Alt.
     pub alt: bool,
 }
 
-/// What a key asks for, if anything.
 pub fn command(pressed: Pressed<'_>) -> Option<Command> {
     if pressed.alt {
         return None;
@@ -206,7 +176,7 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
     })
 }
 
-/// Whether the focus is where keys write or choose, so that only Escape is ours.
+/// Whether the element takes typed input, and so needs every key except Escape.
 fn writes(element: &Element) -> bool {
     let tag = element.tag_name();
     match tag.as_str() {
@@ -219,10 +189,10 @@ fn writes(element: &Element) -> bool {
     }
 }
 
-/// The attribute of what moves by the keys that otherwise step: the map, but not the scrubber.
+/// Marks elements that handle the arrow and page keys themselves, such as the minimap.
 pub const MOVES: &str = "data-moves";
 
-/// Whether the focused element itself answers to this key: a button that was reached with the keyboard to Space.
+/// Whether the element handles this key itself, as a button does Space.
 fn answers(element: &Element, key: &str) -> bool {
     let pressable = matches!(element.tag_name().as_str(), "BUTTON" | "A" | "SUMMARY" | "INPUT")
         || element.get_attribute("role").is_some_and(|role| role == "button" || role == "tab");
@@ -240,13 +210,13 @@ fn answers(element: &Element, key: &str) -> bool {
     }
 }
 
-/// Whether a key belongs to what has the focus: a field that is written in, or a button that was reached with the keyboard.
+/// Whether the focused element consumes this key.
 pub fn is_held(key: &str) -> bool {
     let held = |element: Element| (writes(&element) && key != "Escape") || answers(&element, key);
     document().active_element().is_some_and(held)
 }
 
-/// Hears keys wherever the focus is; `keyless`: all but letters and signs.
+/// Listens for global shortcuts. `keyless` disables the single-character ones.
 #[hook]
 pub fn use_keys(run: Callback<Command>, keyless: bool) {
     let latest = use_latest((run, keyless));
@@ -268,7 +238,7 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
                 alt: event.alt_key(),
             };
             let (run, keyless) = latest.borrow().clone();
-            // Letters and signs, but not Space, arrows and what is pressed with Ctrl, can be turned off.
+            // Space, named keys and Ctrl combinations are never disabled.
             let single = key.chars().count() == 1 && key != " " && !pressed.ctrl;
             // Without a list to choose from, ↑ and ↓ scroll.
             let is_ours = |command: &Command| match command {
@@ -286,8 +256,7 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
     });
 }
 
-/// A button that was clicked and a list that was chosen from with the mouse let go of the focus, so that Space is free again;
-/// one that was reached with the keyboard keeps it.
+/// Blurs buttons and dropdowns after mouse use, so that Space works as a shortcut again. Keyboard focus is left alone.
 #[hook]
 pub fn use_letting_go(root: &NodeRef) {
     use_effect_with(root.clone(), |root| {
@@ -314,7 +283,6 @@ pub fn use_letting_go(root: &NodeRef) {
     });
 }
 
-/// The list to choose from that an event comes from, if any.
 fn list(event: &Event) -> Option<HtmlElement> {
     let element = event.target()?.dyn_into::<HtmlElement>().ok()?;
     (element.tag_name() == "SELECT").then_some(element)

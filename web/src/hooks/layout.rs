@@ -8,9 +8,9 @@ use yew::prelude::*;
 
 /// Like `use_effect_with`, for an effect that cannot wait, such as scrolling.
 ///
-/// After a render of more than 16 ms, Yew runs effects from a timer. Until then the browser would paint the new picture
-/// without its effect, and handlers would measure it so. A microtask comes sooner. It finds the component's own
-/// elements in place; its children may still show what they did before.
+/// After a render of more than 16 ms, Yew defers effects to a timer, so the browser could paint and handle input first.
+/// This hook uses a microtask, which runs sooner. By then the component's own elements are updated, but its children
+/// may not be.
 #[hook]
 pub fn use_layout_effect<D, F>(deps: D, effect: F)
 where
@@ -23,7 +23,7 @@ where
         pending.set(Some(Box::new(move || effect(&deps))));
         spawn_local(async move { run(&pending) });
     });
-    // After a quick render, it keeps its turn among the other effects.
+    // After a fast render, run in the usual order with the other effects.
     use_effect_with(deps, move |_| run(&pending));
 }
 

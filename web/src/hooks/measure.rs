@@ -5,7 +5,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// Width and height of an element's inside, in px; nothing until it stands.
+/// Tracks an element's client width and height in px. `None` until first measured.
 #[hook]
 pub fn use_size(node: &NodeRef) -> Option<(f64, f64)> {
     let size = use_state_eq(|| None);

@@ -7,12 +7,11 @@ use yew::prelude::*;
 
 use crate::store::preferences::Shade;
 
-/// Whether a media query holds at this moment.
 pub fn matches(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|list| list.matches())
 }
 
-/// Whether a media query holds, as it changes.
+/// Tracks whether a media query matches.
 #[hook]
 pub fn use_media(query: &'static str) -> bool {
     let holds = use_state_eq(|| matches(query));
@@ -44,7 +43,5 @@ pub fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
 pub const NARROW_PX: f64 = 760.0;
 /// A narrow window, such as a phone's.
 pub const NARROW: &str = "(max-width: 760px)";
-/// A dark system.
 pub const DARK: &str = "(prefers-color-scheme: dark)";
-/// Motion is unwelcome.
 pub const STILL: &str = "(prefers-reduced-motion: reduce)";

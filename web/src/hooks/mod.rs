@@ -1,4 +1,4 @@
-//! Shared hooks: keys, the address, animation, sizes.
+//! Shared hooks: stores, keys, playback and sizes.
 
 pub mod computing;
 pub mod keys;

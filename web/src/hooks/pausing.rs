@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop};
 use crate::store::work::WorkAction;
 
-/// Pauses the run when a menu opens that changes it.
+/// Pauses playback when a menu for editing the run opens.
 #[hook]
 pub fn use_pausing(actions: &Actions) {
     // An effect would come too late: Yew defers effects for as long as the renders of a playing run are slow.

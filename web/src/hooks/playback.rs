@@ -14,25 +14,24 @@ use crate::hooks::store::Handle;
 use crate::store::preferences::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};
 
-/// A frame that took longer, say in a tab out of sight, counts as this.
+/// Caps a frame's elapsed time, which can be long in a background tab.
 const LONGEST_MS: f64 = 100.0;
 
-/// From one event that matters to the next, playing takes so long at least at the usual speed, so that one can read what
-/// each is.
+/// The minimum time between notable events at normal speed, so that each caption can be read.
 const READ_MS: f64 = 1_500.0;
-/// However many there are, a run is made longer by no more than this.
+/// The limit on the total time that `READ_MS` adds to a run's playback.
 const ALL_MS: f64 = 60_000.0;
 
-/// How long it takes to play to the answer of a question.
+/// The duration of the playback that reveals a question's answer.
 const ANSWER_MS: f64 = 1_800.0;
 
 type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 
-/// Moves the playhead by so many seconds of the run a second, as long as it plays; faster where the diagram shortens
-/// time in which nothing is to be seen, and slower where much happens. Returns the moments that matter, as long as it plays.
+/// Advances the playhead by `speed` simulated seconds per second while playing. Speeds up over compressed idle time,
+/// and slows down where notable events are dense. Returns the notable events' keys, or an empty list while paused.
 #[hook]
 pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
-    // In a run of a million events to find them takes longer than a frame.
+    // Cached, because finding notable events in a million-event run takes longer than a frame.
     let notable = use_memo((work.run.clone(), work.playing), |(run, playing)| {
         if *playing { run.session().trace().notable() } else { Vec::new() }
     });
@@ -60,7 +59,7 @@ pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key
     notable
 }
 
-/// This share of the way from the last event that mattered to the next one; without a next one there is no limit.
+/// Returns `share` of the time between the previous and the next notable event, or `Ns::NEVER` if none follows.
 fn readable(notable: &[Key], now: Key, share: f64) -> Ns {
     let next = notable.partition_point(|&stop| stop <= now);
     let Some(to) = notable.get(next) else { return Ns::NEVER };

@@ -1,4 +1,4 @@
-//! Scrolls what has just appeared into view.
+//! Scrolls newly shown elements into view.
 
 use gloo::timers::callback::Timeout;
 use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
@@ -11,7 +11,7 @@ pub fn reveal(element: &Element) {
     element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
-/// Reveals an element when a value changes, if `is_news` says so of the old and the new value.
+/// Scrolls the returned element into view when `value` changes and `is_news(old, new)` is true.
 #[hook]
 pub fn use_reveal<T>(value: T, is_news: fn(&T, &T) -> bool) -> NodeRef
 where
@@ -25,12 +25,12 @@ where
     node
 }
 
-/// For an element in a panel that opens below the others: scrolls to the panel when the reader has just unfolded it.
+/// Scrolls to the panel that contains the returned element, if the reader has just expanded it.
 #[hook]
 pub fn use_reveal_panel() -> NodeRef {
     let node = use_node_ref();
     use_effect_with(node.clone(), |node| {
-        // The element stands in the page a moment later.
+        // Wait until the element is attached to the page.
         let node = node.clone();
         Timeout::new(50, move || reveal_panel(&node)).forget();
     });

@@ -13,22 +13,21 @@ use crate::dom;
 use crate::import::pieces::Pieces;
 use crate::memory::Watch;
 
-/// How long the page may be silent, in ms.
+/// The time between yields to the browser, in ms.
 const SLICE: f64 = 16.0;
-/// So many bytes are read before the page can answer.
+/// The number of bytes parsed between chances to yield.
 const PORTION: usize = 1 << 16;
 /// The time between progress reports.
 const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
-/// Work that goes on until it is done or this is dropped.
+/// A background task that is aborted on drop.
 pub struct Job(AbortHandle);
 
 impl Job {
-    /// Begins.
     pub fn begin(work: impl Future<Output = ()> + 'static) -> Job {
         let (work, handle) = abortable(work);
         spawn_local(async move {
-            // The user cancelled it and needs no notice.
+            // The only error is an abort, which needs no report.
             let _ = work.await;
         });
         Job(handle)
@@ -41,7 +40,7 @@ impl Drop for Job {
     }
 }
 
-/// Lets the page answer, once it has been silent for long enough since the time that is noted here, in ms.
+/// Yields to the browser if `SLICE` ms have passed since `since`, and then resets `since`.
 pub async fn breathe(since: &Cell<f64>) {
     if dom::ms() - since.get() > SLICE {
         TimeoutFuture::new(0).await;
@@ -49,12 +48,12 @@ pub async fn breathe(since: &Cell<f64>) {
     }
 }
 
-/// How files are read.
+/// The parser to use for the files.
 #[derive(Clone, Debug, PartialEq)]
 pub enum How {
-    /// A log, with the expression that finds events and the one that parts executions.
+    /// A text log, with the expressions that match events and separate executions.
     Log(String, Option<String>),
-    /// A trace that needs none.
+    /// A structured trace, which needs no expression.
     Trace(Kind),
 }
 
@@ -63,9 +62,7 @@ pub enum How {
 pub enum ReadStatus {
     /// The share read so far, in percent.
     Reading(u32),
-    /// They cannot be read.
     Refused(BadTrace),
-    /// All is read.
     Read(Rc<Vec<Recorded>>),
 }
 
@@ -80,8 +77,8 @@ impl PartialEq for ReadStatus {
     }
 }
 
-/// Reads files, and again whenever that is to be done otherwise: once nobody has changed his mind for so many ms. It ends with
-/// the component.
+/// Reads files in the background, restarting when the arguments change, debounced by `rest_ms`. Unmounting cancels the
+/// read.
 #[hook]
 pub fn use_reading(files: &[web_sys::File], how: &How, rest_ms: u32) -> Rc<ReadStatus> {
     let status = use_state_eq(|| Rc::new(ReadStatus::Reading(0)));

@@ -3,10 +3,9 @@
 use lightcone_check::read;
 use lightcone_formats::import;
 
-/// A kind of file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A scenario or a document of this page.
+    /// A Lightcone scenario or document.
     Ours,
     /// A sketch, or a sequence diagram of Mermaid or PlantUML.
     Sketch,
@@ -14,13 +13,13 @@ pub enum Kind {
     Lecture,
     /// Clients' invocations and responses.
     History,
-    /// A log of text, whose events an expression finds.
+    /// A text log, whose events are matched by a regular expression.
     Log,
-    /// A trace that tells by itself what is an event.
+    /// A trace whose format defines its events.
     Trace(import::Kind),
 }
 
-/// The kind of a file, by its name and its first lines. `text` is as much of it as is searched for diagrams.
+/// Detects a file's kind from its name and first lines. `text` is the part to search for sequence diagrams.
 pub fn kind(name: &str, head: &str, text: &str) -> Kind {
     let name = name.trim_end_matches(".gz");
     match import::Kind::of(head) {

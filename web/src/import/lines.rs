@@ -3,10 +3,10 @@
 use lightcone_formats::import::preview::{Line, LineKind};
 use yew::prelude::*;
 
-/// As much of a line is shown, in bytes, about.
+/// The maximum number of bytes shown of a line.
 const MOST: usize = 1_000;
 
-/// The hue and the line under what a group matched.
+/// The CSS classes that colour and underline a capture group.
 fn class(group: &str) -> &'static str {
     match group {
         "host" => "found found-host e0",
@@ -17,7 +17,7 @@ fn class(group: &str) -> &'static str {
     }
 }
 
-/// The names of the groups that were found, as they are lit.
+/// Renders the names of the matched capture groups in their colours.
 pub fn legend(lines: &[Line]) -> Html {
     let mut names: Vec<&str> = Vec::new();
     for (name, _) in lines.iter().flat_map(|line| &line.groups) {
@@ -29,7 +29,7 @@ pub fn legend(lines: &[Line]) -> Html {
     html! { <ul class="log-legend" aria-label="Groups of the expression">{ for names.into_iter().map(name) }</ul> }
 }
 
-/// The lines. The one that is looked for is marked.
+/// Renders the lines, marking line number `sought`.
 pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
     let line = |line: &Line| {
         let (kind, word) = match &line.kind {
@@ -50,7 +50,7 @@ pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
     html! { <ol class="log-lines">{ for lines.iter().map(line) }</ol> }
 }
 
-/// A line in parts: those that groups matched, and what is between.
+/// Splits a line into highlighted capture groups and the text between them.
 fn parts(line: &Line) -> Vec<Html> {
     let (mut parts, mut from) = (Vec::new(), 0);
     let end = (0..=line.text.len().min(MOST)).rev().find(|&end| line.text.is_char_boundary(end)).unwrap_or(0);

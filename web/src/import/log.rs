@@ -1,5 +1,5 @@
-//! A log that is being opened: the expression that finds its events, what it finds on the first lines, and what came of the
-//! whole. All of the log is read while that stands there, and opens at once when that is asked for.
+//! The import sheet for a text log: the event expression, a preview on the first lines, and a summary. The whole log is
+//! parsed in the background while the sheet is open.
 
 use std::rc::Rc;
 
@@ -18,29 +18,25 @@ use crate::import::pieces::{Excerpt, excerpt};
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 
-/// As many lines of a log are shown.
+/// The number of lines in the preview.
 pub const SHOWN: usize = 200;
-/// So many lines stand before one that is looked for.
+/// The number of context lines before a line that the user jumps to.
 const BEFORE: u32 = 6;
-/// So many lines that were left out are told by number.
+/// The maximum number of skipped lines that are listed by number.
 const NAMED: usize = 12;
-/// For so long an expression rests before the whole log is read with it, in ms.
+/// The debounce delay in ms before the whole log is parsed with a changed expression.
 const REST: u32 = 300;
 
-/// What [`Log`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct LogProps {
-    /// The files.
     pub files: Vec<web_sys::File>,
-    /// How they begin.
+    /// The log's first lines.
     pub head: Excerpt,
-    /// The expressions to begin with.
+    /// The initial (event, delimiter) expressions.
     pub how: (String, String),
-    /// What becomes of it.
     pub goes: Goes,
 }
 
-/// A log that is being opened.
 #[component]
 pub fn Log(props: &LogProps) -> Html {
     let actions = use_actions();
@@ -117,7 +113,7 @@ pub fn Log(props: &LogProps) -> Html {
     }
 }
 
-/// Expressions for logs as they are often written.
+/// Renders the dropdown of expressions for common log formats.
 fn forms(event: &UseStateHandle<String>) -> Html {
     let own: (AttrValue, AttrValue) = ("".into(), "my own expression".into());
     let known = preview::KNOWN.into_iter().map(|(name, event)| (event.into(), name.into()));
@@ -135,7 +131,6 @@ fn forms(event: &UseStateHandle<String>) -> Html {
     html! { <PickList label="Written as" {choices} {value} {onpick} name="form" /> }
 }
 
-/// All executions, to choose one.
 fn choices(executions: &[Recorded]) -> impl Iterator<Item = (AttrValue, AttrValue)> + '_ {
     executions.iter().enumerate().map(|(place, execution)| {
         let name = name_of(execution, place);
@@ -143,7 +138,7 @@ fn choices(executions: &[Recorded]) -> impl Iterator<Item = (AttrValue, AttrValu
     })
 }
 
-/// Which execution is shown beside the one that opens, if any.
+/// Renders the dropdown that picks a second execution to compare with.
 fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Option<usize>>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
@@ -160,7 +155,7 @@ fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Opti
     html! { <PickList label="Compare with" {choices} {value} {onpick} name="second" /> }
 }
 
-/// Which execution opens, where there are several.
+/// Renders the dropdown that picks the execution to open, if there are several.
 fn choice(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
@@ -173,7 +168,6 @@ fn choice(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
     html! { <PickList label="Opens" {choices} value={chosen.to_string()} {onpick} name="execution" /> }
 }
 
-/// All is read, and is being put in order.
 fn ordering() -> Html {
     html! { <p key="ordering" class="row"><progress aria-label="Putting it in order" />{ "Putting it in order…" }</p> }
 }
@@ -209,7 +203,7 @@ fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
     }
 }
 
-/// Why a log cannot be opened, with ways to the lines that say so.
+/// Renders a parse error, with buttons that go to the offending lines.
 pub fn refused(bad: &BadTrace, onshow: &Callback<u32>) -> Html {
     html! {
         <p key="refused" class="row wrong" data-refused="">
@@ -224,16 +218,15 @@ fn to_line(line: u32, onshow: &Callback<u32>) -> Html {
     html! { <button key={line} type="button" class="button small-button" {onclick}>{ format!("line {line}") }</button> }
 }
 
-/// What [`Shown`] is drawn from.
 #[derive(Properties, PartialEq)]
 struct ShownProps {
     read: Vec<Line>,
-    /// A line that is looked for.
+    /// The line number to mark and scroll to.
     sought: Option<u32>,
     onshow: Callback<u32>,
 }
 
-/// Lines of the log with what was found on them.
+/// The preview of the log's lines and their matches.
 #[component]
 fn Shown(props: &ShownProps) -> Html {
     let node = use_node_ref();
@@ -265,7 +258,7 @@ fn Shown(props: &ShownProps) -> Html {
     }
 }
 
-/// What several files are called together.
+/// A display name for a group of files.
 pub fn name(files: &[web_sys::File]) -> String {
     let first = files.first().map(|file| file.name()).unwrap_or_default();
     match files.len() {

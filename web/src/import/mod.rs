@@ -1,8 +1,8 @@
-//! File import. What each is, is seen from its content: a document of ours opens, what clients saw is judged, and a log or
-//! a trace of a real system becomes a run.
+//! File import, with format detection. A Lightcone document is opened, a client history is checked for consistency, and
+//! a log or trace of a real system becomes a run.
 //!
-//! A trace tells by itself what is an event. A log has an expression that finds them, and a sheet on which that is written,
-//! with what it finds on the first lines.
+//! A trace's format defines its events. A text log needs a regular expression to find them, which the user edits in a
+//! sheet with a preview.
 
 mod job;
 mod kind;
@@ -33,29 +33,25 @@ use crate::store::opening::Opening;
 use crate::store::work::WorkAction;
 use crate::style;
 
-/// The look of what stands in the place of the page.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/import.css"));
 
-/// Said of a file that cannot be compared.
+/// The error for comparing a log with a file that is not one.
 const NO_LOG: &str = "This file is no log, so it cannot be compared with one. Nothing else has changed.";
 
-/// What [`IMPORT`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct ImportProps {
-    /// The files: at least one.
+    /// Never empty.
     pub files: Vec<File>,
-    /// What becomes of a log.
     pub goes: Goes,
     /// Size of the smallest text.
     pub text_px: f64,
 }
 
 lazy::chunk! {
-    /// Files that are being opened.
     pub static IMPORT: import(ImportProps) = |props| html! { <Import ..props.clone() /> };
 }
 
-/// Files that are being opened. What cannot be is refused in a sentence, and the page is as it was.
+/// Detects the files' format and opens them. On failure, shows an error and leaves the page unchanged.
 #[component]
 fn Import(props: &ImportProps) -> Html {
     let actions = use_actions();
@@ -114,20 +110,20 @@ fn Import(props: &ImportProps) -> Html {
     shown
 }
 
-/// What the first of the files is, and how it begins.
+/// Returns the first file's format and first lines.
 async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
     let first = files.first().ok_or("there is none")?;
     let head = excerpt(&files[..1], 1, SHOWN).await?;
     if head.text.contains('\0') {
         return Err("it holds no text".to_owned());
     }
-    // A diagram may stand far down in a document.
+    // A sequence diagram may appear far down in a document, so search all of a small file.
     let is_small = first.size() <= lightcone_sketch::SEARCHED_BYTES as f64;
     let whole = if is_small { all(&files[..1]).await.ok() } else { None };
     Ok((kind(&first.name(), &head.text, whole.as_deref().unwrap_or(&head.text)), head))
 }
 
-/// Goes to a lecture in the page of the labs.
+/// Opens a lecture file in the labs page.
 async fn lecture(actions: &Actions, files: &[File]) {
     let read = if files[0].size() > lightcone_lectures::MAX_BYTES as f64 {
         Err("it is larger than any lecture".to_owned())
@@ -145,7 +141,7 @@ async fn lecture(actions: &Actions, files: &[File]) {
     }
 }
 
-/// Opens a document of this page. Files that are far too large are not read.
+/// Opens a Lightcone document or a sketch, unless the file exceeds `MAX_FILE`.
 async fn ours(actions: &Actions, files: &[File], opening: fn(String) -> Opening) {
     let opening = match files.first() {
         Some(file) if file.size() > MAX_FILE as f64 => {
@@ -171,7 +167,8 @@ async fn all(files: &[File]) -> Result<String, String> {
     Ok(text)
 }
 
-/// The expressions to begin with: those at the head of the log, or the one that fits best.
+/// Returns the initial (event, delimiter) expressions, and the excerpt without its header. Uses the log's header lines
+/// if present, or else the best known format.
 fn expressions(head: &Excerpt) -> ((String, String), Excerpt) {
     let mut lines = head.text.splitn(3, '\n');
     let (first, second) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());

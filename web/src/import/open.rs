@@ -18,27 +18,26 @@ use crate::words::grouped;
 
 /// A log with more events than this opens zoomed out.
 const SHORT: usize = 24;
-/// The zoom at which it opens: twice as many events are in sight, and the start of each line can be read.
+/// The initial zoom of a long log: twice as many events are visible, and the start of each label is still legible.
 const OPENING_ZOOM: f64 = 0.5;
 
-/// Executions of a log, and which of them are wanted.
+/// A log's executions, and the ones to open.
 #[derive(Clone)]
 pub struct Wanted {
-    /// All.
     pub executions: Rc<Vec<Recorded>>,
-    /// The one that opens.
+    /// The index of the execution to open.
     pub chosen: usize,
-    /// Another one, to be shown beside it.
+    /// The index of an execution to compare it with.
     pub second: Option<usize>,
 }
 
-/// What an execution is called: as the log says, or by its place.
+/// An execution's name from the log, or else a numbered default.
 pub fn name_of(execution: &Recorded, place: usize) -> String {
     execution.name.clone().unwrap_or_else(|| format!("execution {}", place + 1))
 }
 
-/// The way to open one of several executions, under the name of their file; and whether one is being opened, which takes a
-/// while where it is long. It ends with the component.
+/// Returns whether an execution is being opened, and the callback that opens one. `name` is the file's name. Unmounting
+/// cancels the work.
 #[hook]
 pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
     let actions = use_actions();
@@ -60,7 +59,6 @@ pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
     (is_opening, onopen)
 }
 
-/// Opens what was recorded, under the name of its file.
 async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
     let Wanted { executions, chosen, second } = wanted;
     let Some(execution) = executions.get(*chosen).or(executions.first()) else { return };
@@ -69,7 +67,8 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
         Some((other, place)) if place != *chosen => Some((read(other, file).await, name_of(other, place))),
         _ => None,
     };
-    // What shows recordings may not have come yet. Once it is here the run opens at once, and what is said after that stays.
+    // Load the code for recordings first, so that the run opens synchronously and does not erase the notes reported
+    // below.
     if let Ok(opened) = &opened {
         let _ = chunk::fetch(&opened.scenario).await;
     }
@@ -82,7 +81,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
         let name = execution.name.clone().unwrap_or_else(|| file.to_owned());
         actions.work.dispatch(WorkAction::CompareWith([String::new(), name], Box::new(scenario)));
     } else {
-        // All of it has happened, so the playhead stands at its end, or where something happened that is worth seeing first.
+        // Put the playhead at the end of the notable span if there is one, or else at the end of the log.
         let playhead = Some(Key::end_of(notable.map_or(scenario.until, |(_, to)| to)));
         let mut document = Box::new(Document { playhead, view, ..Document::from(scenario) });
         if let Some((from, to)) = notable {
@@ -93,7 +92,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
         if execution.trace.events().len() > SHORT && !document.view.contains_key("scale") {
             document.view.insert("zoom".to_owned(), OPENING_ZOOM.into());
         }
-        // One reads a log first by who talked to whom.
+        // Fold local events, so that the messages between hosts stand out.
         document.view.insert("fold_local".to_owned(), true.into());
         actions.open.emit(match second {
             Some((Ok(other), name)) => {
@@ -112,7 +111,6 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
     }
 }
 
-/// An execution as a run.
 async fn read(execution: &Recorded, file: &str) -> Result<Opened, BadTrace> {
     let title = match &execution.name {
         Some(execution) => format!("{file}, {execution}"),
@@ -122,7 +120,7 @@ async fn read(execution: &Recorded, file: &str) -> Result<Opened, BadTrace> {
     import::opened(&execution.trace, &title, &async || breathe(&since).await).await
 }
 
-/// How much there is: `1 235 events of 12 hosts`.
+/// Formats a trace's size: `1 235 events of 12 hosts`.
 pub fn extent(trace: &Outside) -> String {
     let count = |number: usize, one: &str, many: &str| match number {
         1 => format!("1 {one}"),

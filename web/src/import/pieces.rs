@@ -7,33 +7,32 @@ use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use lightcone_decode::Decoder;
 
-/// How many bytes are read at once. What they unpack to is handed on in pieces of its own.
+/// The number of bytes read from a file at a time.
 const PIECE: u64 = 256 << 10;
-/// So many bytes are unpacked at once, of which there may come a thousand times as many.
+/// The number of compressed bytes inflated at a time. They can expand a thousandfold.
 const PACKED_PIECE: usize = 4 << 10;
-/// With what a file begins that is packed with gzip.
+/// The gzip magic number.
 const PACKED: [u8; 2] = [0x1f, 0x8b];
 
 /// The text of files, one after another.
 pub struct Pieces {
     files: Vec<web_sys::File>,
-    /// Which is read, and from where on.
+    /// (file index, byte offset) of the next read.
     place: (usize, u64),
-    /// Bytes that were read and not handed on.
+    /// Bytes read but not yet decoded.
     bytes: Vec<u8>,
     unpacker: Option<MultiGzDecoder<Vec<u8>>>,
     text: Decoder,
     /// Notes on guessed encodings and unreadable bytes.
     notes: Vec<String>,
-    /// Whether the last line so far has ended.
+    /// Whether the text returned so far ends with a newline.
     ends_line: bool,
-    /// Bytes of all files, and how many of them were read.
+    /// The total size of the files in bytes.
     size: f64,
     read: f64,
 }
 
 impl Pieces {
-    /// The text of these.
     pub fn new(files: &[web_sys::File]) -> Pieces {
         let size = files.iter().map(|file| file.size()).sum();
         Pieces {
@@ -49,17 +48,16 @@ impl Pieces {
         }
     }
 
-    /// Notes on guessed encodings and unreadable bytes, for the reader.
     pub fn notes(&self) -> &[String] {
         &self.notes
     }
 
-    /// How much of the files was read, from 0 to 1.
+    /// The fraction read so far, from 0 to 1.
     pub fn share(&self) -> f64 {
         if self.size > 0.0 { self.read / self.size } else { 1.0 }
     }
 
-    /// The next piece, or `None` at the end. Each file ends with the end of a line.
+    /// Returns the next piece of text, or `None` at the end. Adds a final newline to a file that lacks one.
     pub async fn next(&mut self) -> Result<Option<String>, String> {
         loop {
             if !self.bytes.is_empty() {
@@ -85,7 +83,7 @@ impl Pieces {
         }
     }
 
-    /// What the bytes at hand begin with, unpacked.
+    /// Takes the next bytes from the buffer, decompressing them if needed.
     fn unpacked(&mut self) -> Result<Vec<u8>, String> {
         let Some(unpacker) = &mut self.unpacker else { return Ok(std::mem::take(&mut self.bytes)) };
         let piece: Vec<u8> = self.bytes.drain(..PACKED_PIECE.min(self.bytes.len())).collect();
@@ -93,7 +91,7 @@ impl Pieces {
         Ok(std::mem::take(unpacker.get_mut()))
     }
 
-    /// What is left of a file when all of it was read.
+    /// Flushes the decompressor and decoder, and returns the remaining text.
     fn end_of_file(&mut self, name: &str) -> Result<String, String> {
         let rest = match self.unpacker.take() {
             Some(unpacker) => {
@@ -112,7 +110,7 @@ impl Pieces {
         Ok(text)
     }
 
-    /// The same text, once it is noted whether it ends a line.
+    /// Updates `ends_line`, and passes the text through.
     fn noted(&mut self, text: String) -> String {
         self.ends_line = text.chars().next_back().map_or(self.ends_line, |last| last == '\n');
         text
@@ -123,18 +121,17 @@ fn not_unpacked(error: &std::io::Error) -> String {
     format!("it begins as a file of gzip, and cannot be unpacked: {error}")
 }
 
-/// A stretch of a file, or of several one after another: its first line's number, and its text.
+/// Consecutive lines of the concatenated files.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Excerpt {
     /// The number of the first line, counted from 1.
     pub first: u32,
-    /// The lines.
     pub text: String,
 }
 
-/// So many lines from this one on, each up to so many bytes of it.
+/// Reads up to `lines` lines from line number `first`, capped at 64 KiB in total.
 pub async fn excerpt(files: &[web_sys::File], first: u32, lines: usize) -> Result<Excerpt, String> {
-    /// A line may be as long as the file: only so much of the text is shown.
+    /// A byte limit is needed because a single line can be as long as the file.
     const MOST: usize = 1 << 16;
     let mut pieces = Pieces::new(files);
     let (mut number, mut text, mut left) = (1, String::new(), lines);

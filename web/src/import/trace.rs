@@ -11,18 +11,13 @@ use crate::import::open::{Wanted, use_open};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 
-/// What [`Trace`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct TraceProps {
-    /// The files.
     pub files: Vec<web_sys::File>,
-    /// What they are.
     pub kind: Kind,
-    /// What becomes of it.
     pub goes: Goes,
 }
 
-/// A trace on its way to a run.
 #[component]
 pub fn Trace(props: &TraceProps) -> Html {
     let actions = use_actions();

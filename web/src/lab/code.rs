@@ -6,7 +6,7 @@ use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
-/// All protocols, each with its code as far as that is here.
+/// Returns all protocols. Only those already fetched have their code.
 pub fn loaded() -> Vec<ProtocolEntry> {
     all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect()
 }

@@ -6,26 +6,24 @@ use wasm_bindgen::JsValue;
 /// The id of a lab that was opened from a file.
 pub const OPENED: &str = "opened";
 
-/// Where the reader is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Place {
     /// At the list of labs.
     Home,
-    /// In a lab.
     Lab {
-        /// The lab's id: `raft/election`.
+        /// For example `raft/election`.
         id: String,
         /// The step, from 0.
         step: usize,
     },
 }
 
-/// Whether this is the page of the labs: the build names them in its head.
+/// Whether this is the labs page, which the build marks with `data-labs`.
 pub fn is_labs() -> bool {
     document().document_element().is_some_and(|page| page.has_attribute("data-labs"))
 }
 
-/// Takes what follows `?` in the address's fragment out of the address: a shared run, or an assignment.
+/// Removes and returns the part of the URL fragment after `?`: a shared run or an assignment.
 pub fn take_attached() -> Option<String> {
     let hash = window().location().hash().ok()?;
     let (place, attached) = hash.split_once('?')?;
@@ -37,7 +35,7 @@ pub fn take_attached() -> Option<String> {
 }
 
 impl Place {
-    /// What an address's fragment asks for. Whether there is such a lab is not known here.
+    /// Parses a URL fragment, without checking that the lab exists.
     pub fn parse(fragment: &str) -> Place {
         let fragment = fragment.split('?').next().unwrap_or_default();
         let words = fragment.trim_start_matches('#').trim_matches('/');
@@ -60,14 +58,13 @@ impl Place {
         }
     }
 
-    /// Where the address is at this moment.
     pub fn current() -> Place {
         Place::parse(&window().location().hash().unwrap_or_default())
     }
 
-    /// Goes there, by the address: so that Back comes back.
+    /// Navigates by setting the URL fragment, which adds a history entry.
     pub fn go(&self) {
-        // A browser that forbids this leaves the reader where they are.
+        // If the browser refuses, stay on the current page.
         let _ = window().location().set_hash(&self.fragment());
     }
 }

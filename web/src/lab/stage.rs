@@ -11,14 +11,15 @@ use serde_json::{Map, Value};
 
 use crate::lab::code;
 
-/// The sandbox's name for what is selected.
+/// The view option for the selection.
 const PICK: &str = "pick";
-/// The sandbox's name for a run that plays as soon as it is open: `true`, or the moment at which it stops.
+/// The view option for autoplay: `true`, or the moment to stop at.
 const PLAYS: &str = "plays";
-/// The sandbox's name for the panels that it shows.
+/// The view option that lists the visible panels.
 const PANELS: &str = "panels";
 
-/// The document of a step. `kept` is the reader's own, if the step goes on with it; `hides` whether the future is hidden.
+/// Builds a step's opening document. `kept` is the reader's document to continue with, if any. `hides` hides the
+/// future.
 pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) -> Document {
     // An answer's run is not the reader's work.
     let kept = kept.filter(|kept| !(0..lab.steps.len()).any(|step| is_what_if(lab, step, &kept.scenario)));
@@ -32,27 +33,27 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
     Document { quiz: hides, ..document }
 }
 
-/// The run plays from a step's question to the event that decides it.
+/// Builds a document that plays from a step's question to the event that decides it.
 pub fn answered(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Answer)
 }
 
-/// The run that a choice of a step's prediction speaks of, playing: "what if".
+/// Builds a document that plays the what-if run of a question's choice.
 pub fn what_if(lab: &Lab, step: usize, choice: &Choice) -> Document {
     staged(lab, step, lab.scenario_of(step), |scenes| scenes.choice(step, choice))
 }
 
-/// The run plays with a step's solution until its goal is reached.
+/// Builds a document that plays a step's solution up to its goal.
 pub fn solution(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Solution)
 }
 
-/// The subjects of a phrase in a step's text, as the sandbox knows them.
+/// Resolves the subjects of a phrase in a step's text to focus subjects for the sandbox.
 pub fn phrase(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
     Scenes::new(lab, &code::loaded()).phrase(step, subjects)
 }
 
-/// The document of a step in a frame on a page of others. It hides the future only where that would answer a question.
+/// Builds a step's document for an embed. Hides the future only if it would give away an answer.
 pub fn in_frame(lab: &Lab, step: usize) -> Document {
     let document = at_beat(lab, step, Beat::Tell);
     Document { quiz: document.quiz || is_asked_later(lab, step), ..document }
@@ -62,7 +63,8 @@ fn at_beat(lab: &Lab, step: usize, beat: Beat) -> Document {
     staged(lab, step, lab.scenario_of(step), |scenes| scenes.at(step, beat))
 }
 
-/// A scene of a step as a document. A scenario without a scene opens as it is, and the sandbox tells what is wrong with it.
+/// Converts a step's scene to a document. If the scene fails, returns the bare scenario, so that the sandbox reports
+/// the error.
 fn staged(
     lab: &Lab,
     step: usize,
@@ -75,7 +77,7 @@ fn staged(
     scene_document(of, scene)
 }
 
-/// Whether a later step asks what comes next in the run of this one.
+/// Whether a later step asks a question about the future of this step's run.
 fn is_asked_later(lab: &Lab, step: usize) -> bool {
     let run = lab.scenario_of(step);
     let same = (step + 1..lab.steps.len()).take_while(|&later| lab.scenario_of(later) == run);
@@ -84,7 +86,7 @@ fn is_asked_later(lab: &Lab, step: usize) -> bool {
     has_moment && same.into_iter().any(|later| lab.steps[later].prediction.is_some() && at(later) >= at(step))
 }
 
-/// Whether a run is one that a choice of the step's prediction speaks of.
+/// Whether `made` is the what-if run of one of the step's choices.
 pub fn is_what_if(lab: &Lab, step: usize, made: &Scenario) -> bool {
     let given = &lab.scenario_of(step).script;
     let question = lab.steps.get(step).and_then(|step| step.prediction.as_ref());
@@ -92,7 +94,7 @@ pub fn is_what_if(lab: &Lab, step: usize, made: &Scenario) -> bool {
     choices.any(|choice| !choice.given.is_empty() && made.script.iter().eq(given.iter().chain(&choice.given)))
 }
 
-/// Which choices of a step's prediction are right, by the runs that they speak of.
+/// Returns whether each choice of the step's question is right, by simulating its run.
 pub fn answers(lab: &Lab, step: usize) -> Option<Vec<bool>> {
     let question = lab.steps.get(step)?.prediction.as_ref()?;
     let scenario = lab.scenario_of(step);
@@ -100,7 +102,7 @@ pub fn answers(lab: &Lab, step: usize) -> Option<Vec<bool>> {
     right(question, entry, scenario).ok()
 }
 
-/// The row and the column of the cell of a step's tables whose run this is.
+/// Returns the row and column names of the table cell whose run is `made`.
 pub fn cell_of<'a>(step: &'a Step, made: &Scenario) -> Option<(&'a str, &'a str)> {
     let mut cells = step.tables.iter().flat_map(|table| table.cells());
     let is_it = |scenario: &Scenario| scenario.script == made.script && scenario.is_same_world(made);
@@ -108,7 +110,7 @@ pub fn cell_of<'a>(step: &'a Step, made: &Scenario) -> Option<(&'a str, &'a str)
     Some((found.0, found.1))
 }
 
-/// All of a run, at its end.
+/// Builds a document that shows the whole run, with the playhead at the end.
 pub fn whole(scenario: Scenario) -> Document {
     let playhead = Some(Key::end_of(scenario.until));
     let view = Map::from_iter([
@@ -118,7 +120,7 @@ pub fn whole(scenario: Scenario) -> Document {
     Document { scenario, playhead, view, sealed: None, quiz: false }
 }
 
-/// The same document at another moment, with an event picked or none.
+/// Returns a paused copy of the document at `playhead`, optionally selecting an event.
 pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document {
     let mut document = Document { playhead: Some(playhead), sealed: None, ..document.clone() };
     document.view.remove(PLAYS);
@@ -128,7 +130,7 @@ pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document
     document
 }
 
-/// The same document, played from the first thing on that the reader has changed in a step's run.
+/// Returns a copy of the document that plays from the reader's earliest script entry.
 pub fn mended(lab: &Lab, step: usize, document: &Document) -> Document {
     let given = &lab.scenario_of(step).script;
     let own = document.scenario.script.iter().filter(|entry| !given.contains(entry));
@@ -139,7 +141,7 @@ pub fn mended(lab: &Lab, step: usize, document: &Document) -> Document {
     document
 }
 
-/// The same document, whose sandbox puts a question to the explorer: `raft --set amnesias=1`.
+/// Returns a copy of the document that starts an explorer search, such as `raft --set amnesias=1`.
 pub fn searching(document: &Document, question: &str) -> Document {
     let mut document = revealed(document);
     document.view.insert("explore".to_owned(), Value::from(question));
@@ -149,14 +151,14 @@ pub fn searching(document: &Document, question: &str) -> Document {
     document
 }
 
-/// The same document with nothing hidden.
+/// Returns a paused copy of the document with the future visible.
 pub fn revealed(document: &Document) -> Document {
     let mut document = Document { quiz: false, sealed: None, ..document.clone() };
     document.view.remove(PLAYS);
     document
 }
 
-/// A scenario with a task's solution applied, just before its first intervention.
+/// Applies a task's solution to a scenario, with the playhead at the time of its first entry.
 pub fn solved(scenario: &Scenario, solution: &[Entry]) -> Document {
     let mut scenario = scenario.clone();
     scenario.script.extend(solution.iter().cloned());

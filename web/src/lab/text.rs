@@ -1,4 +1,4 @@
-//! The labs' texts: each lies in a file of its own beside the page, or in the page itself where that is one file.
+//! Loads lab texts from their files, or from the page itself in a single-file build.
 
 use gloo::utils::{document, window};
 use js_sys::{Reflect, global};
@@ -6,10 +6,9 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
 
-/// Where a page that is a single file has the texts: an object, by the labs' ids.
+/// The JavaScript global that maps lab ids to texts in a single-file build.
 const AT_HAND: &str = "LIGHTCONE_LABS";
 
-/// The text of a lab of the course, or why it did not come.
 pub async fn of_course(id: &str) -> Result<String, String> {
     if let Some(labs) = at_hand() {
         let found = Reflect::get(&labs, &id.into()).ok().and_then(|text| text.as_string());
@@ -20,12 +19,11 @@ pub async fn of_course(id: &str) -> Result<String, String> {
     fetched(&format!("{folder}/{id}.txt")).await
 }
 
-/// The texts that came with the page, if it is a single file.
+/// Returns the bundled texts of a single-file build.
 pub fn at_hand() -> Option<js_sys::Object> {
     Reflect::get(&global(), &AT_HAND.into()).ok()?.dyn_into().ok()
 }
 
-/// The text at an address, or why it did not come.
 pub async fn fetched(address: &str) -> Result<String, String> {
     const SILENT: &str = "there is no connection to its host";
     let response = JsFuture::from(window().fetch_with_str(address)).await.map_err(|_| SILENT)?;

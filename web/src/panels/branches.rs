@@ -1,4 +1,4 @@
-//! The branches of the document as a tree: kept, named, compared, gone over to.
+//! The branches panel: a tree with controls to rename, compare, switch to and remove branches.
 
 use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
@@ -28,14 +28,12 @@ pub fn begin(actions: &Actions, can_undo: bool) -> Html {
     }
 }
 
-/// The way to open a second log beside the first.
 pub fn second_log(actions: &Actions) -> Html {
     let actions = actions.clone();
     let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Beside));
     html! { <FileField label="Compare with a log…" {onfiles} /> }
 }
 
-/// The tree.
 pub fn branches(actions: &Actions, work: &Work) -> Html {
     let all = &work.branches;
     let row = |(depth, branch): (usize, &Branch)| {

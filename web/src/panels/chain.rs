@@ -1,4 +1,4 @@
-//! Why an event happened: its causes, one behind the other, back to where someone or something began it.
+//! The chain of causes that led to an event.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Scenario;
@@ -10,11 +10,11 @@ use crate::actions::Actions;
 use crate::store::pick::Pick;
 use crate::words;
 
-/// So far back it is told.
+/// The maximum number of causes listed.
 const LONGEST: usize = 12;
 
-/// Why an event happened: in a trace because of the span that it is a part of. What merely came before that on the same host was
-/// another request's.
+/// Returns an event's cause. For a span in an imported trace, that is its parent span: the preceding event on the same
+/// host may belong to another request.
 pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
     match session.span(id) {
         Some(span) if span.lasted.is_some() || span.parent.is_some() => span.parent,
@@ -22,7 +22,7 @@ pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
     }
 }
 
-/// The chain of causes, folded until it is asked for.
+/// Renders the chain of causes, initially collapsed.
 pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: EventId) -> Html {
     let trace = session.trace();
     let causes: Vec<EventId> =
@@ -47,7 +47,7 @@ pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: 
     }
 }
 
-/// What no event caused.
+/// Explains the root of a chain, which no other event caused.
 fn beginning(session: &dyn Session, scenario: &Scenario, id: EventId) -> String {
     if session.lasted(id).is_some() {
         return "That is where the request begins.".to_owned();

@@ -16,7 +16,7 @@ use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::words;
 
-/// How many invariants are broken at the playhead.
+/// Counts the invariants that have been violated by `now`.
 pub fn broken(session: &dyn Session, now: Key) -> usize {
     let names = session.monitors();
     names.into_iter().filter(|name| first_violation(session, name, now).is_some()).count()
@@ -28,7 +28,7 @@ fn first_violation<'a>(session: &'a dyn Session, monitor: &str, now: Key) -> Opt
     trace.violations().iter().find(|violation| violation.monitor == monitor && happened(violation.event))
 }
 
-/// The invariants. What breaks after the playhead has not broken yet.
+/// Renders each invariant's status, ignoring violations after the playhead.
 pub fn checks(actions: &Actions, run: &Run, now: Key) -> Html {
     let session = &*run.session();
     let row = |monitor: &'static str| {

@@ -13,23 +13,20 @@ use crate::dom;
 use crate::store::work::Intervention;
 use crate::words;
 
-/// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
 pub struct EditorProps {
-    /// The entry as it stands.
     pub entry: Entry,
-    /// The scenario, for its nodes.
     pub scenario: Rc<Scenario>,
 }
 
-/// A value of an entry, as text: its name, what stands there, and how the entry becomes one with another text.
+/// An editable field of a script entry. `put` parses new text and returns the updated entry.
 struct Value {
     name: &'static str,
     text: String,
     put: fn(&Entry, &str) -> Result<Entry, String>,
 }
 
-/// Changes one entry. A value counts when it is left or Enter is pressed.
+/// Edits one script entry. A field is applied on blur or Enter.
 #[component]
 pub fn Editor(props: &EditorProps) -> Html {
     let actions = use_actions();

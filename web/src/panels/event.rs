@@ -27,22 +27,16 @@ use crate::store::work::{Intervention, Work, WorkAction};
 use crate::style;
 use crate::words;
 
-/// What [`LOOK`] is drawn from.
 #[derive(Clone, PartialEq)]
 pub struct LookProps {
-    /// Ways to change the document.
     pub actions: Actions,
-    /// The document.
     pub work: Handle<Work>,
-    /// What is looked into.
     pub pick: Pick,
 }
 
-/// What only this panel shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/event.css"));
 
 lazy::chunk! {
-    /// What is looked into.
     pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.work, props.pick);
 }
 
@@ -64,7 +58,6 @@ fn look(actions: &Actions, work: &Work, pick: Pick) -> Html {
     }
 }
 
-/// Properties of [`Event`].
 #[derive(Properties, PartialEq)]
 struct EventProps {
     id: EventId,
@@ -110,10 +103,9 @@ fn Event(props: &EventProps) -> Html {
     }
 }
 
-/// What a longer title begins with, in signs: a log may have a line of ten thousand.
+/// The number of characters after which a title is truncated. Log lines can have thousands.
 const GLANCE: usize = 240;
 
-/// What happened, in short if it is long.
 fn title(title: &str) -> Html {
     let Some((end, _)) = title.char_indices().nth(GLANCE) else { return html! { <h3>{ title }</h3> } };
     html! {
@@ -124,7 +116,7 @@ fn title(title: &str) -> Html {
     }
 }
 
-/// What a log tells of an event beside its words, and ways to the critical path of what begins here.
+/// Renders a span's attributes, and buttons that highlight its critical path.
 fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
     let session = run.session();
     let light = |sign, label: &'static str, request: EventId| {
@@ -149,7 +141,6 @@ fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
     }
 }
 
-/// A callback that moves the playhead.
 pub fn going(actions: &Actions, now: Key) -> Callback<MouseEvent> {
     let actions = actions.clone();
     Callback::from(move |_| actions.go(now))
@@ -208,7 +199,7 @@ fn cause(actions: &Actions, session: &dyn Session, id: EventId, event: &EventRec
     html! { <><key="message">{ message }</><key="cause">{ cause }</></> }
 }
 
-/// What came of an event: what its messages and timers did.
+/// Lists the messages and timers that an event created, with their fates.
 fn consequences(
     actions: &Actions,
     session: &dyn Session,
@@ -265,7 +256,7 @@ fn consequences(
     }
 }
 
-/// What an event did, in order; the node can be made to crash between any two of these.
+/// Lists an event's effects in order, with the option to crash the node between any two.
 fn effects(
     actions: &Actions,
     id: EventId,

@@ -1,4 +1,4 @@
-//! What the panels *Explore* and *Try to break it* share: a search that runs in slices, its numbers, and its answer.
+//! Background search support shared by the *Explore* and *Try to break it* panels.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,11 +13,11 @@ use crate::hooks::reveal::reveal;
 /// The stylesheet of both panels.
 pub const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/explore.css"));
 
-/// How long a slice takes, in ms: a key that is pressed meanwhile waits no longer.
+/// The duration of one slice of a search, which bounds input latency.
 pub const SLICE_MS: f64 = 16.0;
 /// The time between progress reports.
 pub const PROGRESS_INTERVAL_MS: f64 = 150.0;
-/// How far below the window an answer may begin that the reader still waits for: the height of some lines, in CSS pixels.
+/// A result is scrolled into view only if it starts within this many px below the window.
 const NEAR: f64 = 160.0;
 
 /// Controls the search of a panel. A panel runs one at a time.
@@ -28,12 +28,12 @@ pub struct Job {
 }
 
 impl Job {
-    /// Abandons the search: nobody waits for its answer.
+    /// Abandons the search, discarding its result.
     pub fn stop(&mut self) {
         self.number += 1;
     }
 
-    /// Asks the search to answer with what it knows.
+    /// Asks the search to stop and report its partial result.
     pub fn cancel(&mut self) {
         self.is_cancelled = true;
     }
@@ -60,7 +60,6 @@ impl Ticket {
         (self.job.borrow().number == self.number).then_some(())
     }
 
-    /// Whether the reader has cancelled the search.
     pub fn is_cancelled(&self) -> bool {
         self.job.borrow().is_cancelled
     }
@@ -77,7 +76,6 @@ pub fn use_job() -> Rc<RefCell<Job>> {
     job
 }
 
-/// The numbers of a search, each with its name.
 pub fn facts(facts: &[(&'static str, String)]) -> Html {
     let fact = |(name, value): &(&'static str, String)| {
         html! { <div key={*name} class="fact"><dt>{ *name }</dt><dd>{ value }</dd></div> }
@@ -85,7 +83,7 @@ pub fn facts(facts: &[(&'static str, String)]) -> Html {
     html! { <dl class="explore-facts">{ for facts.iter().map(fact) }</dl> }
 }
 
-/// An answer that comes below the edge is brought into sight, unless the reader has gone elsewhere meanwhile.
+/// Scrolls a result into view, unless the reader has scrolled away.
 pub fn bring_into_sight(answer: &Element) {
     let height = window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
     let top = answer.get_bounding_client_rect().top();

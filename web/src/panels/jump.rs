@@ -1,5 +1,5 @@
-//! Jumping on: to the next leader, violation, fault, loss or answer, to the next event of a node, or to the first moment
-//! at which a field of a node's state has a value.
+//! The jump menu: moves the playhead to the next leader, violation, fault, loss or answer, to the next event of a node,
+//! or to the first moment at which a field of a node's state has a value.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::landmarks::Landmark;
@@ -19,20 +19,17 @@ use crate::store::pick::Pick;
 use crate::store::work::{Work, WorkAction};
 use crate::words;
 
-/// So many events of a node are looked at for a value, so that the page does not stand still.
+/// The maximum number of a node's events searched for a value, to avoid freezing the page.
 const FARTHEST: usize = 20_000;
 
-/// What [`JUMP`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct JumpProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// The node that is looked into.
+    /// The node of the current selection.
     pub node: Option<NodeId>,
 }
 
 lazy::chunk! {
-    /// Where the run may be gone to.
     pub static JUMP: jump(JumpProps) = |props| html! { <Jump ..props.clone() /> };
 }
 
@@ -62,7 +59,7 @@ fn Jump(props: &JumpProps) -> Html {
         ("Next message that is lost", Landmark::Loss),
         ("Next fault in the script", Landmark::Fault),
     ];
-    // A log tells of none of these.
+    // An imported log has none of these landmarks.
     let is_log = is_recorded(&work.scenario);
     let known = of_ours.into_iter().filter(|_| !is_log);
     let mut rows: Vec<(String, Landmark)> = known.map(|(word, what)| (word.to_owned(), what)).collect();
@@ -92,14 +89,14 @@ fn Jump(props: &JumpProps) -> Html {
     }
 }
 
-/// Goes to an event and looks into it.
+/// Closes the menu, and goes to and selects an event.
 fn land(actions: &Actions, (event, key): (EventId, Key)) {
     actions.pop.set(None);
     actions.go(key);
     actions.pick.set(Some(Pick::Event(event)));
 }
 
-/// Goes to the next such place, or says that there is none.
+/// Goes to the next landmark of this kind, or reports that there is none.
 pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
     let found = if work.quiz { None } else { work.run.session().trace().next_landmark(work.now, what) };
     match found {
@@ -114,7 +111,6 @@ pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
     }
 }
 
-/// What there would be at such a place.
 fn wanted(what: Landmark) -> &'static str {
     match what {
         Landmark::Leader => "new leader",
@@ -126,7 +122,7 @@ fn wanted(what: Landmark) -> &'static str {
     }
 }
 
-/// Runs on until a field has a value.
+/// A form that advances the playhead until a node's field has a given value.
 #[component]
 fn Until(props: &JumpProps) -> Html {
     let actions = use_actions();
@@ -171,7 +167,7 @@ fn Until(props: &JumpProps) -> Html {
     };
     let named = |node: &NodeId| (node.to_string().into(), words::name(&work.scenario, *node).into());
     let choices: Vec<(AttrValue, AttrValue)> = servers.iter().map(named).collect();
-    // Several may have one name: it stands once, and any of them counts.
+    // Fields can share a name. List it once, and match any of them.
     let is_first = |place: usize| fields[..place].iter().all(|(name, _)| *name != fields[place].0);
     let names: Vec<(AttrValue, AttrValue)> = (0..fields.len())
         .filter(|&place| is_first(place))
@@ -197,7 +193,7 @@ fn fields(session: &dyn Session, node: NodeId, now: Key) -> Vec<(&'static str, S
     role.into_iter().chain(view.map(|field| (field.name, field.value))).collect()
 }
 
-/// The first event of a node, after a moment, after which a field has a value.
+/// Finds a node's first event after `now` that leaves `field` equal to `value`.
 fn until(
     session: &dyn Session,
     now: Key,

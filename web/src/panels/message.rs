@@ -17,7 +17,6 @@ use crate::store::pick::Pick;
 use crate::store::work::{Intervention, Work};
 use crate::words;
 
-/// A message.
 pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     let (scenario, now) = (&*work.scenario, work.now);
     let session = work.run.session();
@@ -30,14 +29,14 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
         .then_some(EventId { node: record.to, index: record.fate.event });
     let under_way = record.is_under_way(now.instant());
     let sent = trace.event(sender).map(|event| event.key);
-    // A message that is not under way at the playhead is changed just after it is sent.
+    // A message that is not in flight at the playhead is changed just after it is sent.
     let at = (!under_way).then_some(record.sent.0 + Ns(1));
     let drop = Intervention::at(at, Action::Drop { message: id });
     let (deliver_label, deliver) = match at {
         Some(at) => ("Deliver at once", Intervention::Arrive(id, at)),
         None => ("Deliver next", Intervention::Deliver(id)),
     };
-    // What a person did to it last, and whether that was its loss.
+    // Find the latest script entry that targets this message.
     let by_hand = |entry: &&Entry| words::target(entry) == Some(Pick::Message(id));
     let last = scenario.script.iter().filter(by_hand).max_by_key(|entry| entry.id);
     let is_lost = last.is_some_and(|entry| matches!(entry.action, Action::Drop { .. }));

@@ -1,4 +1,4 @@
-//! Pending events: messages under way and timers that are set, each to be delivered, dropped, delayed, held.
+//! The *Next* panel: in-flight messages and pending timers, with buttons to deliver, drop, delay or hold them.
 
 use std::rc::Rc;
 
@@ -20,29 +20,23 @@ use crate::store::run::Run;
 use crate::store::work::Intervention;
 use crate::words;
 
-/// So many are listed; the rest is counted.
+/// The maximum number of rows.
 const SHOWN: usize = 24;
-/// A timer that is further ahead than this waits for a person: nobody plays that long.
+/// A timer further ahead than this is shown as waiting, since in practice it only fires by hand.
 const FAR: Ns = Ns::s(3_600);
-/// So many are in sight without scrolling.
+/// The number of rows visible without scrolling.
 const IN_SIGHT: usize = 5;
 
-/// Properties of [`Next`].
 #[derive(Properties, PartialEq)]
 pub struct NextProps {
-    /// The run.
     pub run: Run,
-    /// The scenario, for names.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
-    /// What is picked.
     pub pick: Option<Pick>,
-    /// Whether it stays untold what comes when.
+    /// Whether to hide when each item is due.
     pub quiz: bool,
 }
 
-/// What may happen next.
 #[component]
 pub fn Next(props: &NextProps) -> Html {
     let actions = use_actions();
@@ -51,7 +45,7 @@ pub fn Next(props: &NextProps) -> Html {
     let session = props.run.session();
     let mut pending = gesture::pending(&*session, props.now);
     if props.quiz {
-        // Not even the order tells what comes first.
+        // Sort by id, so that the order does not reveal which comes first.
         pending.sort_by_key(|pending| pending.what);
     }
     let row = |pending: &Pending| {
@@ -114,7 +108,6 @@ pub fn Next(props: &NextProps) -> Html {
     }
 }
 
-/// One thing that may happen.
 struct Row<'a> {
     key: String,
     waits: String,
@@ -136,7 +129,7 @@ impl Row<'_> {
             Some(_) if self.quiz => String::new(),
             Some(due) if due.0.since(self.now) > FAR => "waits".to_owned(),
             Some(due) if due.0 >= self.now => format!("in {}", words::span(due.0.since(self.now))),
-            // It is overdue: its node stands still or is busy.
+            // Held, or overdue because the node is paused or busy.
             Some(_) | None => "waits".to_owned(),
         };
         let (kind, id) = match pending.what {
@@ -229,15 +222,14 @@ impl ActsProps {
     }
 }
 
-/// Delays on offer.
 const DELAYS: [Ns; 4] = [Ns::ms(20), Ns::ms(100), Ns::ms(500), Ns::s(2)];
 
-/// What else can be done with a message under way.
+/// Renders the delay, hold and duplicate buttons for an in-flight message.
 pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
     more_message_at(actions, id, held, None)
 }
 
-/// The same for any message. It is held or copied at `at`, or else at the playhead.
+/// Like `more_message`, but holds or duplicates at `at` (`None` for the playhead).
 pub(super) fn more_message_at(actions: &Actions, id: MsgId, held: bool, at: Option<Ns>) -> Html {
     let act = |action| actions.acting(Intervention::at(at, action));
     let delay = |by: Ns| {

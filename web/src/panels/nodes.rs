@@ -38,7 +38,6 @@ fn has_moved(session: &dyn Session, node: NodeId, before: Key, now: Key) -> bool
     session.trace().node_count_until(node, before) != session.trace().node_count_until(node, now)
 }
 
-/// Properties of [`Card`].
 #[derive(Properties, PartialEq)]
 struct CardProps {
     node: NodeId,
@@ -95,7 +94,7 @@ fn Card(props: &CardProps) -> Html {
 
 fn fields(view: &View, old: Option<&View>) -> Html {
     let field = |(place, field): (usize, &lightcone_sim::protocol::Field)| {
-        // Several may have one name, such as the round trips to each peer: the first is compared with the first.
+        // Fields can share a name, such as the round-trip time to each peer, so pair them by occurrence.
         let same = |other: &&lightcone_sim::protocol::Field| other.name == field.name;
         let nth = view.fields[..place].iter().filter(same).count();
         let was = old.and_then(|old| old.fields.iter().filter(same).nth(nth));

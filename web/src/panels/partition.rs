@@ -1,4 +1,4 @@
-//! The partition editor: nodes go into groups by clicks; links between groups are cut. It says what is cut already.
+//! The partition editor: assigns nodes to groups, cuts the links between groups, and shows existing cuts.
 
 use std::rc::Rc;
 
@@ -24,30 +24,27 @@ use crate::store::work::Intervention;
 use crate::style;
 use crate::words;
 
-/// Groups on offer: with none, a node keeps all its links.
+/// The group labels. The last means no group.
 const GROUPS: [&str; 4] = ["1", "2", "3", "–"];
 /// The group of a node that keeps all its links.
 const NONE: usize = GROUPS.len() - 1;
 
-/// What [`PARTITION`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct PartitionProps {
-    /// The scenario, for nodes and names.
     pub scenario: Rc<Scenario>,
-    /// The run, for who leads and what is cut.
     pub run: Run,
-    /// When it is to be.
+    /// The moment at which the partition starts.
     pub now: Key,
-    /// The same, if that is not the playhead.
+    /// The start time, or `None` if it is the playhead.
     pub when: Option<Ns>,
-    /// The node that stands apart at first.
+    /// The node to isolate in the initial grouping.
     pub first: Option<NodeId>,
 }
 
 type Grouping = Map<NodeId, usize>;
 
-/// A first proposal: one node apart; or who leads with a minority, which is where a partition tells most; or half and
-/// half. Clients keep all their links.
+/// Returns the initial grouping: `first` alone, or else a minority with the leader, which is the most instructive case,
+/// or else the largest minority. Other clients keep all their links.
 fn proposal(scenario: &Scenario, first: Option<NodeId>, leader: Option<NodeId>) -> Grouping {
     let minority = scenario.nodes.saturating_sub(1) / 2;
     let (mut apart, room) = match (first, leader) {
@@ -68,7 +65,7 @@ fn proposal(scenario: &Scenario, first: Option<NodeId>, leader: Option<NodeId>) 
     scenario.node_set().iter().map(|node| (node, group(node))).collect()
 }
 
-/// Who leads: of several the one of the latest epoch.
+/// Returns the live leader with the highest epoch.
 fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
     let leads = |node: NodeId| {
         let state = session.node(node, now).filter(|state| state.condition != Condition::Down)?;
@@ -96,7 +93,7 @@ fn cut_links(session: &dyn Session, now: Key) -> Vec<Link> {
     links
 }
 
-/// The links that parting these groups cuts.
+/// The links that a partition into these groups would cut.
 fn links_between(groups: &[Vec<NodeId>], one_way: bool) -> Vec<Link> {
     let mut links = Vec::new();
     for (place, group) in groups.iter().enumerate() {
@@ -118,8 +115,7 @@ fn holds(links: &[Link], some: &[Link]) -> bool {
     some.iter().all(|link| links.contains(link))
 }
 
-/// The groups that these cuts part, if they are a partition: no link between two groups is left, and none inside one is
-/// cut.
+/// Reconstructs the groups from the cut links. Returns `None` unless the cuts are exactly those of a two-way partition.
 fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for &(node, _) in links {
@@ -135,7 +131,7 @@ fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
     (groups.len() > 1 && all.len() == links.len() && holds(links, &all)).then_some(groups)
 }
 
-/// The groups of the cut in force, the smallest first, if the editor can show it.
+/// The groups of the current partition, smallest first, if the editor can represent it.
 fn present(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
     let mut groups = parted(links).filter(|groups| groups.len() <= NONE)?;
     groups.sort_by_key(Vec::len);
@@ -143,7 +139,7 @@ fn present(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
     Some(scenario.node_set().iter().map(|node| (node, group(node))).collect())
 }
 
-/// What is cut now, in a sentence.
+/// Describes the current cuts.
 fn in_force(links: &[Link], scenario: &Scenario) -> String {
     if links.is_empty() {
         return "Now every link works.".to_owned();
@@ -166,7 +162,7 @@ fn in_force(links: &[Link], scenario: &Scenario) -> String {
     sentence
 }
 
-/// What a cut would bring, in a sentence, and whether it would bring anything.
+/// Describes a proposed partition, and returns whether it would cut any additional link.
 fn outlook(groups: &[Vec<NodeId>], one_way: bool, links: &[Link], scenario: &Scenario) -> (String, bool) {
     if groups.len() < 2 {
         return ("Put nodes into at least two groups.".to_owned(), false);
@@ -193,11 +189,9 @@ fn groups(grouping: &Grouping) -> Vec<Vec<NodeId>> {
     (0..NONE).map(members).filter(|members| !members.is_empty()).collect()
 }
 
-/// What only this sheet shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/partition.css"));
 
 lazy::chunk! {
-    /// The partition editor.
     pub static PARTITION: partition(PartitionProps) = |props| html! { <Partition ..props.clone() /> };
 }
 
@@ -207,7 +201,7 @@ fn Partition(props: &PartitionProps) -> Html {
     let actions = use_actions();
     let links = cut_links(&*props.run.session(), props.now);
     let grouping = use_state_eq(|| {
-        // What is cut is shown as it is; a proposal is for a whole network.
+        // Start from the current partition if there is one, and otherwise propose one.
         present(&links, &props.scenario).unwrap_or_else(|| {
             let leader = leader(&*props.run.session(), props.now);
             proposal(&props.scenario, props.first, leader)
@@ -271,7 +265,7 @@ fn Partition(props: &PartitionProps) -> Html {
     }
 }
 
-/// Puts one place into a group of its own, with its clients.
+/// Renders a button for each network location, which puts its servers and clients in a group of their own.
 fn places(scenario: &Scenario, grouping: &UseStateHandle<Grouping>) -> Html {
     let places = &scenario.network.places;
     if places.len() < 2 {
@@ -310,7 +304,7 @@ fn group_row(name: &str, status: Option<Status>, chosen: usize, onpick: &Callbac
     }
 }
 
-/// Cuts or heals one link, in one direction or both.
+/// Renders the form that cuts or heals one directed link.
 #[hook]
 fn use_one_link(actions: &Actions, scenario: &Scenario, first: Option<NodeId>) -> Html {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();

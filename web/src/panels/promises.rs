@@ -1,4 +1,4 @@
-//! Says when a run has left what its protocol promises.
+//! Explains which of a protocol's promises a run's faults void.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Guarantee, Hazards, Promise, Promises};
@@ -10,18 +10,14 @@ use crate::lazy;
 use crate::store::run::Run;
 
 lazy::chunk! {
-    /// Why the protocol does not promise a violated invariant in this run, if it does not.
+    /// Renders a note if the protocol does not promise the violated invariant in this run.
     pub static EXCUSE: excuse(Violated) = excuse_html;
 }
 
-/// A violated invariant.
 #[derive(Debug, PartialEq)]
 pub struct Violated {
-    /// The run.
     pub run: Run,
-    /// The invariant's name.
     pub invariant: &'static str,
-    /// When it broke.
     pub at: Ns,
 }
 
@@ -37,7 +33,7 @@ fn of_invariant(promises: &Promises, scenario: &Scenario, invariant: &str, at: N
     let Some(under) = promises.of_invariant(invariant) else {
         return Some("With these parameters, the protocol does not promise this.".to_owned());
     };
-    // A later fault is no excuse.
+    // Only faults up to the violation can explain it.
     let mut past = scenario.clone();
     past.script.retain(|entry| entry.at <= at);
     let beyond = promises.hazards(&past).beyond(under);
@@ -45,7 +41,7 @@ fn of_invariant(promises: &Promises, scenario: &Scenario, invariant: &str, at: N
         .then(|| format!("The faults of this run include {beyond}. The protocol does not promise this then."))
 }
 
-/// The promises that a scenario's faults void. Those that the same faults void share a sentence.
+/// Describes the promises that a scenario's faults void, grouping those voided by the same faults into one sentence.
 pub fn voided(promises: &Promises, scenario: &Scenario) -> Vec<String> {
     let hazards = promises.hazards(scenario);
     let mut groups: Vec<(Hazards, String)> = Vec::new();

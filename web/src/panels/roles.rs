@@ -1,4 +1,4 @@
-//! How many servers have which role, over time: what a thousand lanes cannot show.
+//! A chart of the number of servers in each role over time, for runs with too many lanes to read.
 
 use std::fmt::Write as _;
 use std::rc::Rc;
@@ -17,35 +17,29 @@ use crate::actions::use_actions;
 use crate::store::run::Run;
 use crate::words;
 
-/// Where there are no more servers than this, their lanes show it.
+/// The chart is offered only above this many servers.
 const FEW: u16 = 12;
-/// How many moments are looked at.
+/// The number of samples along the time axis.
 const MOMENTS: usize = 160;
-/// What a server that is down counts as.
+/// The role given to a crashed server.
 const DOWN: &str = "down";
 
-/// Whether a run has so many servers that this says something.
 pub fn is_large(scenario: &Scenario) -> bool {
     scenario.nodes > FEW
 }
 
-/// Properties of [`Roles`].
 #[derive(Clone, Debug, Properties, PartialEq)]
 pub struct RolesProps {
-    /// How the scenario ran.
     pub run: Run,
-    /// What runs.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
 }
 
 crate::lazy::chunk! {
-    /// The picture.
     pub static ROLES: roles(RolesProps) = |props| html! { <Roles ..props.clone() /> };
 }
 
-/// A role: how many servers had it at each moment.
+/// The number of servers with one role at each sample.
 #[derive(Clone, Debug, PartialEq)]
 struct Held {
     role: &'static str,
@@ -54,7 +48,8 @@ struct Held {
     counts: Vec<u32>,
 }
 
-/// Which colour each role has. Thick lanes are blue in the diagram, and what everybody starts as stays in the background.
+/// Returns each role's colour class. A thick-lane role is blue, as in the diagram, and the most common initial role is
+/// muted.
 fn colours(all: &[Held]) -> Vec<&'static str> {
     let mut thick = ["active", "other"].into_iter();
     let mut thin = ["other", "further"].into_iter();
@@ -68,7 +63,7 @@ fn colours(all: &[Held]) -> Vec<&'static str> {
     colours.collect()
 }
 
-/// How many servers had each role at each moment. The role that most had at the beginning comes last.
+/// Counts the servers in each role at each sample. The most common initial role comes last.
 fn counts(trace: &Trace, until: Ns) -> Vec<Held> {
     let moment = |place: usize| Ns((until.0 as u128 * (place as u128 + 1) / MOMENTS as u128) as u64);
     let mut all: Vec<Held> = Vec::new();
@@ -105,7 +100,7 @@ fn Roles(props: &RolesProps) -> Html {
     let areas = all.iter().zip(&colours).map(|(Held { role, counts, .. }, colour)| {
         let mut path = String::new();
         for (moment, count) in counts.iter().enumerate().filter(|(_, count)| **count > 0) {
-            // One column a moment, a little wider than it is, so that none can be seen between two.
+            // Draw each column slightly too wide, to avoid hairline gaps.
             let _ = write!(path, "M{moment} {}v{count}h1.05v-{count}z", below[moment]);
             below[moment] += count;
         }

@@ -1,4 +1,4 @@
-//! The script: everything a person did to the run, to be changed or taken out.
+//! The script panel: lists the run's interventions for editing or removal.
 
 use std::rc::Rc;
 
@@ -18,26 +18,19 @@ use crate::store::work::Intervention;
 use crate::style;
 use crate::words;
 
-/// What only this panel shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/script.css"));
 
 lazy::chunk! {
-    /// The script, once there is something in it.
     pub static SCRIPT: script(ScriptProps) = |props| html! { <Script ..props.clone() /> };
 }
 
-/// Properties of [`Script`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct ScriptProps {
-    /// The run, which knows what acted.
     pub run: Run,
-    /// The scenario.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
 }
 
-/// The script.
 #[component]
 pub fn Script(props: &ScriptProps) -> Html {
     style::adopt(CSS);
@@ -54,7 +47,7 @@ pub fn Script(props: &ScriptProps) -> Html {
         let reached = entry.at <= session.trace().reached();
         let inert = reached && !matches!(entry.action, Action::Note { .. }) && !session.trace().has_acted(id);
         let words = words::action(&entry.action, &props.scenario, &*session);
-        // A note belongs to its event, whenever it was written.
+        // Show a note at its event's time rather than the entry's.
         let at = match &entry.action {
             Action::Note { event, .. } => session.trace().event(*event).map_or(entry.at, |event| event.at()),
             _ => entry.at,
@@ -71,7 +64,6 @@ pub fn Script(props: &ScriptProps) -> Html {
     }
 }
 
-/// One entry, in its line.
 struct Row<'a> {
     entry: &'a Entry,
     at: Ns,

@@ -34,28 +34,22 @@ use crate::store::search::SearchAction;
 use crate::store::work::Work;
 use crate::words;
 
-/// Properties of [`Side`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct SideProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// What stays with the reader.
     pub preferences: Rc<Preferences>,
-    /// What is picked.
     pub pick: Option<Pick>,
-    /// Whether a lab picked it, not the reader.
+    /// Whether `pick` was set by a lab rather than by the reader.
     pub is_lab_pick: bool,
-    /// What is looked into in another branch.
+    /// The selection in the compared branch.
     pub elsewhere: Option<Elsewhere>,
-    /// Lanes in order.
     pub lanes: Vec<NodeId>,
-    /// Whether the window is a phone's.
     pub narrow: bool,
-    /// The request whose critical path is lit.
+    /// The request whose critical path is highlighted.
     pub request: Option<EventId>,
-    /// What a link asks the explorer.
+    /// The explorer search requested by a link.
     pub written: Option<Rc<str>>,
-    /// The panels in sight, which do not fold. `None`: all of them.
+    /// Shows only these panels, always expanded. `None` shows all.
     #[prop_or_default]
     pub only: Option<Vec<&'static str>>,
 }
@@ -75,15 +69,14 @@ const TABS: [(&str, &str); 12] = [
     ("hunt", "Break it"),
 ];
 
-/// What there is to a run that was recorded: nobody can change it, and it has no protocol.
+/// The panels that apply to a recording, which has no protocol and cannot be changed.
 const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
 
 lazy::chunk! {
-    /// The panels.
     static SIDE: side(SideProps) = |props| html! { <Side ..props.clone() /> };
 }
 
-/// The panels, from the first time that one is in sight. Hidden again, they keep what was done in them.
+/// Renders the panels, loading them when one is first visible. They then stay mounted, even if hidden.
 pub fn panels(props: SideProps) -> Html {
     if SIDE.get().is_none() && props.only.as_ref().is_some_and(Vec::is_empty) {
         return html! { <span key="no side" hidden=true /> };
@@ -91,12 +84,11 @@ pub fn panels(props: SideProps) -> Html {
     html! { <Lazy key="side" part={SIDE.with(props)} /> }
 }
 
-/// The panels.
 #[component]
 pub fn Side(props: &SideProps) -> Html {
     let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
-    // On a phone, what the reader picks comes to the front.
+    // On a phone, switch to the Event tab when the reader selects something.
     let pick = props.pick.filter(|_| !props.is_lab_pick);
     use_effect_with((pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
         let tab = tab.setter();
@@ -106,7 +98,7 @@ pub fn Side(props: &SideProps) -> Html {
             }
         }
     });
-    // So does the list of what waits, when the reader is to choose from it.
+    // Switch to the Next tab when the reader has to choose the next message.
     use_effect_with(gesture::holds_all(&*props.work.run.session(), props.work.now), {
         let tab = tab.setter();
         move |&waits| {
@@ -128,7 +120,7 @@ pub fn Side(props: &SideProps) -> Html {
     let front =
         offered.iter().find(|(name, _)| name == &*tab).or(offered.first()).map_or("", |(name, _)| name);
     let shows = |name: &str| offers(name) && (!props.narrow || front == name);
-    // A search and its result stay while the reader looks elsewhere.
+    // Keep the Explore and hunt panels mounted while hidden, so that their searches and results survive.
     let kept = use_mut_ref(|| [false; 2]);
     let keeps = |place: usize, name: &str| {
         let keeps = shows(name) || (has(name) && kept.borrow()[place]);
@@ -177,7 +169,6 @@ fn folded(props: &SideProps, name: &str) -> bool {
     !props.narrow && props.only.is_none() && props.preferences.is_folded(name)
 }
 
-/// What the request that is lit consisted of.
 fn request(actions: &Actions, props: &SideProps) -> Html {
     let Some(request) = props.request else { return html! { <span key="request" /> } };
     let close = actions.looking(LookAction::Search(SearchAction::Light(None)));

@@ -25,7 +25,7 @@ impl Conditions {
     }
 }
 
-/// What this waits for. In a quiz nothing is told of when or whether it comes.
+/// In a quiz, omits when and whether the event will happen.
 pub fn waits_for(
     session: &dyn Session,
     scenario: &Scenario,

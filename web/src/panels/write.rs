@@ -19,30 +19,25 @@ use crate::store::run::Run;
 use crate::store::work::Intervention;
 use crate::words;
 
-/// So much time passes with each change that somebody types: enough for it to reach its replica.
+/// The simulated time that passes per edit, enough for the edit to reach its replica.
 const STROKE: Ns = Ns::ms(100);
-/// So much time passes when a replica hears others again: enough for them to compare what they have.
+/// The simulated time that passes when a replica reconnects, enough for the replicas to sync.
 const MEETING: Ns = Ns::s(1);
 
-/// Whether the replicas of a run keep a text.
+/// Whether the scenario runs a text CRDT.
 pub fn is_text(scenario: &Scenario) -> bool {
     let kind = scenario.params.get("type").and_then(|kind| kind.as_str());
     scenario.protocol == "crdt" && matches!(kind, Some("rga" | "logoot" | "fugue"))
 }
 
-/// Properties of [`Write`].
 #[derive(Clone, Debug, Properties, PartialEq)]
 pub struct WriteProps {
-    /// How the scenario ran.
     pub run: Run,
-    /// What runs.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
 }
 
 crate::lazy::chunk! {
-    /// The texts.
     pub static WRITE: write(WriteProps) = |props| html! { <Write ..props.clone() /> };
 }
 
@@ -65,7 +60,7 @@ fn Write(props: &WriteProps) -> Html {
     }
 }
 
-/// Whether a replica hears no other one.
+/// Whether all links from other replicas to this one are cut.
 fn is_offline(session: &dyn Session, node: NodeId, now: Key) -> bool {
     let trace = session.trace();
     let instant = now.instant();
@@ -94,7 +89,7 @@ fn Editor(props: &EditorProps) -> Html {
     let node = props.node;
     let text = props.text.clone().unwrap_or_default();
     let caret = use_mut_ref(Caret::default);
-    // Others type, too: the caret stays between the same letters.
+    // Keep the caret between the same characters when remote edits arrive.
     use_effect_with(text.clone(), {
         let (area, caret) = (area.clone(), caret.clone());
         move |text: &String| {
@@ -107,7 +102,7 @@ fn Editor(props: &EditorProps) -> Html {
         let (area, caret) = (area.clone(), caret.clone());
         Callback::from(move |()| note_caret(&area, &caret))
     };
-    // A busy page takes several keys between two renders. Each goes on from the text and the time that the last one left.
+    // Several keystrokes can arrive between renders, so each must start from the previous one's text and time.
     let typed = use_latest((text.clone(), props.now));
     let oninput = {
         let (actions, onselect) = (actions.clone(), onselect.clone());
@@ -151,7 +146,7 @@ fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// Where somebody types, in a text.
+/// A caret position in UTF-16 units, and the text that it refers to.
 #[derive(Debug, Default)]
 struct Caret {
     text: Vec<u16>,
@@ -166,7 +161,7 @@ fn note_caret(area: &NodeRef, caret: &Rc<RefCell<Caret>>) {
 }
 
 impl Caret {
-    /// The text has changed; moves the caret, if it is here.
+    /// Adjusts the position for a changed text, and moves the real caret if the field has the focus.
     fn follow(&mut self, area: &HtmlTextAreaElement, text: &str) {
         let new: Vec<u16> = text.encode_utf16().collect();
         if new == self.text {
@@ -183,13 +178,12 @@ impl Caret {
         (self.text, self.at) = (new, at);
         if dom::has_focus(area) {
             let at = at as u32;
-            // Without a caret, there is nothing to move.
             _ = area.set_selection_range(at, at);
         }
     }
 }
 
-/// How long the beginnings are in which two texts agree, and then the ends.
+/// Returns the lengths of the common prefix and of the non-overlapping common suffix.
 fn common<T: PartialEq>(old: &[T], new: &[T]) -> (usize, usize) {
     let before = old.iter().zip(new).take_while(|(old, new)| old == new).count();
     let (old, new) = (&old[before..], &new[before..]);
@@ -197,14 +191,14 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> (usize, usize) {
     (before, after)
 }
 
-/// What makes one text of another, as operations.
+/// Returns the `erase` and `type` operations that turn `old` into `new`.
 fn changes(old: &str, new: &str) -> Vec<String> {
     let (old, new): (Vec<char>, Vec<char>) = (old.chars().collect(), new.chars().collect());
     let (before, after) = common(&old, &new);
     let (gone, typed) = (old.len() - before - after, &new[before..new.len() - after]);
     let typed: String = typed.iter().collect();
     let erase = (gone > 0).then(|| format!("erase {before} {gone}"));
-    // In quotes, so that spaces and line breaks stay what they are.
+    // Quote as JSON to preserve spaces and line breaks.
     let insert = (!typed.is_empty()).then(|| format!("type {before} {}", serde_json::Value::from(typed)));
     erase.into_iter().chain(insert).collect()
 }

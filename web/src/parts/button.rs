@@ -4,8 +4,8 @@ use yew::prelude::*;
 
 use crate::icons::{Sign, icon};
 
-/// A button as it is put together. It is no component: there are hundreds, and none remembers anything. It is boxed, so
-/// that each method moves only a pointer.
+/// A button builder. Not a component, because there are hundreds and none has state. Boxed, so that each method moves
+/// only a pointer.
 #[must_use = "a button stands on the page only as HTML"]
 pub struct Button(Box<Parts>);
 
@@ -22,7 +22,7 @@ struct Parts {
 }
 
 impl Button {
-    /// A button with an icon. The label tells what it does: it is its accessible name, and its tooltip.
+    /// Creates an icon button. `label` is its accessible name and tooltip.
     pub fn new(sign: Sign, label: impl Into<AttrValue>, onclick: Callback<MouseEvent>) -> Button {
         Button(Box::new(Parts {
             sign,
@@ -37,56 +37,53 @@ impl Button {
         }))
     }
 
-    /// Words beside the icon.
+    /// Shows this text beside the icon.
     pub fn text(mut self, text: impl Into<AttrValue>) -> Button {
         self.0.text = Some(text.into());
         self
     }
 
-    /// The label beside the icon.
+    /// Shows the label beside the icon.
     pub fn worded(mut self) -> Button {
         self.0.text = Some(self.0.label.clone());
         self
     }
 
-    /// More for the tooltip, such as the key.
+    /// Appends to the tooltip, such as a shortcut key.
     pub fn hint(mut self, hint: &'static str) -> Button {
         self.0.hint = Some(hint);
         self
     }
 
-    /// Classes of its own.
     pub fn class(mut self, class: &'static str) -> Button {
         self.0.class = class;
         self
     }
 
-    /// Whether there is nothing to do.
     pub fn disabled(mut self, disabled: bool) -> Button {
         self.0.disabled = disabled;
         self
     }
 
-    /// For a switch: whether it is on.
+    /// Sets `aria-pressed`, for toggles.
     pub fn pressed(mut self, pressed: bool) -> Button {
         self.0.pressed = Some(pressed);
         self
     }
 
-    /// For a button that opens something: whether it is open.
+    /// Sets `aria-expanded`, for buttons that open something.
     pub fn expanded(mut self, expanded: bool) -> Button {
         self.0.expanded = Some(expanded);
         self
     }
 
-    /// The button on the page.
     pub fn html(self) -> Html {
         let parts = *self.0;
         let title = match parts.hint {
             Some(hint) => AttrValue::from(format!("{} ({hint})", parts.label)),
             None => parts.label.clone(),
         };
-        // Who speaks to the page says what stands on the button.
+        // Voice control needs the accessible name to contain the visible text.
         let name = match &parts.text {
             Some(text) if !parts.label.contains(text.trim_end_matches('…')) => {
                 AttrValue::from(format!("{}: {text}", parts.label))

@@ -6,19 +6,15 @@ use yew::prelude::*;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 
-/// Properties of [`FileField`].
 #[derive(Properties, PartialEq)]
 pub struct FileFieldProps {
-    /// What stands on the button.
     pub label: AttrValue,
-    /// What else there is to say of it.
+    /// Appended to the tooltip.
     #[prop_or_default]
     pub hint: &'static str,
-    /// Told which files were chosen.
     pub onfiles: Callback<Option<FileList>>,
 }
 
-/// A button that opens files from the reader's machine.
 #[component]
 pub fn FileField(props: &FileFieldProps) -> Html {
     let field = use_node_ref();

@@ -1,4 +1,4 @@
-//! A panel with a heading that folds.
+//! A collapsible panel.
 
 use yew::prelude::*;
 
@@ -6,8 +6,8 @@ use crate::actions::Actions;
 use crate::icons::{Sign, icon};
 use crate::store::preferences::PreferencesAction;
 
-/// A panel with a heading that folds. Its name is for tests and for the reader's preferences, `aside` stands beside its
-/// heading, and what it holds is made only while it is unfolded.
+/// `name` identifies the panel in tests and preferences. `aside` appears beside the heading. `body` is called only
+/// while the panel is expanded.
 pub fn fold(
     actions: &Actions,
     name: &'static str,

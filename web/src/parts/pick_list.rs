@@ -1,4 +1,4 @@
-//! A list to choose one of, with its label.
+//! A labelled dropdown.
 
 use std::cell::Cell;
 
@@ -7,29 +7,24 @@ use yew::prelude::*;
 
 use crate::dom;
 
-/// Properties of [`PickList`].
 #[derive(Properties, PartialEq)]
 pub struct PickListProps {
-    /// What is chosen.
     pub label: AttrValue,
-    /// Whether the label is shown, or only told.
+    /// Whether the label is visible, or only for screen readers.
     #[prop_or(true)]
     pub labelled: bool,
-    /// Values and words.
+    /// (value, display text)
     pub choices: Vec<(AttrValue, AttrValue)>,
-    /// What stands together, in words: for each choice its group, or nothing. Those of a group follow one another.
+    /// Each choice's group label, or an empty string for none. A group's choices must be adjacent.
     #[prop_or_default]
     pub groups: Vec<AttrValue>,
-    /// The present value.
     pub value: AttrValue,
-    /// What happens when another is chosen.
     pub onpick: Callback<String>,
     /// For tests.
     #[prop_or_default]
     pub name: Option<AttrValue>,
 }
 
-/// A list to choose one of.
 #[component]
 pub fn PickList(props: &PickListProps) -> Html {
     let node = use_node_ref();
@@ -61,14 +56,14 @@ pub fn PickList(props: &PickListProps) -> Html {
     }
 }
 
-/// Sets the list's own value whenever the value or the choices change. An option's attribute counts only until the option has been
-/// chosen once. Other renders leave the list alone: somebody may be choosing in it.
+/// Sets the `<select>`'s value when the value or the choices change, because an option's `selected` attribute is
+/// ignored once the user has chosen it. Other renders leave it alone, since the user may be choosing.
 #[hook]
 fn use_value(node: &NodeRef, props: &PickListProps) {
     // The dependencies of an effect would miss a value that changes and changes back before the effect runs.
     let is_due = use_memo((props.value.clone(), props.choices.clone()), |_| Cell::new(true));
     if is_due.get() {
-        // At once, since effects may come after the next paint; and again when new choices are there.
+        // Set it now, since effects may run after the next paint, and again below once new options exist.
         show(node, &props.value);
     }
     let (node, value) = (node.clone(), props.value.clone());
@@ -79,7 +74,7 @@ fn use_value(node: &NodeRef, props: &PickListProps) {
     });
 }
 
-/// A stretch of choices, and the group that they stand in.
+/// A group's label and its choices.
 type Group<'a> = (Option<&'a AttrValue>, &'a [(AttrValue, AttrValue)]);
 
 fn grouped(props: &PickListProps) -> Vec<Group<'_>> {

@@ -10,21 +10,18 @@ use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 
-/// Properties of [`Sheet`].
 #[derive(Properties, PartialEq)]
 pub struct SheetProps {
-    /// What it is.
     pub title: AttrValue,
-    /// For tests and looks.
+    /// Identifies the sheet in tests and CSS.
     pub name: &'static str,
-    /// Where in the window it was asked for; without, it stands at the top right.
+    /// The position in the window. `None` means the top right.
     #[prop_or_default]
     pub at: Option<(f64, f64)>,
-    /// What it holds.
     pub children: Html,
 }
 
-/// A dialog that leaves the page at work. Escape and a click elsewhere close it.
+/// A non-modal dialog, closed by Escape or an outside click.
 #[component]
 pub fn Sheet(props: &SheetProps) -> Html {
     let actions = use_actions();
@@ -32,7 +29,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     use_effect_with((), {
         let (node, close, root) = (node.clone(), actions.pop.clone(), actions.root.clone());
         move |()| {
-            // The focus goes back only to where the keyboard had put it: a button that was clicked must not answer to Space.
+            // On close, restore only keyboard focus. A button that was clicked must not capture Space.
             let before =
                 document().active_element().and_then(|element| element.dyn_into::<HtmlElement>().ok());
             let before = before.filter(|element| element.matches(":focus-visible").unwrap_or(false));
@@ -80,7 +77,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-/// Whether this opens and closes sheets by itself: a press on it must not close what its click then opens again.
+/// Whether the target toggles a sheet itself. Closing on its `pointerdown` would make its click reopen the sheet.
 fn keeps_open(target: Option<&Node>) -> bool {
     let element = target.and_then(|node| node.dyn_ref::<Element>());
     element.is_some_and(|element| element.closest("[data-pops]").ok().flatten().is_some())

@@ -1,7 +1,7 @@
-//! What the page offers after a download has failed: another attempt or, if the site has been deployed anew, a reload.
+//! Offers a retry after a failed download, or a reload if the site has been redeployed.
 //!
-//! The files of a build have hashes in their names. So a tab that was opened before a deployment asks for files that are gone,
-//! and another attempt cannot help.
+//! File names contain build hashes, so a tab opened before a deployment requests files that are gone, and retrying
+//! cannot help.
 
 use gloo::utils::{document, window};
 use lightcone_sim::recorded::is_kept;
@@ -14,7 +14,6 @@ use crate::lab::text::fetched;
 use crate::parts::button::Button;
 use crate::{dom, embed};
 
-/// Properties of [`Retry`].
 #[derive(Properties, PartialEq)]
 pub struct RetryProps {
     /// Tries the download again. Without it, only the reload is ever offered.
@@ -22,7 +21,7 @@ pub struct RetryProps {
     pub again: Option<Callback<MouseEvent>>,
 }
 
-/// *Try again*, or *Reload*. It asks the host for its build, so show it only after a failure.
+/// A *Try again* or *Reload* button. Mounting it queries the server for its build, so show it only after a failure.
 #[component]
 pub fn Retry(props: &RetryProps) -> Html {
     let is_outdated = use_state_eq(|| false);
@@ -62,7 +61,7 @@ pub fn Retry(props: &RetryProps) -> Html {
 /// Says that the site was updated, and what a reload does to the run.
 fn updated() -> &'static str {
     if embed::is_requested() {
-        // A page inside another keeps nothing.
+        // An embed stores nothing across reloads.
         "This site was updated."
     } else if scenario_at_start().is_some_and(|scenario| is_kept(&scenario)) {
         "This site was updated. After a reload, open your log again."
@@ -71,14 +70,14 @@ fn updated() -> &'static str {
     }
 }
 
-/// Whether the host serves another build than the one of this page. `None` if that is unknown.
+/// Whether the server has a different build from this page. `None` if unknown.
 async fn has_another_build() -> Option<bool> {
     // A page on a disk or in a sandboxed frame may not fetch.
     if window().origin() == "null" {
         return None;
     }
     let ours = document().document_element()?.get_attribute("data-build")?;
-    // No cache has this address, and the service worker leaves a build that is not its own to the network.
+    // The random query bypasses caches, and the service worker passes requests for other builds to the network.
     let page = fetched(&format!("{}?build=latest{}", dom::page(), dom::chance())).await.ok()?;
     let (_, rest) = page.split_once("data-build=\"")?;
     Some(!rest.starts_with(&ours))

@@ -1,4 +1,4 @@
-//! Leads the reader to a panel.
+//! Opens a panel and scrolls to it.
 
 use gloo::timers::future::TimeoutFuture;
 use yew::platform::spawn_local;
@@ -6,13 +6,13 @@ use yew::platform::spawn_local;
 use crate::actions::Actions;
 use crate::dom;
 
-/// How often a part of the page is looked for, 50 ms apart.
+/// The maximum number of polls, 50 ms apart.
 const PATIENCE: u32 = 200;
 
 /// Opens the panel with this name, and presses the button with the selector `then` in it.
 pub fn unfold(panel: &'static str, then: Option<&'static str>) {
     spawn_local(async move {
-        // Lets the page draw what led here.
+        // Let the page render the triggering action first.
         TimeoutFuture::new(0).await;
         let fold = format!("[data-panel={panel}] .fold");
         // The panels may be hidden, the right tab closed, and this panel folded: open one after another.
@@ -26,7 +26,7 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
             TimeoutFuture::new(0).await;
         }
         if let Some(then) = then {
-            // The panel itself may still be on its way.
+            // The panel's chunk may still be loading.
             wait_until(|| dom::middle(then).is_some()).await;
             dom::press(then);
         }
@@ -34,7 +34,7 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
     });
 }
 
-/// Waits for a chunk of the page, but not for ever.
+/// Polls until the condition holds, giving up after `PATIENCE` tries.
 async fn wait_until(is_here: impl Fn() -> bool) {
     for _ in 0..PATIENCE {
         if is_here() {

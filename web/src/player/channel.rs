@@ -15,29 +15,27 @@ use yew::prelude::*;
 use crate::dom;
 use crate::player::Order;
 
-/// What the lecturer wants to know.
+/// The contents of the presenter window.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Slip {
-    /// What is shown.
     pub title: String,
-    /// How far it has come.
+    /// The position in the run or lecture.
     pub place: String,
-    /// What has just happened.
+    /// The current caption.
     pub now: String,
-    /// All that there is to say of it.
+    /// The presenter's notes for this moment, in paragraphs.
     pub prose: Vec<String>,
-    /// What a step will show.
+    /// The caption of the next step.
     pub next: String,
-    /// What the next press of the clicker will show, if that is more than a step.
+    /// The caption of the clicker's next stop, or empty.
     #[serde(default)]
     pub highlight: String,
-    /// Notes pinned to what has just happened.
+    /// Notes pinned to the latest event.
     pub remarks: Vec<String>,
-    /// Notes pinned to what comes, the next one first, each with its time.
+    /// Notes pinned to upcoming events, in order, each with its time.
     pub coming: Vec<String>,
-    /// Whether it plays; `None` for what does not.
+    /// `None` if the content has no play button.
     pub playing: Option<bool>,
-    /// Whether the audience sees a dark screen.
     pub black: bool,
 }
 
@@ -62,7 +60,6 @@ impl Channel {
         Channel { channel, listener }
     }
 
-    /// Sends a message to the other window.
     pub fn send(&self, what: &impl Serialize) {
         if let (Some(channel), Ok(text)) = (&self.channel, serde_json::to_string(what)) {
             let _ = channel.post_message(&text.into());
@@ -114,5 +111,4 @@ pub fn open_window(number: u64) -> bool {
     matches!(opened, Ok(Some(_)))
 }
 
-/// The message shown if it did not.
 pub const NOT_OPENED: &str = "The browser did not open the window with notes: allow pop-ups for this page.";

@@ -1,4 +1,4 @@
-//! Lists the messages and timers that wait, for an audience to choose from.
+//! Lists pending messages and timers for an audience to choose from.
 
 use gloo::utils::document;
 use lightcone_sim::scenario::Action;
@@ -14,10 +14,10 @@ use crate::store::gesture;
 use crate::store::work::{Intervention, Work};
 use crate::{epoch, words};
 
-/// So many are listed.
+/// The maximum number of choices listed.
 const SHOWN: usize = 60;
 
-/// The list. A press delivers a message or fires a timer.
+/// Renders the list. Clicking a choice delivers the message or fires the timer.
 pub fn choices(actions: &Actions, work: &Work) -> Html {
     let session = work.run.session();
     let row = |pending: &Pending| {
@@ -55,9 +55,9 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
     }
 }
 
-/// Moves the focus to the next choice or to the one before, here or in the panel *Next*.
+/// Focuses the next or previous choice, in this list or in the *Next* panel.
 pub fn focus_choice(is_down: bool) {
-    // Before an audience the panel is hidden.
+    // The panel is hidden while presenting.
     let selector = ".next-choice:enabled, .page:not(.presenting) .waits .next-acts > :first-child:enabled";
     let Ok(all) = document().query_selector_all(selector) else { return };
     let (count, focused) = (all.length(), document().active_element());

@@ -7,18 +7,17 @@ use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::{dom, keep};
 
-/// Its address, after [`ROUTE`].
+/// The address of the reader's lecture, after the `ROUTE` prefix.
 pub const MINE: &str = "mine";
-/// Its key in the storage.
+/// The local storage key of the lecture's text.
 pub const KEY: &str = "lightcone.lecture";
 
-/// Its text. All tabs share it.
+/// Returns the stored lecture's text, which all tabs share.
 pub fn text() -> String {
     let kept = keep::browser().and_then(|store| store.get_item(KEY).ok().flatten());
     kept.unwrap_or_else(|| Lecture::default().to_string())
 }
 
-/// Replaces its text.
 pub fn store(text: &str) -> Result<(), &'static str> {
     if text.len() > MAX_BYTES {
         return Err("The lecture is full: it can have at most 1 MiB.");
@@ -27,7 +26,6 @@ pub fn store(text: &str) -> Result<(), &'static str> {
     stored.ok_or("The browser did not keep the lecture: its storage is full or switched off.")
 }
 
-/// Properties of [`Add`].
 #[derive(Properties, PartialEq)]
 pub struct AddProps {
     /// A button's label and its item, for each button.

@@ -95,7 +95,6 @@ pub struct Player {
     pub beats: Rc<[Beat]>,
     /// The index of the current beat.
     pub position: Store<usize>,
-    /// Computes a beat's scene.
     pub scene: Callback<Beat, Option<Document>>,
 }
 

@@ -1,4 +1,4 @@
-//! The window with notes: what has happened, what comes, the lecturer's remarks, and the time; it drives the page.
+//! The presenter window: shows the current and next captions, notes and a clock, and controls the main page.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Interval;
@@ -16,25 +16,22 @@ use crate::player::Order;
 use crate::player::channel::{Channel, Slip};
 use crate::store::preferences::Preferences;
 
-/// The number of the page whose notes this window is for, if it is one: `?notes=17`.
+/// Returns the channel number from a URL such as `?notes=17`, or `None` if this is not a presenter window.
 pub fn number() -> Option<u64> {
     let search = window().location().search().ok()?;
     search.strip_prefix("?notes=")?.parse().ok()
 }
 
-/// Properties of [`NotesPage`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct NotesProps {
-    /// The page's number.
+    /// The number of the channel to the main page.
     pub number: u64,
 }
 
 lazy::chunk! {
-    /// What the window shows.
     static NOTES: notes(NotesProps) = |props| html! { <Notes ..props.clone() /> };
 }
 
-/// The window with notes.
 #[component]
 pub fn NotesPage(props: &NotesProps) -> Html {
     html! { <Lazy part={NOTES.with(props.clone())} /> }
@@ -77,7 +74,7 @@ fn Notes(props: &NotesProps) -> Html {
         let seconds = seconds.setter();
         Callback::from(move |_| seconds.set(0))
     };
-    // A lab has its prose; a run has what was pinned to it.
+    // Hide the tip about pinning notes if there are any notes or prose to show.
     let is_bare = !(slip.coming.is_empty() && slip.remarks.is_empty() && slip.prose.is_empty());
     html! {
         <main {class}>
@@ -102,7 +99,7 @@ fn Notes(props: &NotesProps) -> Html {
     }
 }
 
-/// The lecture's clock; until the page answers it is asked again.
+/// Ticks the lecture clock. While the main page is `silent`, also requests its state every second.
 #[hook]
 fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: bool) {
     let now = use_mut_ref(|| 0_u32);
@@ -120,7 +117,7 @@ fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: b
     });
 }
 
-/// The page's own keys, pressed here.
+/// Forwards playback shortcuts to the main page.
 #[hook]
 fn use_orders(order: &Callback<Order>) {
     let order = order.clone();

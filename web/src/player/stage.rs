@@ -26,7 +26,6 @@ use crate::transport::NEXT_HIGHLIGHT;
 use crate::transport::caption::Caption;
 use crate::words;
 
-/// What [`STAGE`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct StageProps {
     pub work: Handle<Work>,
@@ -37,7 +36,7 @@ pub struct StageProps {
 }
 
 lazy::chunk! {
-    /// What the audience reads below the diagram, what lies over all, and the way to the window with notes.
+    /// The audience's caption, the full-screen overlays, and the channel to the presenter window.
     pub static STAGE: stage(StageProps) = |props| html! { <Stage ..props.clone() /> };
 }
 
@@ -61,7 +60,7 @@ fn Stage(props: &StageProps) -> Html {
                 <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
             </p>
             <p class="caption-place">{ format!("event {events}") }</p>
-            // For a hand without keys; who has them needs no more than the caption.
+            // Buttons for presenters without a keyboard.
             <div class="row caption-keys" role="group" aria-label="Lecture">
                 <span hidden={is_recorded(&work.scenario)}>{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().class("quiet").html() }</span>
                 { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).class("quiet").html() }
@@ -69,7 +68,7 @@ fn Stage(props: &StageProps) -> Html {
                 { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
             </div>
-            // The way to the next story, without leaving the audience.
+            // Allows switching lessons without leaving the presentation.
             <div class="lessons" role="group" aria-label="Lessons" hidden={lesson.is_none()}>
                 { teach::choices(actions, lesson) }
             </div>
@@ -78,7 +77,7 @@ fn Stage(props: &StageProps) -> Html {
     }
 }
 
-/// What lies over all: the dark screen, and the red dot.
+/// Renders the blackout and laser pointer overlays.
 pub fn over_all(lecture: Lecture) -> Html {
     html! {
         <>
@@ -88,7 +87,7 @@ pub fn over_all(lecture: Lecture) -> Html {
     }
 }
 
-/// What was asked for at this moment of the run and could not be done. What went wrong before is nothing to the audience.
+/// Returns the error raised since the playhead last moved, if any. Older errors would confuse the audience.
 #[hook]
 fn use_trouble(work: &Work, on: bool) -> Option<AttrValue> {
     let since = use_mut_ref(|| None);
@@ -129,7 +128,7 @@ fn Laser(props: &LaserProps) -> Html {
     html! { <div class="laser" ref={dot} hidden={!props.on} /> }
 }
 
-/// What comes next, by itself or, where everything waits, by a step.
+/// Describes the next event, or the first pending item if all messages are held.
 fn upcoming(session: &dyn Session, scenario: &Scenario, now: Key) -> String {
     if gesture::holds_all(session, now) {
         let first = gesture::pending(session, now).into_iter().next();
@@ -139,7 +138,7 @@ fn upcoming(session: &dyn Session, scenario: &Scenario, now: Key) -> String {
     next.map_or("The run is over.".to_owned(), |next| words::happened(session, scenario, next))
 }
 
-/// What the next press of the clicker shows. It is not sought while the run plays, when nobody presses.
+/// Describes the clicker's next stop. Empty during playback, when it is not needed.
 fn upcoming_highlight(work: &Work) -> String {
     if work.playing {
         return String::new();
@@ -151,7 +150,6 @@ fn upcoming_highlight(work: &Work) -> String {
     work.story_at(next).map_or_else(happened, str::to_owned)
 }
 
-/// What the lecturer wants to know of this moment.
 fn slip(work: &Work, lecture: Lecture) -> Slip {
     let (session, scenario) = (work.run.session(), &*work.scenario);
     let (trace, place) = (session.trace(), work.place());

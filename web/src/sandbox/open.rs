@@ -158,7 +158,7 @@ impl Actions {
             self.pop.set(None);
         }
         let pick = picked(&work, &look);
-        // The address files each view under the current document, so the document changes first.
+        // Replace the document first, because `address::record` stores each look under the current document.
         self.work.dispatch(WorkAction::Replace(Box::new(work)));
         self.look.dispatch(LookAction::Replace(Box::new(look)));
         self.pick.set(pick);

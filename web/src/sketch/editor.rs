@@ -25,10 +25,10 @@ use crate::store::work::Work;
 use crate::style;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/sketch.css"));
-/// The picture follows after this pause in typing, in ms. Each pause is a step of undo.
+/// The debounce delay from typing to redrawing. Each redraw is one undo step.
 const TYPING_MS: u32 = 250;
 
-/// The tools: what each does, its name, and how to use it.
+/// (tool, icon, name, instructions)
 const TOOLS: [(Option<Tool>, Sign, &str, &str); 9] = [
     (
         Some(Tool::Pen),
@@ -51,20 +51,15 @@ const TOOLS: [(Option<Tool>, Sign, &str, &str); 9] = [
     (None, Sign::Pointer, "Look", "Click an event for its light cones. A finger scrolls the diagram."),
 ];
 
-/// What the editor is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct EditorProps {
-    /// The sketch.
     pub work: Handle<Work>,
-    /// The layout that is on the page.
     pub shown: Shown,
-    /// The clocks that the diagram shows.
     pub stamps: Stamps,
-    /// What is selected.
     pub pick: Option<Pick>,
 }
 
-/// What came of the last stroke, and the text that it left.
+/// The text after the last stroke, and the stroke's line number or error.
 #[derive(Clone, PartialEq)]
 struct Outcome {
     text: String,
@@ -158,7 +153,8 @@ pub fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// The list of the text's sequence diagrams, if it has several, and the line of the chosen one, if it is not at the top.
+/// Returns a dropdown if the text has several sequence diagrams, and the selected diagram's first line unless that is
+/// line 1.
 #[hook]
 fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Html, Option<usize>) {
     let all = use_memo(text.to_owned(), |text| diagrams(text));
@@ -170,7 +166,7 @@ fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Ht
     let (open, text, ontext) = (actions.open.clone(), text.to_owned(), ontext.clone());
     let onpick = Callback::from(move |number: String| {
         let text = choose_diagram(&text, number.parse().unwrap_or(1));
-        // Another diagram is another document, with its own length and notes. One with an error is only shown as text.
+        // Open each diagram as a new document, with its own length and notes. If it has an error, only update the text.
         match Sketch::read(&text) {
             Ok(_) => open.emit(super::opening(text)),
             Err(_) => ontext.emit(text),
@@ -180,13 +176,13 @@ fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Ht
     (list, all.get(chosen).map(|diagram| diagram.line).filter(|&line| line > 1))
 }
 
-/// Makes a text without errors the sketch on the page, as one step of undo.
+/// Applies a valid sketch text as one undoable edit.
 fn apply(actions: &Actions, work: &Work, text: &str) {
     if text == text_of(&work.scenario) {
         return;
     }
     let mut edited = scenario(text);
-    // The diagram keeps the room that it opened with, and grows ahead of the pen.
+    // Never shrink below the initial length, and leave one spare step when growing.
     edited.until = if edited.until > work.origin.until { edited.until + STEP } else { work.origin.until };
     let is_note = |action: &Action| matches!(action, Action::Note { .. });
     edited.script = work.scenario.script.iter().filter(|entry| is_note(&entry.action)).cloned().collect();
@@ -203,7 +199,8 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
     let draft = use_state_eq(|| None::<String>);
     let applied = use_mut_ref(|| None::<String>);
     let saved = text_of(&work.scenario).to_owned();
-    // A stroke, an undo or another document replaces the draft. The draft's own arrival must not: typing has gone on.
+    // A stroke, an undo or another document discards the draft. Applying the draft itself must not, since the user may
+    // have typed more.
     use_effect_with((work.number, saved.clone()), {
         let (draft, applied) = (draft.setter(), applied.clone());
         move |(_, saved)| {
@@ -247,7 +244,7 @@ fn use_clocks(actions: &Actions, work: &Work) {
     });
 }
 
-/// The line of what is selected.
+/// The source line of the selected event or message.
 fn line_of(work: &Work, sketch: &Sketch, pick: Pick) -> Option<usize> {
     let session = work.run.session();
     let id: EventId = match pick {

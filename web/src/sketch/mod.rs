@@ -21,7 +21,6 @@ use crate::lazy::{self, Lazy};
 use crate::store::opening::Opening;
 
 lazy::chunk! {
-    /// The editor.
     static EDITOR: sketch_editor(EditorProps) = |props| html! { <editor::Editor ..props.clone() /> };
 }
 
@@ -33,12 +32,11 @@ pub fn editor(props: EditorProps, has_room: bool) -> Html {
     }
 }
 
-/// Opens an empty sketch.
 pub fn open_blank(actions: &Actions) {
     actions.open.emit(Opening::Link(SKETCH.to_owned()));
 }
 
-/// The document of a sketch's text. Its chunk completes it.
+/// Builds a minimal document from a sketch's text. The sketch code completes it once loaded.
 pub fn opening(text: String) -> Opening {
     let mut scenario = Scenario::new(SKETCH, 1);
     scenario.params.insert("text".to_owned(), text.into());

@@ -1,6 +1,6 @@
 //! The pen: turns a mouse, a finger or the keys into strokes from one point of the diagram to another.
 //!
-//! The diagram knows nothing of it. The pen hears pointer events before the diagram does, and keeps those that draw.
+//! The diagram is unaware of the pen, which intercepts the pointer events for drawing in the capture phase.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -22,28 +22,28 @@ use crate::hooks::latest::use_latest;
 use crate::store::run::Run;
 
 const BODY: &str = ".pane svg.body";
-/// A pointer that moves less than this makes a tap, in px.
+/// A pointer movement of fewer px than this is a tap.
 const TAP: f64 = 6.0;
 const KEYS: &str =
     "Arrow keys move the pen. Enter puts it down, and Enter again ends the stroke. Escape cancels.";
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PenProps {
-    /// `None`: the pointer belongs to the diagram.
+    /// `None` leaves pointer events to the diagram.
     pub tool: Option<Tool>,
     pub run: Run,
     pub shown: Shown,
     pub onstroke: Callback<(Tool, Point, Point)>,
 }
 
-/// Where the pen is, and where it was put down.
+/// The pen's position, and the start of the stroke in progress.
 #[derive(Clone, Copy, PartialEq)]
 struct Tip {
     at: Point,
     down: Option<Point>,
 }
 
-/// The diagram as it lies in the window.
+/// Converts between client coordinates and sketch points.
 struct Paper<'a> {
     props: &'a PenProps,
     layout: Rc<Layout>,
@@ -65,7 +65,7 @@ impl Paper<'_> {
         (x - bounds.left(), y - bounds.top())
     }
 
-    /// Where a point is in the window.
+    /// Returns a point's client coordinates.
     fn place(&self, point: Point) -> Option<(f64, f64)> {
         let along = self.layout.x_on(point.node(), (point.time.ns(), 0));
         let ((x, y), origin) =
@@ -73,7 +73,7 @@ impl Paper<'_> {
         Some((x - origin.0, y - origin.1))
     }
 
-    /// The event or the message near a place in the window, by its ends.
+    /// Returns the endpoints of the message near a position. For an event, both are the same point.
     fn mark(&self, place: (f64, f64)) -> Option<(Point, Point)> {
         let (session, (x, y)) = (self.props.run.session(), self.in_body(place));
         let point = |node: NodeId, at: Ns| Point { time: Time::of(at), lane: usize::from(node.number()) };
@@ -89,7 +89,7 @@ impl Paper<'_> {
         }
     }
 
-    /// The point for a place in the window: an event near it, or else a whole time on the nearest lane.
+    /// Snaps a position to a nearby event, or else to an integer time on the nearest lane.
     fn point(&self, place: (f64, f64)) -> Option<Point> {
         if let Some((event, _)) = self.mark(place).filter(|(from, to)| from == to) {
             return Some(event);
@@ -143,7 +143,7 @@ impl Paper<'_> {
         Point { time: next.unwrap_or(at.time), ..at }
     }
 
-    /// Scrolls the diagram until a point is in sight.
+    /// Scrolls a point into view.
     fn reveal(&self, point: Point) -> Option<()> {
         let (scroller, (x, y)) = (self.body.closest(".scroll").ok()??, self.place(point)?);
         let (bounds, (left, top)) =
@@ -158,7 +158,7 @@ impl Paper<'_> {
     }
 }
 
-/// The place for the keys' focus, and the preview of a stroke.
+/// The focus target for keyboard drawing, and the preview of a stroke.
 #[component]
 pub fn Pen(props: &PenProps) -> Html {
     let tip = use_state_eq(|| None::<Tip>);
@@ -206,7 +206,7 @@ fn preview(props: &PenProps, tip: Tip) -> Option<Html> {
     )
 }
 
-/// The pen after a key; `None`: the key is the page's.
+/// Returns the pen's state after a key, or `None` if the pen does not handle it.
 fn pressed(props: &PenProps, Tip { at, down }: Tip, key: &str) -> Option<Tip> {
     let way = match (key, down) {
         ("Escape", Some(_)) => return Some(Tip { at, down: None }),
@@ -227,12 +227,11 @@ fn pressed(props: &PenProps, Tip { at, down }: Tip, key: &str) -> Option<Tip> {
     Some(Tip { at, down })
 }
 
-/// What a pointer has done so far.
 #[derive(Default)]
 struct Gesture {
-    /// Where in the window it went down, and the point there.
+    /// The client coordinates and sketch point of the press.
     down: Cell<Option<((f64, f64), Point)>>,
-    /// Whether it drew, so that the diagram must not get the click that follows.
+    /// Whether the gesture drew, in which case the following click is withheld from the diagram.
     has_drawn: Cell<bool>,
 }
 
@@ -256,7 +255,7 @@ impl Gesture {
             "pointerdown" if event.button() == 0 && self.down.get().is_none() => {
                 self.down.set(Some((place, at?)));
                 event.stop_propagation();
-                // No text is selected, and no focus moves.
+                // Prevent text selection and focus changes.
                 event.prevent_default();
             }
             "pointerup" => {

@@ -7,10 +7,11 @@ use lightcone_sim::session::{Pending, PendingWhat, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant};
 
-/// How far on a message that was held lands when it is let go, so that its arrow slants.
+/// The delay before a held message arrives once it is chosen, so that its arrow slants.
 const FLIGHT: Ns = Ns::ms(10);
 
-/// The instant of an entry made at this playhead: the playhead's time, after all that has been played there.
+/// Returns the instant for a new script entry: the playhead's time, ranked after everything already played at that
+/// time.
 pub fn here(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     if now.rank < u32::MAX {
         return (now.at, now.rank + 1);
@@ -22,8 +23,8 @@ pub fn here(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     (now.at, event.max(entry).map_or(0, |rank| rank.saturating_add(1)))
 }
 
-/// The instant at which something lands that waited for the person: a little later, so that its way can be seen, but
-/// before anything that comes by itself.
+/// Returns the instant at which a held message or timer takes effect when chosen: `FLIGHT` after the playhead, but
+/// before anything already scheduled.
 pub fn soon(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     let here = here(session, script, now);
     let due = session.pending(now).into_iter().filter_map(|pending| pending.due);
@@ -37,13 +38,13 @@ pub fn soon(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     (at, taken.map_or(0, |rank| rank.saturating_add(1)))
 }
 
-/// Whether everything waits for the person at this moment.
+/// Whether all messages and timers are held for the user to choose from at `now`.
 pub fn holds_all(session: &dyn Session, now: Key) -> bool {
     let now = now.instant();
     session.trace().held_spans().iter().any(|&(from, to)| from <= now && now < to)
 }
 
-/// What may happen next. Where everything waits, there is no order of time: messages come before timers.
+/// Returns the pending messages and timers. While all are held, they have no time order, so messages come first.
 pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     let mut pending = session.pending(now);
     if holds_all(session, now) {
@@ -52,7 +53,7 @@ pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     pending
 }
 
-/// Whether a message under way can no longer arrive, because its way is cut or was cut since it set out.
+/// Whether a cut link prevents an in-flight message from arriving.
 pub fn is_cut(session: &dyn Session, id: MsgId, now: Key) -> bool {
     let trace = session.trace();
     let Some(message) = trace.message(id) else { return false };

@@ -1,4 +1,4 @@
-//! A document's view settings, which travel in its link.
+//! A document's view settings, which are saved in its link.
 
 use std::rc::Rc;
 
@@ -13,25 +13,23 @@ use yew::Reducible;
 use crate::store::pick::Pick;
 use crate::store::search::{Search, SearchAction};
 
-/// As what a run is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewKind {
-    /// The space-time diagram.
     #[default]
     SpaceTime,
     /// The nodes, and the messages between them at the playhead.
     Cluster,
     /// The servers' logs side by side.
     Logs,
-    /// Every event in a row.
+    /// One row per event.
     Table,
 }
 
 impl ViewKind {
-    /// All of them, in the order of their keys.
+    /// In the order of the shortcut keys 1 to 4.
     pub const ALL: [ViewKind; 4] = [ViewKind::SpaceTime, ViewKind::Cluster, ViewKind::Logs, ViewKind::Table];
 
-    /// Its name in links.
+    /// The name used in links.
     pub const fn name(self) -> &'static str {
         match self {
             ViewKind::SpaceTime => "space-time",
@@ -42,68 +40,57 @@ impl ViewKind {
     }
 }
 
-/// Its name among the options of a link.
+/// This and the following constants are names of view options in links and files.
 const SIGHT: &str = "as";
-/// The name of [`Look::bare`] there.
 const BARE: &str = "bare";
-/// The words of the search.
 const FIND: &str = "find";
-/// The request whose critical path is shown.
 const REQUEST: &str = "request";
-/// The name of [`Look::panels`] there.
 const PANELS: &str = "panels";
-/// The name of [`Look::charts`] there.
 const CHARTS: &str = "charts";
-/// The name of [`Look::lesson`] there.
 pub const LESSON: &str = "lesson";
 
-/// How a document is looked at.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Look {
-    /// As what it is shown.
     pub sight: ViewKind,
-    /// The diagram's own options. Its flow counts only if `turned`.
+    /// The diagram's options. `view.flow` applies only if `turned` is set.
     pub view: View,
-    /// Whether the person chose which way time runs; else the window's shape does.
+    /// Whether the user chose the direction of time. Otherwise it follows the window's shape.
     pub turned: bool,
-    /// How much larger or smaller than its natural size the diagram is.
+    /// The scale relative to the diagram's natural size.
     pub zoom: f64,
-    /// Whether all so far is to be in sight because the person asked for it; if so, the zoom to go back to.
+    /// While zoom to fit is on, the zoom to restore afterwards.
     pub fitted: Option<f64>,
-    /// Whether all so far does not fit even so, since marks keep apart.
+    /// Whether the run overflows despite zoom to fit, because marks keep a minimum spacing.
     pub cramped: bool,
-    /// Whether a page that shows this one in a frame, such as a lab before an audience, wants the diagram alone.
+    /// Whether to show only the diagram, as in an embed or a presented lab.
     pub bare: bool,
-    /// The panels that the document asks for, by name. `None`: as the reader prefers.
+    /// The names of the panels to show. `None` follows the reader's preference.
     pub panels: Option<Vec<String>>,
-    /// The charts below the diagram, each written out or by its short name. `None`: as usual for the protocol.
+    /// The charts below the diagram, each as a definition or a short name. `None` uses the protocol's defaults.
     pub charts: Option<Vec<Value>>,
-    /// Whether the reader has asked for all panels where the document has few, or for none where a frame has all.
+    /// Whether the reader has toggled the panels away from the default of the document or the hosting page.
     pub other_panels: bool,
-    /// The classic lesson that it tells, by name: its notes stand above the diagram.
+    /// The name of the open lesson, whose notes appear above the diagram.
     pub lesson: Option<String>,
-    /// What it opened with, if the link said: where the part in sight begins, what is picked, and whether it plays. None of it travels further.
+    /// Applied once on opening, and not written back to links.
     pub opens: Opens,
-    /// What the link asks the explorer, as one writes it after `lightcone explore`. It does not travel further either.
+    /// An explorer search to start, as the arguments of `lightcone explore`. Not written back to links.
     pub written: Option<Rc<str>>,
-    /// What is searched for, and what is lit.
     pub search: Search,
-    /// How often another look took this one's place.
+    /// Incremented whenever `opens` should be applied again, such as when the look is replaced.
     pub replaced: u32,
 }
 
-/// What a link asks for once, when it opens.
+/// Settings from a link that apply only when it opens.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Opens {
-    /// Where the part in sight begins.
+    /// The start of the visible time range.
     pub from: Option<Ns>,
-    /// Where it ends, if all up to there is to be in sight.
+    /// The end of the visible time range. If set, the diagram zooms to fit the range.
     pub to: Option<Ns>,
-    /// What is picked.
     pub pick: Option<Pick>,
-    /// Whether it plays at once.
     pub plays: bool,
-    /// Where playing stops. The pick waits until then.
+    /// The moment at which playback stops. `pick` is selected only then.
     pub stop: Option<Key>,
 }
 
@@ -129,71 +116,61 @@ impl Default for Look {
     }
 }
 
-/// What can happen to a look.
 #[derive(Clone, Debug)]
 pub enum LookAction {
-    /// Another takes its place.
     Replace(Box<Look>),
-    /// As what it is shown.
     See(ViewKind),
-    /// What distance along the time axis means.
     Scale(TimeScale),
-    /// Which way time runs; `None`: as the window is shaped.
+    /// Sets the direction of time. `None` follows the window's shape.
     Turn(Option<Flow>),
-    /// What stands on arrows.
     Labels(Labels),
-    /// What stands at events.
     Stamps(Stamps),
     /// The pictures of state at the lanes' ends, by name.
     State(Vec<String>),
     /// Whether routine messages fold.
     Fold(bool),
-    /// A kind of message is hidden, or shown again.
+    /// Hides (`true`) or shows a kind of message.
     Kind(String, bool),
-    /// A lane is hidden, or shown again.
+    /// Hides (`true`) or shows a lane.
     Lane(NodeId, bool),
-    /// These nodes share one lane, or no longer.
+    /// Merges these nodes into one lane (`true`), or separates them.
     Group(Vec<NodeId>, bool),
-    /// Whether events of a log between two messages fold.
+    /// Whether to fold a log's consecutive local events.
     FoldLocal(bool),
-    /// The events that fold with this one are shown.
+    /// Expands the folded group that contains this event.
     Unfold(EventId),
-    /// The order of all lanes.
     Order(Vec<NodeId>),
     /// Zooms by a factor.
     Zoom(f64),
-    /// Zooms one step in or out: a wider one far away, where there is farther to go.
+    /// Zooms one step in (`true`) or out. Steps are larger when zoomed far out.
     Nearer(bool),
-    /// The natural size.
+    /// Resets the zoom to 1.
     Natural,
-    /// All so far is to be in sight, or no longer: then the zoom is as it was before.
+    /// Toggles zoom to fit. Turning it off restores the previous zoom.
     Fit,
-    /// Something happens to the search.
     Search(SearchAction),
-    /// All from one time to another is to be in sight.
+    /// Requests that a time range be made visible.
     Show(Ns, Ns),
-    /// The zoom at which it is, as the window was measured.
+    /// Completes `Show` with the zoom that the pane measured.
     Shown(f64),
-    /// A lesson has come to a scene with this focus and these pictures of state, or has left its scenes.
+    /// Sets the focus and state pictures of a lesson's scene. `None` clears them.
     Scene(Option<Focus>, Option<Vec<String>>),
-    /// These charts are shown.
     Charts(Vec<Value>),
-    /// The diagram is about this, at its natural size.
+    /// Sets the focus, and resets the zoom.
     Focus(Option<Focus>),
-    /// All panels come, or go.
+    /// Toggles `other_panels`.
     OtherPanels,
-    /// Its lesson is over.
     EndLesson,
-    /// The reader has picked something, so the pick of the link no longer counts.
+    /// Discards the link's initial selection, because the reader has made their own.
     Picked,
-    /// The zoom at which all so far is in sight, as the window was measured, and whether it is in sight indeed.
+    /// Completes `Fit` with the zoom that the pane measured, and whether the run fits.
     Fitted(f64, bool),
 }
 
 const ZOOM: (f64, f64) = (1e-4, 40.0);
 
 impl Look {
-    /// The options that differ from the usual, for a link or a file.
+    /// Returns the non-default options, for a link or a file.
     pub fn to_map(&self) -> Map<String, Value> {
         let all = |view: &View| match serde_json::to_value(view) {
             Ok(Value::Object(map)) => map,
@@ -229,7 +206,7 @@ impl Look {
         if let Some(request) = self.search.request {
             map.insert(REQUEST.to_owned(), Value::from(request.to_string()));
         }
-        // What fits is measured again in the window in which it is opened.
+        // A fitted zoom depends on the window, so store only the flag.
         if self.fitted.is_some() {
             map.insert("fit".to_owned(), Value::Bool(true));
         } else if self.zoom != 1.0 {
@@ -238,7 +215,7 @@ impl Look {
         map
     }
 
-    /// The look that a link or a file asks for; what it does not understand it leaves as usual.
+    /// Parses the options of a link or a file, ignoring unknown and invalid ones.
     pub fn from_map(map: &Map<String, Value>) -> Look {
         let mut view = View::default();
         for (name, value) in map {
@@ -255,7 +232,7 @@ impl Look {
         view.text_px = usual.text_px;
         view.lane_gap_px = usual.lane_gap_px;
         view.hide_future = usual.hide_future;
-        // The page lights it over the diagram.
+        // The page draws this highlight itself, from `search.request`.
         view.request = None;
         let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
@@ -313,7 +290,7 @@ impl Reducible for Look {
             }
             LookAction::Labels(labels) => look.view.labels = labels,
             LookAction::Stamps(stamps) => look.view.stamps = stamps,
-            // Without a focus, no pictures are the usual ones: the link need not say so.
+            // Without a focus, the default is no pictures, so keep an empty list out of the link.
             LookAction::State(names) => {
                 look.view.state = Some(names).filter(|names| !names.is_empty() || look.view.focus.is_some());
             }
@@ -323,7 +300,7 @@ impl Reducible for Look {
             LookAction::Lane(node, true) => drop(look.view.hidden_nodes.insert(node)),
             LookAction::Lane(node, false) => drop(look.view.hidden_nodes.remove(&node)),
             LookAction::Group(nodes, is_one) => {
-                // Those of a shard and those of a city have some in common, and each node has one lane.
+                // Groups can overlap, such as a shard and a city, but a node can be in only one lane.
                 look.view.groups.retain(|group| !group.iter().any(|node| nodes.contains(node)));
                 look.view.groups.extend(is_one.then_some(nodes));
             }

@@ -1,4 +1,4 @@
-//! Where a document comes from.
+//! Requests to open documents.
 
 use lightcone_formats::link::Document;
 use lightcone_sim::scenario::Scenario;
@@ -18,23 +18,20 @@ pub struct Scenes {
     pub is_loading: bool,
 }
 
-/// A document to be opened.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Opening {
-    /// This one.
     Document(Box<Document>),
-    /// This one, with another scenario beside it; and what the two are called.
+    /// A document, a scenario to compare it with, and the names of both.
     Compared(Box<Document>, Box<Scenario>, [String; 2]),
-    /// What this link opens: a protocol's name is one.
+    /// A URL or fragment, which may be just a protocol's name.
     Link(String),
-    /// The one in this file.
+    /// The contents of a file.
     File(String),
-    /// The file could not be read.
+    /// The error from reading a file.
     Unreadable(String),
 }
 
 impl Opening {
-    /// The document that it is, or why it is none.
     pub fn document(&self) -> Result<Document, String> {
         match self {
             Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),

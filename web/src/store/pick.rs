@@ -4,17 +4,15 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::trace::{Cause, Trace};
 
-/// One thing of the diagram that can be looked into.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pick {
-    /// An event.
     Event(EventId),
     /// A message, or a copy of one.
     Message(MsgId),
 }
 
 impl Pick {
-    /// The node that it belongs to: for a message, who sent it.
+    /// The event's node, or the message's sender.
     pub fn node(self) -> NodeId {
         match self {
             Pick::Event(id) => id.node,
@@ -22,13 +20,12 @@ impl Pick {
         }
     }
 
-    /// What a link calls so: an event, `C:4`, or a message, `C#7`.
+    /// Parses an event id such as `C:4`, or a message id such as `C#7`.
     pub fn parse(name: &str) -> Option<Pick> {
         let message = || name.parse().ok().map(Pick::Message);
         name.parse().ok().map(Pick::Event).or_else(message)
     }
 
-    /// Whether it exists in a run.
     pub fn exists(self, trace: &Trace) -> bool {
         match self {
             Pick::Event(id) => trace.event(id).is_some(),
@@ -36,7 +33,7 @@ impl Pick {
         }
     }
 
-    /// Whether it is the same in a run as it was in an earlier one: an edit may put another thing in its place.
+    /// Whether the id refers to the same event or message in both traces. An edit can reassign ids.
     pub fn is_same(self, before: &Trace, after: &Trace) -> bool {
         match self {
             Pick::Event(id) => {
@@ -50,7 +47,7 @@ impl Pick {
         }
     }
 
-    /// What follows from it: of an event the first message that it sent, of a message the event that handled it.
+    /// Returns an event's first sent message, or the event that handled a message.
     pub fn effect(self, trace: &Trace) -> Option<Pick> {
         match self {
             Pick::Event(id) => trace.sends(id).next().map(|seq| Pick::Message(MsgId::new(id.node, seq))),
@@ -61,8 +58,8 @@ impl Pick {
         }
     }
 
-    /// What it follows from: of an event the message that it handled, or the event that set its timer; of a message the
-    /// event that sent it.
+    /// For an event, returns the message that it handled or the event that set its timer. For a message, returns the
+    /// sending event.
     pub fn cause(self, trace: &Trace) -> Option<Pick> {
         match self {
             Pick::Event(id) => match trace.event(id)?.cause {
@@ -73,7 +70,7 @@ impl Pick {
         }
     }
 
-    /// Whether it is there at the playhead.
+    /// Whether the event has happened, or the message has been sent, by `now`.
     pub fn happened(self, trace: &Trace, now: Key) -> bool {
         match self {
             Pick::Event(id) => trace.event(id).is_some_and(|event| event.key <= now),
@@ -81,7 +78,7 @@ impl Pick {
         }
     }
 
-    /// The event that stands for it: itself, or the one that sent it.
+    /// Returns the event itself, or the event that sent the message.
     pub fn event(self, trace: &Trace) -> Option<EventId> {
         match self {
             Pick::Event(id) => Some(id),

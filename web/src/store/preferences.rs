@@ -1,4 +1,4 @@
-//! The settings that a browser keeps for its reader from one visit to the next.
+//! The reader's preferences, persisted in local storage.
 
 use std::rc::Rc;
 
@@ -8,41 +8,36 @@ use yew::Reducible;
 
 use crate::keep;
 
-/// Light, dark, or as the reader's system has it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shade {
-    /// As the system has it.
+    /// Follows the system's colour scheme.
     #[default]
     Auto,
-    /// Light.
     Light,
-    /// Dark.
     Dark,
 }
 
-/// What stays with the reader from one visit to the next.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Preferences {
-    /// Light or dark.
     pub shade: Shade,
-    /// Text before an audience.
+    /// Whether to use large text.
     pub large: bool,
-    /// Seconds of the run in a second of the reader's.
+    /// Simulated seconds per real second.
     pub speed: f64,
     /// The panels that are folded, or unfolded in the case of `FOLDED_UNLESS_LISTED`. Ask [`Preferences::is_folded`].
     pub folded: Vec<String>,
-    /// Whether the panels are put away, except those that are needed.
+    /// Whether the side panels are hidden, except those in use.
     pub aside: bool,
-    /// Whether the diagram's toolbar is in sight.
+    /// Whether the diagram's toolbar is visible.
     pub tools: bool,
-    /// Whether the hint of earlier releases was put away.
+    /// Whether the hint shown by earlier releases was dismissed.
     pub hinted: bool,
-    /// Whether their row of lessons was put away.
+    /// Whether the row of lessons shown by earlier releases was dismissed.
     pub taught: bool,
-    /// Whether two branches that are compared lie over one another, and not side by side.
+    /// Whether compared branches are overlaid rather than side by side.
     pub over: bool,
-    /// Whether keys that are letters or signs do nothing, for those who speak to their machine or press them unawares.
+    /// Disables single-character shortcuts, which speech input or stray presses could trigger.
     pub keyless: bool,
 }
 
@@ -63,35 +58,27 @@ impl Default for Preferences {
     }
 }
 
-/// The speed until a reader chooses another.
 pub const USUAL_SPEED: f64 = 0.1;
-/// The speeds on offer.
 pub const SPEEDS: [f64; 9] = [0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0];
 
-/// Changes to the reader's preferences.
 #[derive(Clone, Debug)]
 pub enum PreferencesAction {
-    /// The next of automatic, light and dark.
     Shade(Shade),
-    /// Text before an audience, or not.
     Large(bool),
-    /// The other of the two.
+    /// Toggles `large`.
     Enlarge,
-    /// This speed.
     Speed(f64),
-    /// The next faster or slower speed.
+    /// Selects the next faster (`true`) or slower speed.
     Faster(bool),
-    /// A panel folds or unfolds.
+    /// Folds or unfolds the named panel.
     Fold(String),
-    /// The side panel is put away or comes back.
+    /// Toggles `aside`.
     Aside,
-    /// The diagram's toolbar comes or goes.
+    /// Toggles `tools`.
     Tools,
-    /// Two branches lie over one another, or side by side.
     Over(bool),
-    /// The other of the two.
+    /// Toggles `over`.
     TurnOver,
-    /// Letters and signs are keys, or not.
     Keyless(bool),
 }
 
@@ -102,7 +89,6 @@ const KEPT: &str = "lightcone.habits";
 const FOLDED_UNLESS_LISTED: &[&str] = &["hunt"];
 
 impl Preferences {
-    /// As they were on the last visit.
     pub fn recall() -> Preferences {
         let mut preferences: Preferences = keep::browser()
             .and_then(|store| store.get_item(KEPT).ok().flatten())
@@ -119,12 +105,11 @@ impl Preferences {
         if self.large { PRESENTER_TEXT_PX } else { MIN_TEXT_PX }
     }
 
-    /// Whether this panel is folded.
     pub fn is_folded(&self, panel: &str) -> bool {
         self.folded.iter().any(|name| name == panel) != FOLDED_UNLESS_LISTED.contains(&panel)
     }
 
-    /// These preferences after an action in a tab. A toggle starts from what that tab `shows`.
+    /// Applies an action. Toggles are relative to `shows`, the preferences displayed in the acting tab.
     fn after(mut self, action: &PreferencesAction, shows: &Preferences) -> Preferences {
         match *action {
             PreferencesAction::Shade(shade) => self.shade = shade,
@@ -154,7 +139,7 @@ impl Reducible for Preferences {
     fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {
         // Other tabs may have stored other preferences since this one read them, so only the change is stored.
         let stored = Preferences::recall().after(&action, &self);
-        // A browser that keeps nothing is no reason to complain.
+        // Ignore storage failures.
         if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
             let _ = store.set_item(KEPT, &text);
         }

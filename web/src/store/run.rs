@@ -1,4 +1,4 @@
-//! A run: the session that a scenario started, shared by all who look at it.
+//! A shared handle to a simulation session, which is computed in slices.
 
 use std::cell::{Ref, RefCell};
 use std::fmt;
@@ -15,27 +15,26 @@ use lightcone_sim::time::Ns;
 use crate::dom;
 use crate::memory::Watch;
 
-/// How long the page waits for a run before it draws what there is of it, in ms.
+/// The time spent computing a new run before its first render.
 const FIRST_MS: f64 = 40.0;
-/// So many events are always waited for: a usual run is drawn once, and whole.
+/// The minimum number of events computed before the first render, so that a typical run is drawn only once.
 const FIRST_EVENTS: u64 = 10_000;
-/// How long a stretch of a long run is computed, in ms; the page draws and listens in between.
+/// The duration of one slice of computation. The page renders and handles input between slices.
 const STRETCH_MS: f64 = 30.0;
-/// How many events are computed between two looks at the clock.
+/// The number of events computed between checks of the clock.
 const PORTION: u64 = 1_024;
-/// A run is drawn again when it has so many times the events that are on the page.
+/// A partial run is redrawn when its event count has grown by this factor.
 const GROWTH: usize = 4;
-/// As long as this a run may be that is judged and not looked at, in events.
+/// The event limit of `Run::whole`.
 const LONGEST: u64 = 200_000;
 /// Hashing this many events is too quick to notice.
 const FEW_EVENTS: usize = 500;
 
-/// The protocol of this name.
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
     lightcone_protocols::find(name)
 }
 
-/// The scenario with what follows from its parameters, such as the number of its servers.
+/// Fills in the values that follow from a scenario's parameters, such as the number of servers.
 pub fn fitted(mut scenario: Scenario) -> Scenario {
     if let Some(entry) = protocol(&scenario.protocol) {
         (entry.fit)(&mut scenario);
@@ -43,8 +42,8 @@ pub fn fitted(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past. Handles
-/// are equal while the same of it is to be drawn.
+/// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past.
+/// Handles to one session are equal until `drawn` requests a redraw.
 #[derive(Clone)]
 pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,
@@ -53,10 +52,10 @@ pub struct Run {
     version: u32,
     progress: Progress,
     wanted: Ns,
-    /// How far it had come when it was last to be drawn: events, and the moment.
+    /// The event count and time reached at the last redraw.
     seen: (usize, Ns),
     is_stopped: bool,
-    /// The page has no memory for more of it.
+    /// Whether computation stopped for lack of memory.
     is_full: bool,
 }
 
@@ -73,7 +72,7 @@ impl PartialEq for Run {
 }
 
 impl Run {
-    /// Computes until it is done, memory is full, or both so much time has passed and so many events were computed.
+    /// Computes until the run is done, memory is full, or at least `ms` have passed and `least` events were computed.
     fn stretch(&mut self, ms: f64, least: u64) {
         let (begin, memory, mut count) = (dom::ms(), Watch::begin(), 0);
         let mut session = self.session.borrow_mut();
@@ -90,19 +89,19 @@ impl Run {
         }
     }
 
-    /// Starts a scenario and computes it to its end, or a stretch of it, or says what is wrong with it.
+    /// Starts a scenario and computes its first slice, which is all of a typical run.
     pub fn start(scenario: &Scenario) -> Result<Run, String> {
         Ok(Run::begun(begin(scenario)?, scenario.until))
     }
 
-    /// The run of a scenario that differs from this one's: what it cannot have changed is not computed again.
+    /// Starts an edited scenario, reusing the unaffected part of this run where possible.
     pub fn edited(&self, scenario: &Scenario) -> Result<Run, String> {
         let entry = known(scenario)?;
         let resumed = (entry.resume)(&*self.session(), scenario).map_err(|bad| bad.to_string())?;
         Ok(Run::begun(resumed.map_or_else(|| begin(scenario), Ok)?, scenario.until))
     }
 
-    /// Computes a scenario to its end if that is not too far, however long it takes.
+    /// Computes a scenario without yielding, up to `LONGEST` events.
     pub fn whole(scenario: &Scenario) -> Result<Run, String> {
         let mut session = begin(scenario)?;
         let progress = session.run_until(scenario.until, LONGEST);
@@ -130,7 +129,8 @@ impl Run {
         }
     }
 
-    /// The same run, a stretch further. It is to be drawn again when it is done, has much grown, or has come to `now`.
+    /// Computes another slice. Requests a redraw if the run is done, is out of memory, has grown by `GROWTH`, or has
+    /// just reached `now`.
     #[must_use]
     pub fn further(&self, now: Ns) -> Run {
         let mut run = self.clone();
@@ -141,7 +141,7 @@ impl Run {
         if is_worth_it { run.drawn() } else { run }
     }
 
-    /// The same run, to be computed until then at least, and drawn as far as it is now.
+    /// Extends the target time to at least `until`, computes a slice, and requests a redraw.
     #[must_use]
     pub fn until(&self, until: Ns) -> Run {
         let mut run = self.clone();
@@ -150,7 +150,7 @@ impl Run {
         run.drawn()
     }
 
-    /// The same run, to be drawn as far as it is now.
+    /// Requests a redraw, by making this handle unequal to earlier ones.
     #[must_use]
     pub fn drawn(mut self) -> Run {
         self.seen = self.extent();
@@ -158,65 +158,62 @@ impl Run {
         self
     }
 
-    /// The same run, of which no more is computed for the time being, or again.
+    /// Suspends or resumes computation.
     #[must_use]
     pub fn stopped(mut self, is_stopped: bool) -> Run {
         self.is_stopped = is_stopped;
         self
     }
 
-    /// How many events it has, and up to when.
+    /// The event count and time reached so far.
     fn extent(&self) -> (usize, Ns) {
         let session = self.session();
         (session.trace().order().len(), session.trace().reached())
     }
 
-    /// Whether more of it has been computed than is drawn, and a moment lies there.
+    /// Whether `now` is past the drawn part, and more has been computed since the last redraw.
     pub fn hides(&self, now: Ns) -> bool {
         self.seen.1 < now && self.extent() != self.seen
     }
 
-    /// Whether both are one run, further computed or not.
+    /// Whether both handles share one session.
     pub fn is_of(&self, other: &Run) -> bool {
         Rc::ptr_eq(&self.session, &other.session)
     }
 
-    /// Whether it has been computed as far as was asked.
+    /// Whether the run has reached its target time.
     pub fn is_done(&self) -> bool {
         self.progress == Progress::Done
     }
 
-    /// Whether more of it is being computed.
+    /// Whether computation is still in progress.
     pub fn is_going_on(&self) -> bool {
         !self.is_done() && !self.is_stopped && !self.is_full
     }
 
-    /// Whether the page has no memory for more of it.
     pub fn is_full(&self) -> bool {
         self.is_full
     }
 
-    /// How many events it has so far.
     pub fn events(&self) -> usize {
         self.extent().0
     }
 
-    /// Up to when it has been computed.
+    /// The time up to which the run is computed.
     pub fn reached(&self) -> Ns {
         self.extent().1
     }
 
-    /// Up to when it is drawn.
+    /// The time that the run had reached at the last redraw.
     pub fn drawn_to(&self) -> Ns {
         self.seen.1
     }
 
-    /// Up to when it was asked to be computed.
+    /// The target time of the computation.
     pub fn wanted(&self) -> Ns {
         self.wanted
     }
 
-    /// The session, for reading.
     pub fn session(&self) -> Ref<'_, dyn Session> {
         Ref::map(self.session.borrow(), |session| &**session)
     }
@@ -236,7 +233,6 @@ impl Run {
         kept.get_or_insert_with(|| Seal::of(&*session, at)).clone()
     }
 
-    /// Servers and clients.
     pub fn nodes(&self) -> Nodes {
         self.session().trace().nodes()
     }
@@ -250,7 +246,6 @@ fn begin(scenario: &Scenario) -> Result<Box<dyn Session>, String> {
     (known(scenario)?.start)(scenario.clone()).map_err(|bad| bad.to_string())
 }
 
-/// One sentence for a name that is not among the protocols.
 pub fn unknown_protocol(name: &str) -> String {
     let mut short: String = name.chars().take(40).collect();
     if short.len() < name.len() {

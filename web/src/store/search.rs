@@ -1,26 +1,24 @@
-//! The search query and the highlighted request. Both travel in links and files.
+//! The search query and the highlighted request. Both are saved in links and files.
 
 use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use yew::AttrValue;
 
-/// A search and what is lit.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Search {
-    /// What the reader writes.
     pub text: AttrValue,
-    /// What was found; `None`: nothing is asked for, or the question is wrong.
+    /// The results. `None` if the query is empty or invalid.
     pub found: Option<Found>,
-    /// How often the next event was asked for, and whether the last time it was the one before.
+    /// The number of requests to move between results, and whether the last one was backward.
     pub steps: (u32, bool),
-    /// How many of these steps have been gone.
+    /// The number of `steps` already handled.
     pub gone: u32,
-    /// The request whose critical path is lit, by the event at which it begins.
+    /// The first event of the request whose critical path is highlighted.
     pub request: Option<EventId>,
 }
 
-/// Events in their order, compared by identity.
+/// The matching events in order, compared by pointer.
 #[derive(Clone, Debug)]
 pub struct Found(pub Rc<Vec<EventId>>);
 
@@ -30,33 +28,28 @@ impl PartialEq for Found {
     }
 }
 
-/// What can happen to a search.
 #[derive(Clone, Debug)]
 pub enum SearchAction {
-    /// The reader writes this.
     Write(AttrValue),
-    /// This was found.
     Find(Option<Found>),
-    /// To the next event that was found, or to the one before.
+    /// Moves to the next (`false`) or previous (`true`) result.
     Step(bool),
-    /// So many steps have been gone.
+    /// Records the number of steps handled.
     Gone(u32),
-    /// The request that took longest is looked for, and lit.
+    /// Finds and highlights the slowest request.
     Slowest,
-    /// The critical path of a request is lit, or none.
+    /// Sets or clears the request whose critical path is highlighted.
     Light(Option<EventId>),
 }
 
-/// What finds the slowest request.
 pub const SLOWEST: &str = "is:slowest";
 
 impl Search {
-    /// The search after that.
     #[must_use]
     pub fn after(mut self, action: SearchAction) -> Search {
         match action {
             SearchAction::Write(text) => {
-                // Hits would be hard to see beside a request that is lit.
+                // A new query clears the highlighted request, which would obscure the results.
                 self.request = self.request.filter(|_| text == self.text);
                 self.text = text;
             }

@@ -1,4 +1,4 @@
-//! The verdict on what clients saw that the reader has chosen.
+//! The consistency verdict that the reader has selected.
 
 use std::rc::Rc;
 
@@ -15,14 +15,11 @@ impl PartialEq for SharedHistory {
     }
 }
 
-/// A verdict that is looked into, with the history that it is about.
+/// A selected verdict, with the history and model that were checked.
 #[derive(Clone, Debug)]
 pub struct Chosen {
-    /// The history.
     pub observed: SharedHistory,
-    /// What it was held to.
     pub model: Model,
-    /// What came of it.
     pub verdict: Rc<Verdict>,
 }
 

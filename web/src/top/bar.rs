@@ -1,4 +1,4 @@
-//! The bar: protocol and example, lessons and labs, undo, and the ways to all else.
+//! The top bar: protocol and example choosers, lessons, labs, undo and menus.
 
 use std::rc::Rc;
 
@@ -24,26 +24,19 @@ use crate::top::teach;
 /// The entry in the list of protocols that opens the search. No protocol has this name.
 const SEARCH: &str = "?";
 
-/// Properties of [`Bar`].
 #[derive(Properties, PartialEq)]
 pub struct BarProps {
-    /// What runs.
     pub scenario: Rc<Scenario>,
-    /// As it was when it was opened.
+    /// The scenario as it was opened.
     pub origin: Rc<Scenario>,
-    /// Whether there is something to undo.
     pub can_undo: bool,
-    /// Whether there is something to redo.
     pub can_redo: bool,
-    /// What stands around the diagram.
     pub chrome: Chrome,
-    /// What is open.
     pub pop: Option<Pop>,
-    /// The lesson that is told.
+    /// The name of the open lesson.
     pub lesson: Option<String>,
 }
 
-/// The bar.
 #[component]
 pub fn Bar(props: &BarProps) -> Html {
     let actions = use_actions();
@@ -77,7 +70,7 @@ pub fn Bar(props: &BarProps) -> Html {
     }
 }
 
-/// The buttons that the transport takes over where it is the only bar.
+/// Renders the buttons that move to the transport when there is no top bar.
 pub fn slim_buttons(actions: &Actions, chrome: &Chrome, work: &Work, pop: &Option<Pop>) -> Html {
     html! {
         <div class="bar-group slim-buttons" data-pops="">
@@ -103,10 +96,9 @@ fn presenting(actions: &Actions) -> Callback<MouseEvent> {
     Callback::from(move |_| player::obey(&actions, Order::Present))
 }
 
-/// Which protocol, and which example.
 fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson: &Option<String>) -> Html {
     let recorded = is_recorded(scenario).then(|| title(scenario));
-    // Chapters stand in the order in which their first protocols are registered.
+    // Order the chapters by their first registered protocol.
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
     entries.sort_by_key(|entry| all().iter().position(|first| first.chapter == entry.chapter));
     let mut choices: Vec<(AttrValue, AttrValue)> =
@@ -116,7 +108,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
         choices.insert(0, (scenario.protocol.clone().into(), title.clone()));
         groups.insert(0, if is_sketch(scenario) { "Your own" } else { "Recorded" }.into());
     }
-    // A browser shows the first entry while it has no choice, so that must be a protocol.
+    // Search goes last, because a browser shows the first option while none is selected.
     choices.push((SEARCH.into(), "Search by topic…".into()));
     groups.push("Search".into());
     let onpick = {
@@ -137,13 +129,12 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
     }
 }
 
-/// What a recording is called.
 fn title(scenario: &Scenario) -> AttrValue {
     let title = scenario.params.get("title").and_then(|title| title.as_str());
     AttrValue::from(title.unwrap_or(if is_sketch(scenario) { "Sketch" } else { "A recorded run" }).to_owned())
 }
 
-/// Opens one of the protocol's examples, or a lesson.
+/// Renders the dropdown of the protocol's examples and the lessons.
 fn list_of(
     actions: &Actions,
     examples: Vec<(&'static str, Scenario)>,
@@ -175,7 +166,7 @@ fn list_of(
     }
 }
 
-/// A callback for another run by chance, from its beginning.
+/// Returns a callback that restarts the run with a random seed.
 pub fn dice(actions: &Actions, scenario: &Rc<Scenario>) -> Callback<MouseEvent> {
     let (actions, scenario) = (actions.clone(), scenario.clone());
     Callback::from(move |_| {

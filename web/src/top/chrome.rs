@@ -1,4 +1,4 @@
-//! Decides which panels and tools stand around the diagram, and has the buttons that show the rest.
+//! Decides which panels and toolbars are visible, and provides the buttons that toggle them.
 
 use lightcone_sim::recorded::{is_recorded, is_sketch};
 use yew::prelude::*;
@@ -13,7 +13,7 @@ use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::preferences::{Preferences, PreferencesAction};
 use crate::store::work::Work;
 
-/// The names in the view's key `panels`, and the panels that they stand for.
+/// Maps the names in a link's `panels` option to internal panel ids.
 const NAMES: [(&str, &str); 12] = [
     ("event", "look"),
     ("roles", "roles"),
@@ -29,33 +29,34 @@ const NAMES: [(&str, &str); 12] = [
     ("hunt", "hunt"),
 ];
 
-/// The name there that asks for the buttons which change the run.
+/// The name in `panels` that shows the buttons for changing the run.
 const VERBS: &str = "verbs";
 
-/// What stands around the diagram.
+/// The visibility of the panels and toolbars around the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chrome {
-    /// The panels in sight. `None`: all of them.
+    /// The visible panels. `None` means all.
     pub only: Option<Vec<&'static str>>,
-    /// Whether the diagram's toolbar is in sight.
+    /// Whether the diagram's toolbar is visible.
     pub has_tools: bool,
-    /// Whether the document cannot do without the toolbar.
+    /// Whether the toolbar is forced on, such as during a search.
     pub needs_tools: bool,
-    /// Whether the buttons that change the run are in sight.
+    /// Whether the buttons that change the run are visible.
     pub has_verbs: bool,
     /// Whether the transport is the only bar, as in a lab.
     pub is_slim: bool,
-    /// Whether the reader's preference decides about the panels. A document or a frame leaves that preference alone.
+    /// Whether the reader's stored preference controls the panels. False if the document lists its panels, or the
+    /// sandbox is in a lab or an iframe.
     follows_reader: bool,
 }
 
 impl Chrome {
-    /// For a document. `is_looking`: the reader has selected something.
+    /// `is_looking` is whether the reader has selected an event or a message.
     pub fn new(work: &Work, look: &Look, preferences: &Preferences, is_looking: bool) -> Chrome {
         let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
         let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
         let (follows_reader, is_slim) = (is_free && !dom::is_hosted(), !is_free && dom::is_hosted());
-        // A lab that names no panels may speak of any.
+        // A lab that lists no panels may refer to any of them, so show all.
         let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
         let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
         let is_needed = |panel: &str| match panel {
@@ -80,12 +81,10 @@ impl Chrome {
         }
     }
 
-    /// Whether this panel is in sight.
     pub fn shows(&self, panel: &str) -> bool {
         self.only.as_ref().is_none_or(|only| only.contains(&panel))
     }
 
-    /// The page's classes.
     pub fn classes(&self) -> Classes {
         classes!(
             self.only.as_ref().map(|only| if only.is_empty() { "no-side" } else { "few-panels" }),
@@ -94,7 +93,6 @@ impl Chrome {
         )
     }
 
-    /// The button that shows all panels, or puts them away.
     pub fn panels_button(&self, actions: &Actions) -> Html {
         let onclick = match self.follows_reader {
             true => actions.preferring(PreferencesAction::Aside),
@@ -105,7 +103,6 @@ impl Chrome {
         button.hint("h: nodes, invariants, script, set-up").class("quiet panels-key").pressed(has_all).html()
     }
 
-    /// The button that shows the diagram's toolbar, or puts it away.
     pub fn tools_button(&self, actions: &Actions) -> Html {
         let button = Button::new(Sign::Eye, "View", actions.preferring(PreferencesAction::Tools)).worded();
         let button = button.hint("other views, labels, search, zoom").class("quiet tools-key");

@@ -1,4 +1,4 @@
-//! First steps, signs and keys.
+//! The help sheet: an introduction, the legend and keyboard shortcuts.
 
 use yew::prelude::*;
 
@@ -55,7 +55,7 @@ const KEYS: &[(&str, &str)] = &[
     ("?", "this list"),
 ];
 
-/// What the lab does that shows this page in a frame.
+/// The additional shortcuts when the sandbox is mounted in a lab.
 const LAB_KEYS: &[(&str, &str)] = &[
     ("n, Shift+N", "go to the lab's next or previous step"),
     ("v", "lecture mode: the diagram, with the lab's text below it step by step"),
@@ -83,7 +83,6 @@ const FIRST: &[&str] = &[
 ];
 
 lazy::chunk! {
-    /// Keys and first steps.
     pub static HELP: help(()) = |()| help();
 }
 

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::icons::{Sign, icon};
 
-/// What is drawn, as classes of the diagram and paths on a field of 44 by 16; and what it means.
+/// Each symbol's shapes, as (diagram class, SVG path on a 44×16 grid), and its meaning.
 const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("arrow", "M2 8H34"), ("head", "M34 4l8 4l-8 4z")], "a message that arrived"),
     (
@@ -66,7 +66,6 @@ const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("break-edge", "M19 0l3 4l-3 4l3 4l-3 4M23 0l3 4l-3 4l3 4l-3 4")], "a quiet period that is left out"),
 ];
 
-/// The legend.
 pub fn legend() -> Html {
     let sign = |(parts, means): &(&[(&'static str, &'static str)], &'static str)| {
         html! {

@@ -1,4 +1,4 @@
-//! The menu *More*: what is needed too seldom for a place in a bar.
+//! The *More* menu, for rarely used commands.
 
 use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
@@ -18,20 +18,15 @@ use crate::store::work::{Work, WorkAction};
 use crate::top::bar::dice;
 use crate::transport::speeds;
 
-/// What the menu shows.
 #[derive(Clone, PartialEq)]
 pub struct More {
-    /// Ways to change the stores.
     pub actions: Actions,
-    /// The current document.
     pub work: Handle<Work>,
-    /// What stays with the reader.
     pub preferences: Preferences,
-    /// Whether the page has no bar above the diagram, so that its buttons are here.
+    /// Whether there is no top bar, in which case its buttons appear in this menu.
     pub is_slim: bool,
 }
 
-/// The menu.
 pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
     let row = |sign, label: &'static str, key, onclick| Button::new(sign, label, onclick).worded().hint(key);
     let does = |action| actions.working(action);
@@ -71,7 +66,7 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
                 </div>
             </div>
             <div class="menu-rows" role="group" aria-label="Run">
-                // In a frame, the page around it chooses the run.
+                // In a lab or an iframe, the hosting page chooses the run.
                 if !is_recorded(&work.scenario) && !dom::is_hosted() {
                     { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
                     { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }

@@ -1,4 +1,4 @@
-//! Options of the diagram: which way time runs, what is hidden, and in what order lanes stand.
+//! The diagram's options sheet: direction of time, hidden items and lane order.
 
 use lightcone_diagram::groups::{Group, groups};
 use lightcone_diagram::{Flow, Stamps, lane_order};
@@ -20,26 +20,18 @@ use crate::store::work::Work;
 use crate::top::state::StateChoice;
 use crate::words;
 
-/// What the options show.
 #[derive(Clone, PartialEq)]
 pub struct Options {
-    /// Ways to change the stores.
     pub actions: Actions,
-    /// How things are looked at.
     pub look: Handle<Look>,
-    /// The current document.
     pub work: Handle<Work>,
-    /// Lanes in order.
     pub lanes: Vec<NodeId>,
-    /// Whether text is large.
     pub large: bool,
-    /// Whether keys that are letters do nothing.
+    /// Whether single-character shortcuts are disabled.
     pub keyless: bool,
-    /// Light or dark.
     pub shade: Shade,
 }
 
-/// Options of the diagram.
 pub fn options(shown: &Options) -> Html {
     let (actions, look) = (&shown.actions, &shown.look);
     let turn = match (look.turned, look.view.flow) {
@@ -107,7 +99,7 @@ pub fn options(shown: &Options) -> Html {
 
 type Choices = Vec<(AttrValue, AttrValue)>;
 
-/// The logical clocks that can stand at events.
+/// Returns the value, choices and callback of the logical clock dropdown.
 fn clocks(look: &Store<Look>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
     const ALL: [(Stamps, &str); 5] = [
         (Stamps::None, "none"),
@@ -150,7 +142,6 @@ fn kind_tick(dispatcher: &Store<Look>, look: &Look, kind: &'static str) -> Html 
     }
 }
 
-/// Whether the nodes of a group share one lane.
 fn group_tick(actions: &Actions, shown: &Options, Group { name, nodes }: Group) -> Html {
     let (count, is_one) = (nodes.len(), shown.look.view.groups.contains(&nodes));
     let onchange = {
@@ -184,7 +175,6 @@ fn lane_row(actions: &Actions, shown: &Options, place: usize) -> Html {
     }
 }
 
-/// The lanes with one of them moved.
 pub fn moved(lanes: &[NodeId], place: usize, by: isize) -> Vec<NodeId> {
     let mut lanes = lanes.to_vec();
     let to = place.saturating_add_signed(by).min(lanes.len().saturating_sub(1));
@@ -195,12 +185,12 @@ pub fn moved(lanes: &[NodeId], place: usize, by: isize) -> Vec<NodeId> {
     lanes
 }
 
-/// The order in which lanes stand: as chosen, or else by the sides of partitions.
+/// The lane order: the user's, or else grouped by the sides of partitions.
 pub fn order(look: &Look, work: &Work) -> Vec<NodeId> {
     lane_order(&*work.run.session(), &look.view)
 }
 
-/// The kinds of messages of a run, by name. A long run is sampled at its beginning.
+/// The sorted message kinds in a run, sampled from 5,000 messages at most.
 fn kinds(work: &Work) -> Vec<&'static str> {
     let session = work.run.session();
     let messages = session.trace().messages().take(5_000);

@@ -1,4 +1,4 @@
-//! The choice of the pictures of state, among the diagram's options.
+//! The diagram option that selects which state pictures are shown.
 
 use lightcone_diagram::state_names;
 use yew::prelude::*;
@@ -9,16 +9,13 @@ use crate::hooks::store::Handle;
 use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;
 
-/// Properties of [`StateChoice`].
 #[derive(Properties, PartialEq)]
 pub struct StateChoiceProps {
-    /// The run that offers the pictures.
     pub run: Run,
-    /// How it is looked at.
     pub look: Handle<Look>,
 }
 
-/// A tick for each picture that the run offers, and for each other field of its nodes.
+/// A checkbox for each state picture of the run, and for each other field of its nodes.
 #[component]
 pub fn StateChoice(props: &StateChoiceProps) -> Html {
     let actions = use_actions();

@@ -1,5 +1,5 @@
-//! Classic lessons, each one click: a row of them above the diagram, and the notes of the one that is open. The lessons
-//! themselves are a chunk of their own.
+//! The row of classic lessons above the diagram, and the open lesson's notes. The lessons themselves are a lazily
+//! loaded chunk.
 
 use std::rc::Rc;
 
@@ -21,7 +21,7 @@ use crate::store::look::{LESSON, Look, LookAction};
 use crate::store::opening::Opening;
 use crate::store::work::{Scene, Story, Work, WorkAction};
 
-/// What the notes of a lesson are.
+/// The labels of a lesson's three notes.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
 
 lazy::chunk! {
@@ -56,7 +56,6 @@ fn prepare(lesson: &Lesson) -> Option<(Document, Story)> {
     Some((first, story))
 }
 
-/// Opens the lesson of this name.
 pub fn open(actions: &Actions, name: &str) {
     let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
@@ -93,7 +92,7 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) {
     });
 }
 
-/// Keeps the look at the lesson's scene, so that links and exported pictures show it, too.
+/// Copies the lesson's current scene into the look, so that links and exported pictures show it too.
 #[hook]
 pub fn use_scenes(actions: &Actions, work: &Work) {
     let had_scene = use_mut_ref(|| false);
@@ -121,7 +120,6 @@ pub fn teach(actions: &Actions, open: &Option<String>, work: &Work) -> Html {
     }
 }
 
-/// A button for each lesson.
 pub fn choices(actions: &Actions, open: &Option<String>) -> Html {
     let choice = |&(name, title): &(&'static str, &'static str)| {
         let is_open = open.as_deref() == Some(name);
@@ -132,7 +130,7 @@ pub fn choices(actions: &Actions, open: &Option<String>) -> Html {
     OFFERED.iter().map(choice).collect()
 }
 
-/// What to point at, to ask and to press. The answer comes no sooner than the run shows it, because the class reads along.
+/// Renders the lesson's notes. The answer is withheld until the run has shown it, because the class can read them.
 fn notes([point, ask, answer]: &[String; 3], is_answered: bool) -> Html {
     let next = if is_answered {
         html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }

@@ -10,11 +10,10 @@ use crate::store::opening::Opening;
 use crate::top::teach;
 use crate::{dom, lazy};
 
-/// Words that find the editor of sketches.
+/// Search terms that match the sketch editor.
 const SKETCH_WORDS: [&str; 6] = ["sketches", "drawing", "diagrams", "whiteboard", "mermaid", "plantuml"];
 
 lazy::chunk! {
-    /// A field, and what its words find.
     pub static TOPICS: topics(()) = |()| html! { <Topics /> };
 }
 

@@ -8,17 +8,14 @@ use yew::prelude::*;
 use crate::store::work::Work;
 use crate::words;
 
-/// What has just happened.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Caption {
-    /// In a sentence.
     pub text: AttrValue,
-    /// Whether an invariant broke.
+    /// Whether the event violated an invariant.
     pub is_wrong: bool,
 }
 
 impl Caption {
-    /// What happened last at a moment of a run.
     pub fn at(session: &dyn Session, now: Key) -> Caption {
         let broken = broken(session, now);
         Caption {
@@ -28,8 +25,8 @@ impl Caption {
     }
 }
 
-/// What has just happened. While the run plays, that is the last event that matters: all others pass too quickly to read.
-/// On the short way to an answer there may be no such event, so each is told.
+/// Returns the caption at the playhead. During playback, uses the last notable event, because the others pass too
+/// quickly to read. The short playback to an answer may have no notable event, so it captions every event.
 #[hook]
 pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
     let at = if work.playing && work.stop.is_none() {
@@ -45,7 +42,7 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
     }
 }
 
-/// What broke at this very event, in a sentence.
+/// Describes the violation at the latest event, if any.
 fn broken(session: &dyn Session, now: Key) -> Option<String> {
     let last = session.trace().last_event(now)?;
     let violation = session.trace().violations().iter().find(|violation| violation.event == last)?;

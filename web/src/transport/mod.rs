@@ -25,38 +25,30 @@ use crate::store::work::computing::Computing;
 use crate::transport::caption::Caption;
 use crate::words;
 
-/// What the button to the next event that matters is called.
 pub const NEXT_HIGHLIGHT: &str = "Next highlight";
 
-/// What the transport shows.
 pub struct Transport {
-    /// What has just happened.
     pub caption: Caption,
-    /// The playhead.
     pub now: Key,
-    /// The same in words.
+    /// The playhead, formatted for display.
     pub when: String,
-    /// The end of the run.
     pub until: Ns,
-    /// Events so far and in all.
+    /// (events up to the playhead, events in the run)
     pub place: (usize, usize),
     /// Whether the whole run has been computed.
     pub is_done: bool,
-    /// How far the run has come, if it takes long.
+    /// The progress of a slow computation.
     pub computing: Option<Computing>,
-    /// Whether it plays.
     pub playing: bool,
     /// Whether the future is hidden.
     pub quiz: bool,
-    /// Seconds of the run a second.
+    /// Simulated seconds per real second.
     pub speed: f64,
-    /// Whether the invariants hold.
     pub health: HealthData,
-    /// What stands at the end of its row.
+    /// Extra buttons at the end of the row.
     pub buttons: Html,
 }
 
-/// The transport.
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let (play, label) = if shown.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     html! {
@@ -82,7 +74,7 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     }
 }
 
-/// How many events there are so far, and in all. A part that finds no room is left out as a whole.
+/// Renders the event counter, in separate spans so that parts that do not fit can be dropped whole.
 fn place(shown: &Transport) -> Html {
     let (so_far, in_all) = shown.place;
     let in_all = match (shown.quiz, shown.is_done) {
@@ -94,13 +86,12 @@ fn place(shown: &Transport) -> Html {
     html! { <>{ format!("event {so_far}{gap}") }<span>{ in_all }</span><span class="still">{ still(shown) }</span></> }
 }
 
-/// Words for a run that is being computed; a phone has the bar alone.
+/// The counter's suffix during computation. Phones show only the progress bar.
 fn still(shown: &Transport) -> &'static str {
     let is_stopped = shown.computing.is_some_and(|computing| computing.is_stopped);
     if shown.is_done || shown.quiz || is_stopped { "" } else { ", still computing" }
 }
 
-/// The list of speeds.
 pub fn speeds(actions: &Actions, speed: f64) -> Html {
     let choices: Vec<(AttrValue, AttrValue)> =
         SPEEDS.iter().map(|speed| (speed.to_string().into(), format!("{speed}×").into())).collect();
@@ -115,7 +106,6 @@ pub fn speeds(actions: &Actions, speed: f64) -> Html {
     html! { <PickList label="Speed" labelled={false} {choices} value={speed.to_string()} {onpick} name="speed" /> }
 }
 
-/// A line over the whole run, with the playhead on it.
 fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html {
     let actions = actions.clone();
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
@@ -132,21 +122,20 @@ fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html 
     }
 }
 
-/// Whether the invariants hold at the playhead.
+/// The status of the invariants at the playhead.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HealthData {
-    /// How many are watched.
+    /// The number of monitored invariants.
     pub watched: usize,
-    /// How many of them are broken.
+    /// The number of violated invariants.
     pub broken: usize,
-    /// The first that broke: its name, the sentence, and the event.
+    /// The first violation: (monitor name, description, event, key).
     pub first: Option<(&'static str, String, EventId, Key)>,
-    /// Where one breaks after the playhead, if none has so far: the event, and its moment in words.
+    /// The first violation if it lies after the playhead: (event, key, formatted time).
     pub ahead: Option<(EventId, Key, String)>,
 }
 
 impl HealthData {
-    /// At a playhead of a run.
     pub fn at(session: &dyn Session, now: Key) -> HealthData {
         let trace = session.trace();
         let first = trace.violations().iter().find_map(|broken: &Violation| {
@@ -162,8 +151,8 @@ impl HealthData {
     }
 }
 
-/// Whether the invariants hold, in a word; if not, a press goes to where one breaks first, and looks into that. The diagram
-/// draws a violation of the future, too, unless the future `is_hidden`.
+/// Renders the invariants' status. A violation is a button that goes to its event. Future violations are included, as
+/// in the diagram, unless the future `is_hidden`.
 fn health(actions: &Actions, health: &HealthData, is_hidden: bool) -> Html {
     let leading = |class: &'static str, word: String, title: String, event: EventId, key: Key| {
         let actions = actions.clone();
@@ -188,7 +177,7 @@ fn health(actions: &Actions, health: &HealthData, is_hidden: bool) -> Html {
             *event,
             *key,
         ),
-        // Where nothing is judged nothing is well.
+        // Without invariants, do not suggest that the run is correct.
         _ if health.watched == 0 => html! { <span class="health small">{ "nothing is watched" }</span> },
         _ => {
             let word = holding(health.watched) + if is_hidden { " so far" } else { "" };

@@ -8,7 +8,6 @@ use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::store::work::computing::Computing;
 
-/// How far a long run has been computed, with a way not to wait for it.
 pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
     let Computing { percent, is_edit, is_stopped, is_full, .. } = computing.unwrap_or_default();
     let words = match (is_full, is_stopped) {

@@ -11,7 +11,7 @@ use crate::store::gesture;
 use crate::store::work::{Intervention, Work, WorkAction};
 use crate::words;
 
-/// The buttons. `pop` is what is open.
+/// `pop` is the menu that is currently open.
 pub fn verbs(actions: &Actions, work: &Work, pop: &Option<Pop>) -> Html {
     let verb = |sign, label: &'static str, hint, opens: Pop| {
         let button =

@@ -19,7 +19,6 @@ use crate::views::ViewProps;
 use crate::views::sights::sights;
 use crate::words;
 
-/// The cluster.
 #[component]
 pub fn Cluster(props: &ViewProps) -> Html {
     let actions = use_actions();
@@ -30,7 +29,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
     let onclick = {
         let (actions, run) = (actions.clone(), work.run.clone());
         Callback::from(move |event: MouseEvent| {
-            // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+            // Release the borrow of the session before acting: a borrowed session cannot be computed further.
             let click = {
                 let session = run.session();
                 target::under(event.target(), session.trace())
@@ -39,7 +38,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
             clicked(&actions, click.unwrap_or(Click::Nothing), &event);
         })
     };
-    // The node that keys are at, once one is chosen with them.
+    // The node selected with the keyboard.
     let chosen = use_state_eq(|| None::<NodeId>);
     let shown: Vec<NodeId> =
         props.lanes.iter().copied().filter(|node| !props.look.view.hidden_nodes.contains(node)).collect();
@@ -57,7 +56,6 @@ pub fn Cluster(props: &ViewProps) -> Html {
             let here = chosen.and_then(|chosen| shown.iter().position(|&other| other == chosen));
             let to = match (event.key().as_str(), here) {
                 ("ArrowRight" | "ArrowDown" | "ArrowLeft" | "ArrowUp" | "Home", None) | ("Home", _) => 0,
-                // Round the ring: behind the last comes the first.
                 ("ArrowRight" | "ArrowDown", Some(here)) => (here + 1) % shown.len(),
                 ("ArrowLeft" | "ArrowUp", Some(here)) => (here + shown.len() - 1) % shown.len(),
                 ("End", _) => shown.len() - 1,
@@ -75,7 +73,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
     let chosen = chosen.filter(|chosen| shown.contains(chosen));
     let session = work.run.session();
     let trace = session.trace();
-    // Where motion is unwelcome, nothing moves but when something happens.
+    // With reduced motion, update only at events.
     let last = trace.last_event(work.now).filter(|_| still).and_then(|last| trace.event(last));
     let now = last.map_or(work.now, |last| last.key);
     let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.view.clone() };
@@ -94,7 +92,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
         <section class="pane" aria-label="Cluster" data-view="cluster">
             <div class="toolbar" role="toolbar" aria-label="Diagram">
                 { sights(&actions, props.sight, &*session) }
-                // On a phone the room is the picture's.
+                // On a phone, leave the space to the picture.
                 if !props.narrow {
                     <>{ labels(&actions, props.look.view.labels) }{ more(&actions, props.options_open) }</>
                 }
@@ -111,10 +109,10 @@ pub fn Cluster(props: &ViewProps) -> Html {
     }
 }
 
-/// How one goes through it with keys.
+/// The keyboard instructions, for screen readers.
 const HOW: &str = "Arrow keys move from node to node around the ring. Enter opens the node's menu.";
 
-/// A node in a sentence: what it is, and how many messages are on their way to it.
+/// Describes a node's role and incoming messages for screen readers.
 fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
     let name = words::name(session.scenario(), node);
     let state = session.node(node, now);
@@ -132,7 +130,7 @@ fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
     }
 }
 
-/// The outline of a node again, larger: where the keys are.
+/// Renders the keyboard focus ring around a node.
 fn ring(layers: &[LayerData], node: NodeId) -> Option<Html> {
     let key = node.to_string();
     let shape = layers.iter().flat_map(|layer| layer.shapes.iter()).find(|shape| shape.key == key)?;
@@ -147,7 +145,7 @@ fn ring(layers: &[LayerData], node: NodeId) -> Option<Html> {
     })
 }
 
-/// The middle of a node in the window.
+/// A node's centre in client coordinates.
 fn middle_of(within: &NodeRef, node: NodeId) -> Option<(f64, f64)> {
     let mark =
         within.cast::<Element>()?.query_selector(&format!("[data-target='lane {node}']")).ok().flatten()?;

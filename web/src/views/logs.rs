@@ -1,5 +1,4 @@
-//! The servers' logs side by side, a row each: what conflicts, how far each is committed and executed. Only the entries
-//! in sight are on the page.
+//! The servers' logs, one per row, with conflicts and commit and apply positions. Only visible entries are rendered.
 
 use gloo::events::EventListener;
 use lightcone_diagram::{LogEntry, LogRow, entered, logs, longest_log};
@@ -20,14 +19,14 @@ use crate::views::ViewProps;
 use crate::views::sights::sights;
 use crate::words;
 
-/// The width of an entry of a shared log, and of one of a server's own, by the size of text.
+/// The entry width in text heights: (replicated log, local log).
 const WIDTHS: (f64, f64) = (5.6, 8.6);
-/// The width of a server's name and state; on a phone.
+/// The name column's width in text heights: (normal, phone).
 const NAMES: (f64, f64) = (15.0, 10.4);
 
-/// The least width of an entry that shows only its epoch.
+/// The minimum width of an entry that shows only its epoch, in text heights.
 const NARROW: f64 = 2.2;
-/// Longer logs than this are not looked through.
+/// The longest log that `are_alike` scans.
 const LOOKED_THROUGH: u64 = 40;
 
 /// Whether all entries of short logs have the same text.
@@ -41,19 +40,17 @@ fn are_alike(session: &dyn Session, servers: &[NodeId], now: Key, longest: u64) 
     texts.all(|text| Some(text) == first)
 }
 
-/// What of the logs is in sight.
+/// The visible range of log entries.
 struct Window {
-    /// How many entries come before the first in sight.
+    /// The number of entries before the first visible one.
     before: u64,
-    /// How many are in sight.
     count: u64,
-    /// How many the longest log has.
+    /// The length of the longest log.
     longest: u64,
-    /// The width of an entry.
+    /// The width of an entry in px.
     cell: f64,
 }
 
-/// The logs.
 #[component]
 pub fn Logs(props: &ViewProps) -> Html {
     let actions = use_actions();
@@ -69,7 +66,7 @@ pub fn Logs(props: &ViewProps) -> Html {
     let name = (props.text_px * if props.narrow { NAMES.1 } else { NAMES.0 }).round();
     let room = (size.map_or(0.0, |(width, _)| width) - name).max(cell);
     let alike = are_alike(&*session, &servers, work.now, longest);
-    // Where all entries say the same, their epochs are enough, and more of them are in sight.
+    // If all entries have the same text, show only their epochs so that more fit.
     let cell =
         if alike { cell.min((room / longest as f64).floor()).max(props.text_px * NARROW) } else { cell };
     let count = (room / cell).ceil() as u64 + 1;
@@ -107,7 +104,7 @@ pub fn Logs(props: &ViewProps) -> Html {
 }
 
 impl Window {
-    /// Room for the entries that are out of sight, to one side.
+    /// Renders a spacer for the off-screen entries on one side.
     fn gap(&self, left: bool) -> Html {
         let hidden = if left { self.before } else { self.longest - self.before - self.count };
         let width = format!("width: {}px; min-width: {0}px", hidden as f64 * self.cell);
@@ -115,7 +112,7 @@ impl Window {
     }
 }
 
-/// How far the logs are scrolled. A view scrolled to the end follows the logs as they grow.
+/// Tracks the horizontal scroll offset. A view scrolled to the end follows the logs as they grow.
 #[hook]
 fn use_scrolled(node: &NodeRef, longest: u64) -> f64 {
     let scrolled = use_state_eq(|| 0);
@@ -142,7 +139,7 @@ fn use_scrolled(node: &NodeRef, longest: u64) -> f64 {
     f64::from((*scrolled).max(0))
 }
 
-/// Where the last step acted, and what of that log it found there before; nothing if it left the log as it was.
+/// Returns the last event's node, and the visible log entries that the last step added or replaced there.
 fn fresh(session: &dyn Session, work: &Work, window: &Window) -> Option<(NodeId, Vec<LogItem>)> {
     let last = session.trace().last_event(work.now)?;
     let before = session.trace().step_back(work.now)?;
@@ -229,7 +226,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
         let (actions, run, node, item, now) =
             (actions.clone(), work.run.clone(), row.node, item.clone(), work.now);
         Callback::from(move |_| {
-            // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+            // Release the borrow of the session before acting: a borrowed session cannot be computed further.
             let event = entered(&*run.session(), node, &item, now);
             actions.pick.set(event.map(Pick::Event));
         })
@@ -245,7 +242,6 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
     }
 }
 
-/// What the signs mean.
 fn signs(is_shared: bool, longest: u64) -> Html {
     let sign = |(class, means): (&'static str, &'static str)| {
         html! { <li key={means}><span class={classes!("log-entry", class)} aria-hidden="true" />{ means }</li> }

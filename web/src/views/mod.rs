@@ -16,26 +16,19 @@ use crate::store::pick::Pick;
 use crate::store::work::Work;
 use crate::style;
 
-/// What each of the views is given.
 #[derive(Clone, Properties, PartialEq)]
 pub struct ViewProps {
-    /// As what the run is shown.
     pub sight: ViewKind,
-    /// The current document.
     pub work: Handle<Work>,
-    /// How it is looked at.
     pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
-    /// What is picked.
     pub pick: Option<Pick>,
     /// All nodes in order.
     pub lanes: Vec<NodeId>,
-    /// Whether the window is a phone's.
     pub narrow: bool,
-    /// Whether a reader chose this view, and it is not what the page opened with.
+    /// Whether the reader switched to this view, rather than the page opening with it.
     pub chosen: bool,
-    /// Whether the options are open.
     pub options_open: bool,
 }
 
@@ -47,11 +40,10 @@ impl ViewProps {
     }
 }
 
-/// What only these views shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/views.css"));
 
 lazy::chunk! {
-    /// One of the views beside the space-time diagram. This is the only way into them.
+    /// The only entry point to the cluster, logs and table views.
     pub static VIEW: views(ViewProps) = |props| view(props.clone());
 }
 

@@ -12,7 +12,6 @@ pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
     if requested == ViewKind::Logs && !has_logs(session) { ViewKind::SpaceTime } else { requested }
 }
 
-/// The buttons.
 pub fn sights(actions: &Actions, shown: ViewKind, session: &dyn Session) -> Html {
     let button = |(place, sight): (usize, ViewKind)| {
         let word = match sight {

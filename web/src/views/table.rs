@@ -1,5 +1,5 @@
-//! Every event of the run in a row, to be searched, stepped through and listened to. Only the rows in sight are on the
-//! page, so that a run may be long.
+//! A searchable, screen-reader-friendly table of the run's events. Only visible rows are rendered, so that long runs
+//! stay fast.
 
 use std::cmp::Reverse;
 use std::rc::Rc;
@@ -30,23 +30,22 @@ use crate::views::ViewProps;
 use crate::views::sights::sights;
 use crate::words;
 
-/// So many rows beyond those in sight are on the page to either side.
+/// The number of extra rows rendered on each side of the viewport.
 const MORE: usize = 8;
-/// The first row on the page is a multiple of this, so that scrolling redraws now and then and not always.
+/// The first rendered row is a multiple of this, so that scrolling redraws only occasionally.
 const STEP: usize = 4;
 
-/// Whether events have lengths is seen on the first of them.
+/// The number of events sampled to decide whether to show the duration column.
 const LOOKED_AT: usize = 1_000;
 
-/// The order of the rows.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Order {
     Time,
-    /// Those that took longest first.
+    /// Longest duration first.
     Length,
 }
 
-/// The rows that were asked for, compared by identity.
+/// The filtered and sorted events, compared by pointer.
 #[derive(Clone)]
 struct Rows(Rc<Vec<EventId>>, Order);
 
@@ -57,13 +56,12 @@ impl PartialEq for Rows {
 }
 
 impl Rows {
-    /// The row of the last event until a moment, where rows stand in order of time.
+    /// The row of the last event at or before `key`. `None` unless sorted by time.
     fn at(&self, session: &dyn Session, key: Key) -> Option<usize> {
         let is_until = |&id: &EventId| session.trace().event(id).is_some_and(|event| event.key <= key);
         if self.1 == Order::Time { self.0.partition_point(is_until).checked_sub(1) } else { None }
     }
 
-    /// In which row an event stands.
     fn of(&self, session: &dyn Session, event: EventId) -> Option<usize> {
         match self.1 {
             Order::Time => {
@@ -75,7 +73,6 @@ impl Rows {
     }
 }
 
-/// The table.
 #[component]
 pub fn Table(props: &ViewProps) -> Html {
     let actions = use_actions();
@@ -126,7 +123,7 @@ pub fn Table(props: &ViewProps) -> Html {
     }
 }
 
-/// The head of the column that says how long events took. A click on it puts the longest first, and picks it.
+/// Renders the duration column's header. Clicking it toggles sorting by duration, which selects the longest event.
 fn length_column(actions: &Actions, work: &Work, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
     let is_sorted = **order == Order::Length;
     let (actions, run, rows, order) = (actions.clone(), work.run.clone(), rows.clone(), order.clone());
@@ -149,13 +146,13 @@ fn counted(rows: usize) -> String {
     if rows == 1 { "1 event".to_owned() } else { format!("{rows} events") }
 }
 
-/// The point up to which the run's fates are shown: in a quiz, what is known at the playhead.
+/// The last moment that rows may mention: the playhead if the future is hidden.
 fn known_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
-/// Once the user chooses the table, the arrow keys move within it. A page that opens takes no focus, nor does one in a
-/// frame that has none.
+/// Focuses the table when the user switches to it, so that arrow keys work. Takes no focus on page load, or in an
+/// unfocused iframe.
 #[hook]
 fn use_focus(node: &NodeRef, chosen: bool) {
     use_effect_with(node.clone(), move |node| {
@@ -168,7 +165,7 @@ fn use_focus(node: &NodeRef, chosen: bool) {
     });
 }
 
-/// The events that are asked for; in a quiz, of those that have happened.
+/// Returns the events that match the filter and the search, excluding a hidden future.
 #[hook]
 fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows {
     let until = if work.hides() { work.now } else { Key::end_of(work.scenario.until) };
@@ -192,7 +189,7 @@ fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows
     (*rows).clone()
 }
 
-/// The first row on the page. The row of the playhead, and the one that is picked, come into sight as they change.
+/// Returns the first row to render. Scrolls to the playhead's row and the selected row when they change.
 #[hook]
 fn use_window(node: &NodeRef, rows: &Rows, height: f64, here: Option<usize>, picked: Option<usize>) -> usize {
     let first = use_state_eq(|| 0);
@@ -218,7 +215,7 @@ fn use_window(node: &NodeRef, rows: &Rows, height: f64, here: Option<usize>, pic
     *first
 }
 
-/// Brings a row into sight when it changes.
+/// Scrolls `row` into view when it changes, then calls `seen`.
 #[hook]
 fn use_in_sight(
     node: &NodeRef,
@@ -235,10 +232,10 @@ fn use_in_sight(
     });
 }
 
-/// Scrolls only if the row is out of sight; then it stands in the middle of the window.
+/// Centres a row in the viewport, unless it is already visible.
 fn bring_into_sight(element: &Element, row: usize, height: f64) {
     let (top, room) = (f64::from(element.scroll_top()), f64::from(element.client_height()));
-    // The head of the table stands above the rows, and stays there.
+    // The sticky header takes up one row of the viewport.
     let at = row as f64 * height;
     if at < top || at + 2.0 * height > top + room {
         element.set_scroll_top((at - room * 0.5).max(0.0) as i32);
@@ -263,7 +260,7 @@ fn use_keys_of_table(
             ("ArrowDown", from) => from.map_or(0, |from| (from + 1).min(last)),
             ("ArrowUp", from) => from.map_or(0, |from| from.saturating_sub(1)),
             ("Enter", Some(from)) => {
-                // A session that is being read cannot be computed further, so its reader is gone before anything is done.
+                // Release the borrow of the session before acting: a borrowed session cannot be computed further.
                 let key =
                     rows.0.get(from).and_then(|&id| run.session().trace().event(id).map(|event| event.key));
                 event.prevent_default();
@@ -278,7 +275,6 @@ fn use_keys_of_table(
     })
 }
 
-/// What is asked for beside the search: a node, a kind.
 fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Html {
     let change = |change: fn(&mut Filter, String)| {
         let filter = filter.clone();
@@ -303,7 +299,6 @@ fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Ht
     }
 }
 
-/// A row, by its place among those asked for.
 struct Row {
     place: usize,
     /// The row of the playhead.

@@ -79,7 +79,7 @@ fn feedback(lab: &Lab, step: usize, gestures: &[Gesture]) -> Vec<String> {
     Judge::new(&*session, &given.script).feedback(task, all())
 }
 
-/// A solution as buttons that are pressed at the playhead.
+/// Converts a solution's entry to a button press at the playhead.
 fn pressed(entry: &Entry) -> Gesture {
     let intervention = match entry.action.clone() {
         Action::Deliver { message } => Intervention::Deliver(message),
@@ -139,7 +139,7 @@ fn every_challenge_with_a_limit_is_solved_by_buttons_and_by_drags() {
     assert!(count >= 62 && failures.is_empty(), "{count} challenges:\n{}", failures.join("\n"));
 }
 
-/// The ways that a hint or a goal names, where they differ from the author's solution.
+/// Covers the solutions that a hint or goal suggests, where they differ from the author's.
 #[wasm_bindgen_test(unsupported = test)]
 fn every_hinted_way_solves_its_challenge() {
     let ways: &[(&str, usize, &[Gesture])] = &[

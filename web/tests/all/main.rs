@@ -1,4 +1,4 @@
-//! Tests of the page that run without the page's host. All tests are one program, since each has the whole page in it.
+//! Tests that need no web server. They form one binary, because each binary would link the whole page.
 
 mod challenges;
 mod pitfalls;

@@ -23,7 +23,7 @@ async fn settle() {
     sleep(Duration::from_millis(60)).await;
 }
 
-/// Waits for what must come: on a busy machine, or in a program that nobody optimised, that takes its time.
+/// Polls until the condition holds, with a generous timeout for busy machines and debug builds.
 async fn until(what: &str, is_so: impl Fn() -> bool) {
     for _ in 0..200 {
         if is_so() {

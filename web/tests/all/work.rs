@@ -16,7 +16,6 @@ use yew::Reducible;
 
 const C: NodeId = NodeId::server(2);
 
-/// Raft as it opens, with the playhead at a moment.
 fn raft(now: Ns) -> Rc<Work> {
     let entry = protocol("raft").expect("raft is registered");
     Rc::new(Work::open(1, (entry.scenario)(None), Some(Key::end_of(now)), false).expect("it runs"))
@@ -186,7 +185,7 @@ fn where_nothing_more_happens_no_clock_runs() {
     scenario.workload.ops.clear();
     let work = Rc::new(Work::open(1, scenario, None, false).expect("it runs"));
     let mut over = after(&work, [WorkAction::TogglePlay, WorkAction::Tick(work.scenario.until)]);
-    // The proposers have to come to an end first.
+    // Let the proposers finish first.
     for _ in 0..20 {
         over = after(&over, [WorkAction::TogglePlay, WorkAction::Tick(Ns::s(60))]);
     }

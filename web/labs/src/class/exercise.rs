@@ -13,11 +13,11 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct PractisingProps {
     pub practice: Practice,
-    /// Whether the right answers stand in the blanks.
+    /// Whether the blanks are filled with the right answers.
     pub shows_key: bool,
 }
 
-/// One fresh exercise after another.
+/// An endless series of random exercises.
 #[component]
 pub fn Practising(props: &PractisingProps) -> Html {
     let seed = use_state_eq(dom::chance);
@@ -63,7 +63,7 @@ pub fn Practising(props: &PractisingProps) -> Html {
     }
 }
 
-/// Saves this exercise and the next three for paper, with their keys.
+/// Downloads this exercise and the next three as printable sheets, with answer keys.
 fn save_sheets(practice: Practice, seed: u64) {
     let versions: Vec<_> = (seed..).take(4).map(|seed| (seed, Exercise::new(practice, seed))).collect();
     let file = Blob::new_with_options(sheet::html(&versions).as_str(), Some("text/html"));
@@ -75,10 +75,10 @@ pub struct SheetProps {
     pub exercise: Rc<Exercise>,
     pub answers: Vec<String>,
     pub is_marked: bool,
-    /// Whether the answers are the key, and nobody's work.
+    /// Whether `answers` is the answer key rather than a student's work.
     #[prop_or_default]
     pub is_key: bool,
-    /// Takes all answers after each change. Without it, they cannot be changed.
+    /// Receives all answers after each change. `None` makes the sheet read-only.
     #[prop_or_default]
     pub onchange: Option<Callback<Vec<String>>>,
     /// Buttons between the blanks and the verdict.
@@ -86,7 +86,6 @@ pub struct SheetProps {
     pub children: Html,
 }
 
-/// An exercise with somebody's answers.
 #[component]
 pub fn Sheet(props: &SheetProps) -> Html {
     let SheetProps { exercise, answers, is_marked, .. } = props;
@@ -100,7 +99,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
         };
         AttrValue::from(sheet::data_url(&svg))
     });
-    // An answer that is being typed is not malformed yet.
+    // Do not flag an answer as malformed while it is being typed.
     let typing = use_state_eq(|| None);
     let is_settled = |place: usize| props.onchange.is_some() && (*is_marked || *typing != Some(place));
     let needs =
@@ -109,7 +108,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     let hint = places
         .clone()
         .find_map(|place| Some(format!("{} needs {}.", exercise.blanks[place].label, needs(place)?)));
-    // A verdict would give the answer away for a slip of the finger.
+    // Withhold the verdict while an answer is malformed, or a typo would give the solution away.
     let has_verdict = *is_marked && hint.is_none();
     let field = |place| field(props, place, (has_verdict, needs(place).is_some()), &typing.setter());
     html! {
@@ -175,7 +174,7 @@ fn field(
     }
 }
 
-/// Why the answer is right, if there is only one.
+/// Explains the right answer of an exercise that has a single blank.
 fn reason(exercise: &Exercise) -> Html {
     let [_] = &exercise.blanks[..] else { return html! { <p hidden=true /> } };
     html! { <p class="verdict">{ exercise.key() }</p> }

@@ -1,4 +1,4 @@
-//! Reads the files and folders that are dropped on the page or chosen in it.
+//! Reads dropped or selected files and folders.
 
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
@@ -8,7 +8,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File};
 
-/// Reads a file, unless it is a hidden one of a chosen folder.
+/// Reads a file. Returns `None` for a hidden file inside a selected folder.
 pub async fn read_file(file: &File) -> Option<Upload> {
     let path = text(file, "webkitRelativePath");
     match path.split_once('/') {
@@ -31,7 +31,6 @@ pub fn entries_with_folder(data: &DataTransfer) -> Option<Vec<JsValue>> {
     entries.iter().any(is_folder).then_some(entries)
 }
 
-/// Reads these entries, and all files below them.
 pub async fn read_entries(mut entries: Vec<JsValue>) -> Vec<Upload> {
     let mut files = Vec::new();
     while let Some(entry) = entries.pop() {

@@ -17,7 +17,7 @@ use super::exercise::Sheet;
 use super::homework::Shared;
 use crate::lab::share::with_run;
 
-/// Grading lets the page draw after so many ms.
+/// Grading yields to the browser at this interval, so that the page can render.
 const SLICE_MS: f64 = 100.0;
 
 #[derive(Properties, PartialEq)]
@@ -71,7 +71,7 @@ pub fn Grading(props: &Props) -> Html {
     }
 }
 
-/// How many files are graded, and the grades once all are.
+/// Returns the number of files graded so far, and the grades once all are done.
 #[hook]
 fn use_grades(props: &Props, chosen: UseStateSetter<Option<(usize, usize)>>) -> (usize, Option<Rc<Grades>>) {
     let state = use_state(|| (0, None));
@@ -100,7 +100,7 @@ fn use_grades(props: &Props, chosen: UseStateSetter<Option<(usize, usize)>>) -> 
     (*state).clone()
 }
 
-/// A mark. A run opens in another tab, so that the table stays.
+/// Renders one mark. Links open in a new tab, so that the table is not lost.
 fn cell(name: &str, item: &Item, cell: &Cell, onclick: Callback<MouseEvent>) -> Html {
     let (class, sign, words) = match &cell.mark {
         Mark::Right => ("right", "✓", "right".to_owned()),

@@ -1,4 +1,4 @@
-//! The page of homework: opens an assignment, then shows it to a student or grades the hand-ins.
+//! The homework page: opens an assignment, then shows it to a student or grades the hand-ins.
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -25,15 +25,15 @@ use crate::course;
 use crate::progress::{Did, Progress};
 use crate::source::describe_refusal;
 
-/// Where the browser keeps the assignment that is open.
+/// The storage key of the open assignment.
 const KEPT: &str = "lightcone.homework.assignment";
-/// Where the browser keeps the text that the lecturer writes.
+/// The storage key of the lecturer's draft assignment.
 const WRITTEN: &str = "lightcone.homework.written";
 const FORGET: &str = "Forget your name, your exercises, and your answers and solutions in all labs? The next student at this \
     browser starts afresh. To keep your work, cancel, hand in, and choose “Export progress” in the list of labs.";
 const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 
-/// A shared value that is compared by its address.
+/// An `Rc` that is compared by pointer.
 pub struct Shared<T>(Rc<T>);
 
 impl<T> Clone for Shared<T> {
@@ -56,14 +56,13 @@ impl<T> Deref for Shared<T> {
     }
 }
 
-/// What has been opened.
 #[derive(Clone, Default)]
 struct Desk {
-    /// The assignment's text, which has no errors.
+    /// The text of the open assignment, already validated.
     text: Option<String>,
-    /// All other files.
+    /// The hand-ins: every opened file except the assignment.
     files: Vec<Shared<Upload>>,
-    /// The reason why one of the last files did not open.
+    /// The error from the latest batch of opened files.
     refusal: Option<String>,
     /// Whether the reader has left the student's page for the lecturer's.
     is_setting: bool,
@@ -136,12 +135,11 @@ impl Desk {
     }
 }
 
-/// What the browser keeps under a key.
 pub fn stored(key: &str) -> Option<String> {
     keep::browser()?.get_item(key).ok()?
 }
 
-/// Keeps a text in the browser or removes it, and says whether the browser allowed that.
+/// Writes to browser storage; `None` removes the key. Returns whether the write succeeded.
 pub fn store(key: &str, text: Option<&str>) -> bool {
     keep::browser()
         .is_some_and(|it| text.map_or_else(|| it.remove_item(key), |text| it.set_item(key, text)).is_ok())
@@ -206,7 +204,6 @@ pub fn Homework(props: &Props) -> Html {
     }
 }
 
-/// How files get here.
 fn opening() -> Html {
     html! {
         <section class="chapter" aria-label="Open and grade">
@@ -218,7 +215,7 @@ fn opening() -> Html {
     }
 }
 
-/// Takes the files that arrive, and the assignment of a link.
+/// Returns the opened files. Picks up files from `INBOX`, and an assignment from the URL.
 #[hook]
 fn use_desk() -> UseReducerHandle<Desk> {
     let desk = use_reducer(|| Desk { text: stored(KEPT), ..Desk::default() });
@@ -248,7 +245,7 @@ fn use_desk() -> UseReducerHandle<Desk> {
     desk
 }
 
-/// The grader of an assignment, once its labs are here.
+/// Returns the assignment's grader, or `None` until its labs have loaded.
 #[hook]
 fn use_grader(text: Option<String>) -> Option<Result<Shared<Grader>, String>> {
     let made = use_state(|| None::<(String, Result<Shared<Grader>, String>)>);
@@ -280,9 +277,8 @@ async fn load(text: &str) -> Result<Shared<Grader>, String> {
 
 #[derive(Properties, PartialEq)]
 struct WritingProps {
-    /// The assignment that is open.
     opened: Option<String>,
-    /// Whether hand-ins wait for their assignment.
+    /// Whether any hand-ins are open.
     has_files: bool,
 }
 
@@ -313,7 +309,7 @@ fn Writing(props: &WritingProps) -> Html {
             <textarea aria-label="Assignment" rows={(text.lines().count() + 1).clamp(7, 20).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
             <div role="status">{ error.as_ref().map(|bad| html! { <p class="alert">{ bad.to_string() }</p> }) }</div>
             <div class="row">
-                // A changed text makes a fresh list, which shows its first entry again.
+                // The key remounts the list when the text's length changes, which resets it to the placeholder.
                 <select key={text.len()} aria-label="Add a lab" oninput={add}>
                     <option selected=true disabled=true>{ "Add a lab…" }</option>
                     { for lightcone_labs::course().iter().map(|lab| html! { <option value={lab.id.clone()} selected=false>{ &lab.title }</option> }) }
@@ -354,7 +350,7 @@ struct LinkProps {
 #[component]
 fn Link(props: &LinkProps) -> Html {
     let (field, status) = (use_node_ref(), use_state_eq(|| ""));
-    // Mail programs cut a full stop off the end of a link.
+    // End with an encoded newline, because mail programs cut a trailing full stop off a link.
     let link = format!("{}{}", dom::page(), fragment(&format!("{}\n", props.text.trim())));
     let oncopy = {
         let (link, field, status) = (link.clone(), field.clone(), status.setter());

@@ -1,4 +1,4 @@
-//! Exercises and homework. Their code is a chunk of its own; this module holds the ways into it.
+//! Entry points for exercises and homework, whose code is a lazily loaded chunk.
 
 mod exercise;
 mod files;
@@ -20,38 +20,36 @@ use yew::prelude::*;
 use crate::progress::Progress;
 use crate::source::{Opening, open_file};
 
-/// The place of homework in the address.
+/// The URL fragment of the homework page.
 pub const ROUTE: &str = "homework";
-/// The window's event that says that the inbox has files.
+/// The window event that fires when files are added to `INBOX`.
 const ARRIVED: &str = "lightcone-homework";
 
 thread_local! {
-    /// Files that the page of homework has not taken yet.
+    /// Files that the homework page has not taken yet.
     static INBOX: RefCell<Vec<Upload>> = const { RefCell::new(Vec::new()) };
 }
 
 #[derive(PartialEq)]
 enum Wanted {
-    /// With whether the answers are shown.
+    /// The flag is whether to show the answer key.
     Practice(Practice, bool),
     Homework(UseReducerHandle<Progress>),
 }
 
 lazy::chunk! {
-    /// Exercises and homework.
     static CLASS: homework(Wanted) = |wanted| match wanted {
         &Wanted::Practice(practice, shows_key) => html! { <exercise::Practising {practice} {shows_key} /> },
         Wanted::Homework(progress) => html! { <homework::Homework progress={progress.clone()} /> },
     };
 }
 
-/// The exercises of a lab's step. `beat` is what an audience sees of the step.
+/// Renders a step's exercises. `beat` is the current beat if the lab is being presented.
 pub fn practice(practice: Practice, step: usize, beat: Option<Beat>) -> Html {
     let part = CLASS.with(Wanted::Practice(practice, beat == Some(Beat::Answer)));
     html! { <div key={step} class="practice"><Lazy {part} /></div> }
 }
 
-/// The page of homework.
 pub fn homework(progress: UseReducerHandle<Progress>) -> Html {
     html! { <div key={ROUTE} class="home"><Lazy part={CLASS.with(Wanted::Homework(progress))} /></div> }
 }
@@ -60,7 +58,7 @@ fn is_open() -> bool {
     matches!(Place::current(), Place::Lab { id, .. } if id == ROUTE)
 }
 
-/// Opens dropped files. A folder is taken for hand-ins.
+/// Opens dropped files. A folder is assumed to contain hand-ins.
 pub fn open_dropped(data: &DataTransfer, open: Callback<Opening>) {
     if let Some(entries) = files::entries_with_folder(data) {
         spawn_local(async move { deliver(files::read_entries(entries).await) });
@@ -69,7 +67,8 @@ pub fn open_dropped(data: &DataTransfer, open: Callback<Opening>) {
     }
 }
 
-/// Opens files as homework if one is an assignment, a hand-in or an archive, or if that page is open. Otherwise opens the first as a lab.
+/// Opens files as homework if one is an assignment, a hand-in or an archive, or if the homework page is open. Otherwise
+/// opens the first as a lab.
 pub fn open_files(list: &FileList, open: Callback<Opening>) {
     let files: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
     spawn_local(async move {
@@ -90,7 +89,7 @@ pub fn open_files(list: &FileList, open: Callback<Opening>) {
     });
 }
 
-/// Hands files to the page of homework, and goes there.
+/// Queues files for the homework page, and navigates to it.
 fn deliver(files: Vec<Upload>) {
     INBOX.with_borrow_mut(|inbox| inbox.extend(files));
     Place::Lab { id: ROUTE.to_owned(), step: 0 }.go();

@@ -1,4 +1,4 @@
-//! An assignment as a student works on it.
+//! The student's view of an assignment.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -36,7 +36,6 @@ impl Draft {
     }
 }
 
-/// Forgets the student's name and exercises.
 pub fn forget() {
     store(KEPT, None);
 }
@@ -127,7 +126,8 @@ fn use_draft() -> (Draft, bool, Change) {
     (current.0, current.1, change)
 }
 
-/// The name decides the exercises. Once one is answered, another name waits in `new_name` until the student confirms it.
+/// The name seeds the exercises. Once any is answered, a changed name is held in `new_name` until the student confirms
+/// it.
 fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: &Change) -> Html {
     let (old, typed) = (tidy(&draft.name), (**new_name).clone().unwrap_or_else(|| draft.name.clone()));
     let has_work = !old.is_empty() && draft.answers.values().flatten().any(|answer| !answer.is_empty());
@@ -171,7 +171,6 @@ fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: 
     }
 }
 
-/// All that the student has done for this assignment.
 fn collect(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn {
     let mut work =
         HandIn { assignment: grader.assignment.title.clone(), name: tidy(&draft.name), ..HandIn::default() };

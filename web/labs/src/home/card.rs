@@ -1,4 +1,4 @@
-//! A lab in the list.
+//! A lab's card on the home page.
 
 use lightcone_labs::Summary;
 use lightcone_web::icons::{Sign, icon};
@@ -9,18 +9,14 @@ use crate::home::thumbnail::Thumbnail;
 use crate::progress::Done;
 use crate::way::resume;
 
-/// Properties of [`Card`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub lab: &'static Summary,
-    /// What the reader has done in it.
     pub done: Done,
-    /// Whether its picture moves by itself.
+    /// Whether the thumbnail is animated even without hover or focus.
     pub plays: bool,
 }
 
-/// A lab in the list.
 #[component]
 pub fn Card(props: &Props) -> Html {
     let hovered = use_state_eq(|| false);
@@ -47,7 +43,6 @@ pub fn Card(props: &Props) -> Html {
     }
 }
 
-/// How far the reader is, or the lab's tick.
 fn steps(done: &Done, steps: usize) -> Html {
     let words = match (done.seen.range(..steps).count(), done.unfinished(steps).count()) {
         (0, _) => format!("{steps} steps"),
@@ -58,7 +53,6 @@ fn steps(done: &Done, steps: usize) -> Html {
     html! { <span>{ words }</span> }
 }
 
-/// How many challenges there are, and how many were met.
 fn tasks(props: &Props) -> String {
     let steps = props.lab.steps.iter().enumerate();
     let challenges: Vec<usize> = steps.filter(|(_, of)| of.challenge).map(|(step, _)| step).collect();

@@ -10,7 +10,7 @@ use crate::way::{Onward, is_through, onward};
 /// The last entry, which lists protocols.
 pub const SANDBOXES: &str = "Sandboxes";
 
-/// The chapter that is listed at first: the one in which the reader goes on.
+/// The chapter to show initially: that of the reader's current or next lab.
 pub fn first_chapter(progress: &Progress) -> &'static str {
     match onward(progress) {
         Onward::Start(lab) | Onward::Continue(lab, _) | Onward::Next(lab) => &lab.chapter,
@@ -18,7 +18,7 @@ pub fn first_chapter(progress: &Progress) -> &'static str {
     }
 }
 
-/// A button for each chapter that has labs. A search looks through all of them, so it hides the buttons.
+/// Renders a button for each chapter that has labs. Hidden during a search, which covers all chapters.
 pub fn contents(chosen: &UseStateHandle<&'static str>, progress: &Progress, is_search: bool) -> Html {
     let entry = |name: &'static str, size: Html| {
         let set = chosen.setter();
@@ -39,7 +39,7 @@ pub fn contents(chosen: &UseStateHandle<&'static str>, progress: &Progress, is_s
     }
 }
 
-/// How many labs a chapter has, and how many of them the reader has finished.
+/// Renders a chapter's count of labs and finished labs. `None` if it has no labs.
 fn far(chapter: &str, progress: &Progress) -> Option<Html> {
     let labs = || course().iter().filter(|lab| lab.chapter == chapter);
     let through = labs().filter(|lab| is_through(lab, &progress.of(&lab.id))).count();

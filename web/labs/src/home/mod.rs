@@ -22,25 +22,21 @@ use crate::home::remembered::Remembered;
 use crate::progress::Progress;
 use crate::source::Opening;
 
-/// Properties of [`Home`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
-    /// The id in the address that is no lab's.
+    /// The id in the URL, if it matches no lab.
     pub strange: Option<String>,
-    /// What to do with a lab from a file.
     pub open: Callback<Opening>,
 }
 
-/// Home.
 #[component]
 pub fn Home(props: &Props) -> Html {
     let words = use_state_eq(String::new);
     let found = find_labs(&words);
     let is_search = !words.trim().is_empty();
     let chapter = use_state_eq(|| first_chapter(&props.progress));
-    // On a phone the chapter begins below the window.
+    // On a phone the chapter's list is below the fold, so scroll to it.
     let is_narrow = use_media(NARROW);
     let list = use_reveal((*chapter, is_narrow), |before, now| before.0 != now.0 && now.1);
     let title = if is_search { "Found" } else { *chapter };
@@ -99,12 +95,11 @@ pub fn Home(props: &Props) -> Html {
     }
 }
 
-/// An id as it may be shown, however long it is.
 fn short(id: &str) -> String {
     id.chars().take(60).collect()
 }
 
-/// A card for each lab. The first plays.
+/// Renders a card for each lab. The first card's thumbnail is animated.
 fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     html! {
         <ul class="cards">
@@ -115,7 +110,7 @@ fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     }
 }
 
-/// A sandbox for each protocol that a search finds, by its own words or by a lab that runs it.
+/// Links to the sandbox of each protocol that matches the search, or is used by a lab that does.
 fn sandboxes(words: &str, found: &[&'static Summary], are_wanted: bool) -> Html {
     let entries = if are_wanted { find_protocols(words, found, all()) } else { Vec::new() };
     html! {
@@ -133,7 +128,6 @@ fn sandboxes(words: &str, found: &[&'static Summary], are_wanted: bool) -> Html 
     }
 }
 
-/// Links to lectures, homework and sketches.
 fn lectures() -> Html {
     html! {
         <section class="chapter" aria-label="For lecturers">
@@ -148,7 +142,6 @@ fn lectures() -> Html {
     }
 }
 
-/// How one comes by labs of one's own.
 fn more() -> Html {
     html! {
         <section class="chapter" aria-label="A lab of your own">
@@ -161,7 +154,6 @@ fn more() -> Html {
     }
 }
 
-/// Opens a lab from the reader's machine.
 fn chooser(open: Callback<Opening>) -> Html {
     let onchange = Callback::from(move |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };

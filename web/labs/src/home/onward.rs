@@ -8,10 +8,9 @@ use yew::prelude::*;
 use crate::progress::{Progress, today};
 use crate::way::{Onward, due, onward};
 
-/// So many questions come back at once.
+/// The maximum number of review questions listed.
 const MOST: usize = 5;
 
-/// What comes next, and which questions come back.
 pub fn way(progress: &Progress) -> Html {
     let (word, verb, lab, step) = match onward(progress) {
         Onward::Start(lab) => ("Start here", "Start", lab, 0),
@@ -39,7 +38,6 @@ fn to(lab: &Summary, step: usize) -> String {
     Place::Lab { id: lab.id.clone(), step }.fragment()
 }
 
-/// The questions that come back.
 fn again(progress: &Progress) -> Html {
     let due = due(progress, today());
     let count = due.len();

@@ -1,4 +1,4 @@
-//! What the browser remembers: the reader exports it, imports it, or has it forgotten.
+//! The section of the home page that exports, imports or erases the reader's progress.
 
 use std::rc::Rc;
 
@@ -13,25 +13,21 @@ use yew::prelude::*;
 use crate::progress::{Did, Progress};
 use crate::progress_file;
 
-/// Properties of [`Remembered`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
 }
 
-/// The reader's last action here, and its result.
+/// The result of the reader's last action in this section.
 #[derive(Clone, PartialEq)]
 enum Outcome {
-    /// They can undo this as long as they stay.
+    /// Holds the erased progress, for undo.
     Forgotten(Rc<Progress>),
-    /// The progress of so many labs was added.
+    /// The number of labs imported.
     Imported(usize),
-    /// The file was refused, for this reason.
     Refused(String),
 }
 
-/// The section at the end of the list of labs.
 #[component]
 pub fn Remembered(props: &Props) -> Html {
     let outcome = use_state_eq(|| None::<Outcome>);
@@ -82,7 +78,6 @@ pub fn Remembered(props: &Props) -> Html {
     }
 }
 
-/// The button that adds the progress of a file.
 fn importer(progress: UseReducerDispatcher<Progress>, outcome: UseStateSetter<Option<Outcome>>) -> Html {
     let onchange = Callback::from(move |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };

@@ -1,4 +1,4 @@
-//! A picture of a lab's own run, drawn by the diagram. While it plays its playhead moves.
+//! A lab's thumbnail: a diagram of its run, with an optionally animated playhead.
 
 use std::rc::Rc;
 
@@ -17,29 +17,25 @@ use crate::appearance::use_preferences;
 use crate::course::{Fetched, Known, use_lab};
 use crate::home::viewport::use_in_sight;
 
-/// The least room of a picture, in px; what is shown of it is smaller.
+/// The minimum layout size in px. The image is scaled down for display.
 const ROOM: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
-/// How often a moving picture is drawn, in ms.
+/// The interval between animation frames, in ms.
 const EVERY: u32 = 100;
-/// In how many pictures it comes from the beginning to the end.
+/// The number of frames in one loop of the animation.
 const PICTURES: u64 = 90;
 
-/// Properties of [`Thumbnail`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab's id.
     pub id: &'static str,
-    /// Whether it moves.
     pub plays: bool,
 }
 
-/// What is drawn, once it has been computed.
 struct Drawn {
     run: Rc<dyn Session>,
     layout: Layout,
-    /// The part of the time axis that is in sight, in px.
+    /// The visible range of the time axis, in px.
     window: (f64, f64),
-    /// The telling moment.
+    /// The time shown while the thumbnail is still.
     at: Ns,
 }
 
@@ -49,21 +45,20 @@ impl Drawn {
         let lanes = scene.run.trace().nodes().len().max(1) as f64;
         let lane_gap_px = ((ROOM.height - 70.0) / lanes).clamp(20.0, 110.0);
         scene.view = View { labels: Labels::None, state: Some(Vec::new()), lane_gap_px, ..scene.view };
-        // Lanes keep apart: where there are many the picture is a larger one, of the same shape.
+        // With many lanes, enlarge the picture at the same aspect ratio, so that they stay apart.
         let height = scene.framed(ROOM).0.across().max(ROOM.height);
         let (layout, frame) = scene.framed(Room { width: height * ROOM.width / ROOM.height, height, ..ROOM });
         Some(Rc::new(Drawn { layout, window: frame.window?, at: scene.playhead.at, run: scene.run }))
     }
 
-    /// The picture at a moment, as the address of an image: what stands in it can be nothing but a picture.
+    /// Renders the diagram at `now` as a data URL. An SVG loaded as an image cannot run scripts.
     fn picture(&self, now: Ns, theme: Theme) -> String {
         let frame = Frame { window: Some(self.window), ..Frame::at(Key::end_of(now)) };
         let svg = svg_between(&self.layout.scene(&*self.run, &frame), theme, self.window);
         format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg))
     }
 
-    /// The moment of one of the pictures that make it move: the playhead goes evenly over the picture, and over what is idle
-    /// as fast as that is short.
+    /// The time of an animation frame. The playhead moves evenly in px, so it passes quickly over compressed idle time.
     fn moment(&self, picture: u64) -> Ns {
         let (from, to) = self.window;
         let share = (picture % PICTURES) as f64 / PICTURES as f64;
@@ -71,7 +66,6 @@ impl Drawn {
     }
 }
 
-/// A picture of a lab's own run.
 #[component]
 pub fn Thumbnail(props: &Props) -> Html {
     let node = use_node_ref();
@@ -83,20 +77,20 @@ pub fn Thumbnail(props: &Props) -> Html {
     let moves = props.plays && in_sight && !still;
     let preferences = use_preferences();
     let theme = if use_dark(preferences.shade) { Theme::Dark } else { Theme::Light };
-    // The list stands before its pictures are computed.
+    // Compute the picture in a timeout, so that the list renders first.
     use_effect_with((lab, in_sight, drawn.is_some()), {
         let drawn = drawn.setter();
         move |(lab, in_sight, is_drawn)| {
             let known = match lab {
                 Fetched::Here(known) if *in_sight && !is_drawn => Some(known.clone()),
-                // Who opens the lab is told what is wrong with it.
+                // A failed fetch is reported when the lab is opened.
                 _ => None,
             };
             let timer = known.map(|known| Timeout::new(0, move || drawn.set(Drawn::of(&known))));
             move || drop(timer)
         }
     });
-    // Each picture is asked for when the one before stands: a busy machine shows fewer, and is left time for all else.
+    // Schedule each frame after the previous one has rendered, so that a busy machine stays responsive.
     use_effect_with((moves, drawn.is_some(), *count), {
         let count = count.setter();
         move |&(moves, is_drawn, before)| {

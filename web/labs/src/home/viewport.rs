@@ -6,7 +6,6 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
-/// Whether an element is in sight.
 #[hook]
 pub fn use_in_sight(node: &NodeRef) -> bool {
     let in_sight = use_state_eq(|| false);
@@ -14,7 +13,6 @@ pub fn use_in_sight(node: &NodeRef) -> bool {
         let set = in_sight.setter();
         move |node| {
             let seen = Closure::<dyn Fn(Array)>::new(move |changes: Array| {
-                // The last change is how it is now.
                 let last =
                     changes.iter().last().and_then(|last| last.dyn_into::<IntersectionObserverEntry>().ok());
                 if let Some(last) = last {

@@ -14,29 +14,27 @@ use crate::course::Known;
 use crate::lab::prose::Spot;
 use crate::progress::{Did, Progress, today};
 
-/// What the reader can do in a step.
 pub struct Acts {
-    /// How often they began again.
+    /// The number of restarts.
     pub again: u32,
-    /// Begins again.
     pub onagain: Callback<()>,
     /// Plays the reader's run, or the solution that was shown, to its goal.
     pub onplay: Callback<()>,
-    /// Shows the solution.
     pub onsolution: Callback<()>,
-    /// Has answered the step's question: with what, and whether that is right.
+    /// Receives the answer to the step's question, and whether it is right.
     pub onanswer: Callback<(String, bool)>,
-    /// Plays the answer to it once more.
+    /// Replays the run that answers the step's question.
     pub onreplay: Callback<()>,
-    /// Shows the run that a choice of it speaks of.
+    /// Shows the what-if run of one of the question's choices.
     pub onif: Callback<Choice>,
-    /// Shows another run, to its end.
+    /// Shows the whole run of another scenario.
     pub onrun: Callback<Scenario>,
-    /// Goes somewhere in the run.
+    /// Moves the playhead, or starts a search.
     pub onspot: Callback<Spot>,
 }
 
-/// What the reader can do in a step. `helped` is whether the run in the sandbox holds a solution that was shown.
+/// `helped` tracks whether the sandbox's run was supplied by the lab, such as a revealed solution, rather than made by
+/// the reader.
 #[hook]
 pub fn use_acts(
     sandbox: &Actions,
@@ -79,7 +77,7 @@ pub fn use_acts(
         let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         Callback::from(move |()| {
             let answer = stage::answered(&known.lab, step);
-            // An answer's own entries may do what the step's task asks.
+            // The answer's script entries may happen to solve the step's task.
             helped.set(answer.scenario != *known.lab.scenario_of(step));
             sandbox.open_scene(&answer);
         })
@@ -120,7 +118,7 @@ pub fn use_acts(
     }
 }
 
-/// Moves the playhead of what is in the sandbox, or has it search; where nothing is, of the step's own run.
+/// Returns a callback that seeks or searches in the sandbox's run, or in the step's run if the sandbox is empty.
 fn going_to(sandbox: &Actions, known: &Known, step: usize) -> Callback<Spot> {
     let (sandbox, lab) = (sandbox.clone(), Rc::clone(&known.lab));
     Callback::from(move |spot: Spot| {
@@ -132,11 +130,12 @@ fn going_to(sandbox: &Actions, known: &Known, step: usize) -> Callback<Spot> {
     })
 }
 
-/// The reader's own solution, played to the event that reaches the goal: "what if" with their entries.
+/// Builds a document that plays the reader's solution up to the goal, as a what-if with the script entries that they
+/// added.
 fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
     let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
     let task = lab.steps.get(step).and_then(|step| step.task.as_ref());
-    // Who has changed one of the step's own entries has made a run that no added entries make.
+    // A what-if can only add entries, so it cannot express a change to the step's own.
     let Some(task) = task.filter(|_| given.iter().all(|entry| script.contains(entry))) else {
         return stage::mended(lab, step, made);
     };

@@ -13,23 +13,22 @@ use yew::prelude::*;
 
 use crate::lab::controls::Controls;
 
-/// The size of a chart's text in px: in the lab's text, and before an audience.
+/// The font size of charts in px: (in the lab's text, when presenting).
 pub const TEXT_PX: (f64, f64) = (13.0, 18.0);
 
-/// Shows charts over the run that the controls have set.
+/// Renders a step's charts for the current settings of its controls.
 pub struct Charts<'a> {
-    /// The step, and its number.
+    /// The step and its index.
     pub step: (&'a Step, usize),
-    /// Its controls.
     pub controls: &'a Controls,
     /// The playhead of the sandbox, if it shows a run.
     pub now: Option<Ns>,
-    /// Moves that playhead.
+    /// Moves the sandbox's playhead.
     pub ongo: Callback<Ns>,
 }
 
 impl Charts<'_> {
-    /// Those that stand at one place of the text.
+    /// Renders the charts whose `(is_after, place)` equals `place`.
     pub fn in_text(&self, place: (bool, usize)) -> Option<Html> {
         let charts = self.html(|chart| (chart.is_after, chart.place) == place, TEXT_PX.0)?;
         let back = self.controls.oncause.reform(|_: MouseEvent| None);
@@ -45,7 +44,8 @@ impl Charts<'_> {
         })
     }
 
-    /// Those that an audience sees at a beat. The charts after a question or a task take the place of the others at the last beat.
+    /// Renders the charts for a beat of a presentation. At the last beat, charts that follow the question or task
+    /// replace the others.
     pub fn before_audience(&self, beat: Beat) -> Option<Html> {
         let step = self.step.0;
         let is_after = step.beats().last() == Some(&beat) && step.charts.iter().any(|chart| chart.is_after);

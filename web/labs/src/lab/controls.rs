@@ -20,12 +20,13 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::lab::sandbox::use_scene_state;
 
-/// A slider rests this many ms before its run is computed, so that dragging stays smooth.
+/// The debounce delay of a slider in ms, which keeps dragging smooth.
 const REST: u32 = 100;
-/// The same in a step with charts. They follow the slider at once, and the diagram would take the processor from them.
+/// The debounce delay in a step with charts. Charts follow the slider at once, and the diagram would compete with them
+/// for the CPU.
 const REST_WITH_CHARTS: u32 = 200;
 
-/// Where the reader has put the controls of a step.
+/// The reader's changes to a step's controls.
 #[derive(Clone, Debug, PartialEq)]
 struct Moved {
     step: usize,
@@ -37,31 +38,30 @@ struct Moved {
     cause: Option<(Scenario, Cause)>,
 }
 
-/// The controls of a step, as they stand.
 #[derive(Clone, PartialEq)]
 pub struct Controls {
     known: Known,
     step: usize,
     settings: Vec<usize>,
-    /// What each reports of the run in the sandbox.
+    /// Each control's report on the run in the sandbox.
     reports: Rc<Vec<Option<String>>>,
-    /// Why the settings have no run, and the control below which that stands.
+    /// If the settings are invalid: the index of the control that shows the error, and the error.
     refusal: Option<(usize, String)>,
-    /// Puts a control to a setting.
+    /// Receives (control index, setting index).
     onset: Callback<(usize, usize)>,
-    /// Whether the run in the sandbox is that of other settings than the step's own, or that of a chart's point.
+    /// Whether the sandbox shows a run with changed settings, or the run of a chart's point.
     pub are_moved: bool,
     /// Whether the reader has moved a control in this scene, even if it is back at the step's own setting.
     pub were_touched: bool,
     /// The scenario of the settings. It follows a slider at once, before the sandbox does.
     pub scenario: Rc<Scenario>,
-    /// Shows the cause of a chart's point in the sandbox; without one, the run of the settings again.
+    /// Shows the cause of a chart's point in the sandbox. `None` returns to the run of the current settings.
     pub oncause: Callback<Option<(Scenario, Cause)>>,
-    /// Whether the sandbox shows such a cause.
+    /// Whether the sandbox shows the cause of a chart's point.
     pub shows_cause: bool,
 }
 
-/// The controls of a step. `is_asked`: its question is still open. `is_presented`: an audience looks on.
+/// `is_asked` is whether the step's question is still unanswered.
 #[hook]
 pub fn use_controls(
     sandbox: &Actions,
@@ -101,7 +101,7 @@ pub fn use_controls(
     });
     let own = known.lab.scenario_of(step);
     let scenario = last_good.as_ref().filter(|_| wanted.is_some()).unwrap_or(own);
-    // A report would answer the question.
+    // No reports while the question is open: they would give the answer away.
     let reports =
         use_memo((known.clone(), step, (!is_asked).then(|| scenario.clone())), |(known, step, run)| {
             run.as_ref().map(|scenario| reports(controls_of(known, *step), scenario)).unwrap_or_default()
@@ -139,8 +139,8 @@ pub fn use_controls(
     }
 }
 
-/// The step's scene over a run of its controls. It stands at its end after a question or a task, where the result matters, and
-/// before an audience, who do not see the future.
+/// Builds the step's scene for the scenario that its controls produce. The playhead starts at the end if the controls
+/// follow a question or task, where the result matters, and when presenting, where the future is hidden.
 fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool, is_presented: bool) -> Document {
     let opening = stage::document(lab, step, Some(&Document::from(scenario.clone())), is_asked);
     let is_after = lab.steps.get(step).is_some_and(|of| of.controls.iter().any(|control| control.is_after));
@@ -155,7 +155,6 @@ fn controls_of(known: &Known, step: usize) -> &[Control] {
     known.lab.steps.get(step).map_or(&[], |step| &step.controls)
 }
 
-/// What each control says about a run.
 fn reports(controls: &[Control], scenario: &Scenario) -> Vec<Option<String>> {
     let run = LazyCell::new(|| Run::whole(scenario));
     let traced = |report: &Report| match &*run {
@@ -168,7 +167,7 @@ fn reports(controls: &[Control], scenario: &Scenario) -> Vec<Option<String>> {
 }
 
 impl Controls {
-    /// Those of them that are wanted at one place.
+    /// Renders the controls that match `is_here`, or `None` if none does.
     pub fn html(&self, is_here: impl Fn(&Control) -> bool) -> Option<Html> {
         let all = controls_of(&self.known, self.step).iter().zip(&self.settings).enumerate();
         let here = all.filter(|(_, (control, _))| is_here(control));

@@ -9,21 +9,17 @@ use crate::lab::page::Page;
 use crate::progress::Progress;
 use crate::source::{Refused, describe_refusal};
 
-/// Properties of [`Fetching`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub summary: &'static Summary,
     /// The step, from 0.
     pub step: usize,
-    /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
-    /// Whether the address has changed since the document was loaded.
+    /// Whether the route has changed since the page loaded.
     pub has_navigated: bool,
 }
 
-/// A lab of the course once it is here; until then, that it is on its way; and if it did not come, that, with a way to try
-/// again.
+/// Fetches a lab and renders it. Shows a loading notice meanwhile, and a retry button on failure.
 #[component]
 pub fn Fetching(props: &Props) -> Html {
     let Props { summary, step, progress, has_navigated } = props;

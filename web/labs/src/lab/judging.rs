@@ -12,7 +12,8 @@ use crate::lab::staging::differs;
 use crate::lab::verdict::{Verdict, judge};
 use crate::progress::{Did, Progress};
 
-/// Judges the sandbox's run against the step's task, if the run `is_own` work of the reader. The playhead does not matter.
+/// Judges the sandbox's run against the step's task, regardless of the playhead. Returns `Waiting` unless `is_own`,
+/// which means that the run is the reader's work.
 #[hook]
 pub fn use_verdict(sandbox: &Actions, known: &Known, step: usize, is_own: bool) -> Verdict {
     let work = sandbox.work.get();
@@ -25,7 +26,7 @@ pub fn use_verdict(sandbox: &Actions, known: &Known, step: usize, is_own: bool) 
     (*verdict).clone()
 }
 
-/// Plays the run as soon as the reader has mended it by their own hand; not when they come back to one that was mended before.
+/// Plays the run when the reader's edit solves the task, but not when they return to a run that is already solved.
 #[hook]
 pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: bool) {
     let onplay = acts.onplay.clone();
@@ -41,7 +42,7 @@ pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: boo
     });
 }
 
-/// What the reader has done by their own hand is kept.
+/// Records the task as solved once `is_done` is true.
 #[hook]
 pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
     let progress = progress.dispatcher();
@@ -52,7 +53,7 @@ pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReduc
     });
 }
 
-/// Keeps the reader's own attempt at a task, for homework.
+/// Records the reader's attempt at a task, for homework.
 #[hook]
 pub fn use_edits(
     known: &Known,

@@ -26,7 +26,7 @@ fn meaning(key: &str, presenting: bool) -> Option<Order> {
     })
 }
 
-/// Passes the lab's keys to `obey`. The lab sees a key before the parts of the sandbox do, but after the controls in its text.
+/// Passes the lab's key commands to `obey`. Controls in the lab's text get a key first, then the lab, then the sandbox.
 #[hook]
 pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
     let obey = use_latest(obey);
@@ -72,8 +72,8 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> b
     has_answered || meaning(&event.key(), presenting).map(|order| obey.emit(order)).is_some()
 }
 
-/// Presses the choice with the key's number, and says whether an open question took the key. The question takes all digits, so
-/// that a slip does not switch the sandbox's view.
+/// Clicks the choice with the key's number. Returns whether an open question consumed the key. A question consumes all
+/// digits, so that a typo does not switch the sandbox's view.
 fn answer(event: &KeyboardEvent) -> bool {
     let choice = |number: u8| {
         let button = document().query_selector(&format!(".choice[aria-keyshortcuts='{number}']")).ok()??;
@@ -89,7 +89,7 @@ fn answer(event: &KeyboardEvent) -> bool {
     true
 }
 
-/// Whether the key edits the focused field. A slider leaves the clicker and the letters to the lab.
+/// Whether the key edits the focused field. A slider takes only the arrow keys, Home and End.
 fn is_typed(event: &KeyboardEvent, target: &Element) -> bool {
     if target.get_attribute("type").as_deref() == Some("range") {
         return event.key().starts_with("Arrow") || matches!(event.key().as_str(), "Home" | "End");

@@ -1,4 +1,4 @@
-//! The run that the reader has made, kept in the tab.
+//! Saves the reader's edited run in session storage.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -11,15 +11,13 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::progress::RUN_KEY;
 
-/// What stands there where a solution was shown in it.
+/// Marks a stored run as containing a revealed solution.
 const HELPED: &str = "helped";
 
-/// The run that the reader has made in a step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mine {
-    /// The run.
     pub made: Document,
-    /// Whether it holds a solution that was shown: then it is not theirs alone.
+    /// Whether the run contains a revealed solution, and so does not count as the reader's work.
     pub helped: bool,
 }
 
@@ -52,13 +50,13 @@ fn remember(id: &str, step: usize, made: &Document, helped: bool) {
     keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
 }
 
-/// The run that the reader had made in this step when the page was left.
+/// Returns the saved run, if it belongs to this step.
 pub fn recall(known: &Known, step: usize) -> Option<Mine> {
     let kept = keep::get(RUN_KEY)?;
     let mut lines = kept.splitn(3, '\n');
     let (place, helped, fragment) = (lines.next()?, lines.next()?, lines.next()?);
     let made = link::from_link(fragment).ok().filter(|_| place == format!("{} {step}", known.id))?;
-    // It may be of another file, or of another world that the reader went to.
+    // The saved run may come from another lab file, or have another protocol, seed or parameters.
     let is_same = made.scenario.is_same_world(known.lab.scenario_of(step));
     is_same.then_some(Mine { made, helped: helped == HELPED })
 }

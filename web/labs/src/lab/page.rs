@@ -35,20 +35,16 @@ use crate::progress::{Ask, Progress, today};
 use crate::slide::{self, Slide};
 use crate::way;
 
-/// Properties of [`Page`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub known: Known,
-    /// The step that the address asks for, from 0.
+    /// The step in the URL, from 0.
     pub step: usize,
-    /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
-    /// Whether the address has changed since the document was loaded.
+    /// Whether the route has changed since the page loaded.
     pub has_navigated: bool,
 }
 
-/// A lab beside its sandbox.
 #[component]
 pub fn Page(props: &Props) -> Html {
     let Props { known, progress, .. } = props;
@@ -57,7 +53,7 @@ pub fn Page(props: &Props) -> Html {
     let player = use_player(|| Beat::of_lab(&known.id, lab, 0..lab.steps.len()));
     let sandbox = &player.actions;
     let shown = player.beat().in_lab().filter(|_| sandbox.lecture.get().on);
-    // The address may ask for more steps than there are.
+    // The step in the URL may be out of range.
     let step = shown.map_or(props.step.min(lab.steps.len() - 1), |beat| beat.step);
     let of = &lab.steps[step];
     // Whether the run holds a solution that the lab has shown. Such a run does not count as solved by the reader.
@@ -80,7 +76,7 @@ pub fn Page(props: &Props) -> Html {
     use_edits(known, step, made.as_ref().filter(|_| !*helped), &verdict, progress);
     use_mended(&acts, (step, acts.again), is_solved, made.is_some() && verdict != Verdict::Waiting);
     let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
-    // On a phone the way on follows the text, so that nobody comes to it before the question.
+    // On a phone the navigation goes below the text, so that the reader reaches the question first.
     let is_way_in_text = use_media(NARROW) && *parts != Parts::Run;
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     // The text after a question gives its answer away, and the text after a task describes its result.
@@ -93,7 +89,7 @@ pub fn Page(props: &Props) -> Html {
     let render = |prose, terms, is_after: bool| {
         let between = |place: usize| {
             let controls = controls.html(|control| (control.is_after, control.place) == (is_after, place));
-            // The charts of a text that is hidden before an audience are not computed.
+            // The text is hidden while presenting, so do not compute its charts.
             let charts = shown.is_none().then(|| charts.in_text((is_after, place))).flatten();
             (controls.is_some() || charts.is_some())
                 .then(|| html! { <><div>{ controls }</div><div>{ charts }</div></> })
@@ -139,14 +135,12 @@ pub fn Page(props: &Props) -> Html {
     }
 }
 
-/// The tables of a step.
 pub fn tables(known: &Known, step: usize, onrun: &Callback<Scenario>) -> Html {
     let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
     let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} onrun={onrun.clone()} /> };
     (0..count).map(one).collect()
 }
 
-/// What a step asks: a prediction, an action or a challenge.
 fn asks(
     props: &Props,
     step: usize,
@@ -172,7 +166,8 @@ fn asks(
     }
 }
 
-/// Says at the lower edge of the text that the step asks for something further down. The question covers it once it is in sight.
+/// Renders a hint at the bottom of the text that a question or task follows. The question covers the hint once it
+/// scrolls into view.
 fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
     let asks = asks.clone();
     let onclick = move |_: MouseEvent| asks.cast::<Element>().iter().for_each(Element::scroll_into_view);
@@ -180,7 +175,6 @@ fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
     html! { <p class="follows" aria-hidden="true" hidden={ask.is_none()} {onclick}>{ word }{ icon(Sign::Down) }</p> }
 }
 
-/// Begins the lecture.
 fn present(obey: &Callback<Order>) -> Html {
     let onclick = obey.reform(|_: MouseEvent| Order::Present);
     html! {
@@ -188,7 +182,6 @@ fn present(obey: &Callback<Order>) -> Html {
     }
 }
 
-/// Which keys there are.
 fn keys_line() -> Html {
     html! {
         <p class="small keys-line">
@@ -198,7 +191,6 @@ fn keys_line() -> Html {
     }
 }
 
-/// What introduces the lab.
 fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &Progress) -> Html {
     let renderer = ProseRenderer::new(onspot, &terms.lead);
     html! {
@@ -210,7 +202,6 @@ fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &P
     }
 }
 
-/// The labs that one should know before.
 fn needs(known: &Known, progress: &Progress) -> Html {
     let needs: Vec<_> = known.lab.needs.iter().filter_map(|id| summary_of(id)).collect();
     let one = |lab: &Summary| {
@@ -233,7 +224,7 @@ fn needs(known: &Known, progress: &Progress) -> Html {
     }
 }
 
-/// What the lab has shown, and which one comes next.
+/// Renders the lab's recap and a link to the next lab.
 fn closing(known: &Known) -> Html {
     html! {
         <>
@@ -250,14 +241,13 @@ fn closing(known: &Known) -> Html {
     }
 }
 
-/// Where the lab's story comes from.
 fn source(source: &str) -> Html {
     let goes_nowhere = Callback::noop();
     let renderer = ProseRenderer::new(&goes_nowhere, &[]);
     html! { <>{ "After " }{ renderer.inlines(&linked(source)) }{ "." }</> }
 }
 
-/// A word where the text tells of another run than the one in the sandbox.
+/// Renders a notice if the sandbox's run is not the one that the text describes.
 fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
@@ -276,8 +266,8 @@ fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callba
     })
 }
 
-/// The lab's title and the step's heading. One of them takes the focus when the reader arrives, so that reading starts
-/// there: the title where a lab opens at its first step, else the heading. Loading the document moves no focus.
+/// Returns refs for the lab's title and the step's heading. After navigation, focuses the title if a lab opens at its
+/// first step, and the heading otherwise, so that reading starts there. The initial page load moves no focus.
 #[hook]
 fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
     let (title, heading) = (use_node_ref(), use_node_ref());

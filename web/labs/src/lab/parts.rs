@@ -2,19 +2,16 @@
 
 use yew::prelude::*;
 
-/// What is in sight in a narrow window.
+/// The panes that are visible in a narrow window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Parts {
-    /// The text.
     Text,
     /// The text above, the run below.
     Both,
-    /// The run.
     Run,
 }
 
 impl Parts {
-    /// Its class.
     pub fn class(self) -> &'static str {
         match self {
             Parts::Text => "only-text",
@@ -24,7 +21,7 @@ impl Parts {
     }
 }
 
-/// Chooses what is in sight where there is little room; elsewhere it is not there.
+/// Renders the pane switcher, which is visible only in narrow windows.
 pub fn choose_parts(parts: &UseStateHandle<Parts>) -> Html {
     let one = |part: Parts, word: &'static str| {
         let set = parts.setter();

@@ -1,4 +1,5 @@
-//! Phrases that name marks of the diagram. Pointing at one lights the other, and a click makes the phrase the scene's focus.
+//! Phrases in the text that refer to marks in the diagram. Hovering over either highlights the other, and clicking a
+//! phrase focuses the scene on its marks.
 
 use std::rc::Rc;
 
@@ -18,19 +19,18 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::lab::sandbox::use_scene_state;
 
-/// The phrases of a step, by their places in [`Phrases::all`].
+/// The phrases of a step, identified by their index in `all`.
 #[derive(Clone, PartialEq)]
 pub struct Phrases {
-    /// What each names, and the subjects that this comes to.
+    /// Each phrase's link target, and the subjects that it resolves to.
     all: Rc<Vec<(Target, Vec<String>)>>,
-    /// The one whose mark the pointer is on.
+    /// The phrase whose mark is hovered in the diagram.
     lit: Option<usize>,
     chosen: Option<usize>,
     onpoint: Callback<Option<usize>>,
     onchoose: Callback<usize>,
 }
 
-/// The phrases of a step.
 #[hook]
 pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
     // The phrase that is the scene's focus, and the document that it replaced.
@@ -62,7 +62,7 @@ pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
     Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
-/// A step's phrases, each once.
+/// Returns a step's phrases without duplicates.
 fn of_step(known: &Known, step: usize) -> Vec<(Target, Vec<String>)> {
     let lab = &known.lab;
     let Some(of) = lab.steps.get(step) else { return Vec::new() };
@@ -97,7 +97,8 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
     }
 }
 
-/// A scene with a phrase as its focus, or `None` if its run has no such marks. They are sought in the scene's span first.
+/// Returns the scene focused on a phrase's marks, or `None` if the run has no such marks. Searches the scene's time
+/// span first.
 fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
     let session = run.session();
     let near = Focus { on: subjects.to_vec(), ..Look::from_map(&scene.view).view.focus.unwrap_or_default() };
@@ -111,7 +112,7 @@ fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) ->
     let now = scene.playhead.unwrap_or(Key::START);
     let mut document = match target {
         Target::Event(event) => stage::at(scene, session.trace().event(*event)?.key, Some(*event)),
-        // Going on would answer the question.
+        // Advancing the playhead would give the answer away.
         _ if scene.quiz => stage::at(scene, now, None),
         _ => stage::at(scene, Key::end_of(now.at.min(focus.to.unwrap_or(now.at)).max(end)), None),
     };
@@ -123,16 +124,14 @@ fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) ->
     Some(document)
 }
 
-/// Properties of [`Phrase`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What it names.
     pub to: Target,
-    /// Its words.
     pub children: Html,
 }
 
-/// A phrase in the text, among the [`Phrases`] of its context. It is no `button`, which could not wrap with its sentence.
+/// A clickable phrase, which needs a `Phrases` context. Rendered as a `span`, because a `button` cannot wrap across
+/// lines.
 #[component]
 pub fn Phrase(props: &Props) -> Html {
     let phrases = use_context::<Phrases>();

@@ -1,4 +1,4 @@
-//! A question to think about before one looks: the run itself answers it.
+//! A multiple-choice question about how the run continues. The run itself determines the right answer.
 
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -14,36 +14,30 @@ use crate::course::Known;
 use crate::lab::prose::{explained, marked};
 use crate::progress::{Done, today};
 
-/// Properties of [`Prediction`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub known: Known,
-    /// The step that asks.
     pub step: usize,
-    /// The terms that its question is the first to use.
+    /// The terms that first appear in this question.
     pub terms: Vec<&'static Term>,
-    /// What the reader has done in this lab.
     pub done: Done,
-    /// How many questions of all labs are asked once more.
+    /// The number of questions due for review, across all labs.
     pub left: usize,
-    /// The reader has given an answer, which is right or not.
+    /// Receives the answer's text, and whether it is right.
     pub onanswer: Callback<(String, bool)>,
-    /// The reader wants to see the answer play out once more.
     pub onreplay: Callback<()>,
-    /// The reader wants to see the run that a choice speaks of.
+    /// Shows a choice's what-if run.
     pub onif: Callback<Choice>,
 }
 
-/// A question and its choices.
 #[component]
 pub fn Prediction(props: &Props) -> Html {
     let (known, step, today) = (&props.known, props.step, today());
-    // The runs that answer are computed once somebody wants to know.
+    // Finding the right answers needs simulation, so do it lazily.
     let answers = use_memo((known.clone(), step), |_| OnceCell::<Option<Vec<bool>>>::new());
     let knows = props.done.knows(step, today);
     let is_due = props.done.is_due(step, today);
-    // Whether the answer that stands here belongs to a review.
+    // Whether the question was due for review when this component mounted.
     let reviewed = use_state_eq(|| is_due);
     let latest = use_reveal(props.done.answers(step, today).to_vec(), |before, now| before != now);
     let Some(question) = known.lab.steps.get(step).and_then(|step| step.prediction.as_ref()) else {
@@ -91,7 +85,6 @@ fn reader_seed() -> u32 {
     document_element().get_attribute("data-seed").and_then(|seed| seed.parse().ok()).unwrap_or(0)
 }
 
-/// Where a review goes on.
 fn left(questions: usize) -> String {
     match questions {
         0 => "The review is done: back to the labs".to_owned(),
@@ -116,7 +109,7 @@ fn sign(right: Option<bool>) -> Html {
     }
 }
 
-/// Why a choice is right or not; where it speaks of another run than the step's, with a way to that.
+/// Explains why a choice is right or wrong, with a button for its what-if run if it has one.
 fn because(right: bool, choice: &Choice, onif: &Callback<Choice>) -> Html {
     let word = if right { "Right. " } else { "Not so. " };
     let (onif, of) = (onif.clone(), choice.clone());
@@ -131,12 +124,12 @@ fn because(right: bool, choice: &Choice, onif: &Callback<Choice>) -> Html {
     }
 }
 
-/// The last answer, for those who listen.
+/// The feedback on the latest answer, for screen readers.
 fn spoken_answer(question: &Question, chosen: &[usize], right: &dyn Fn(usize) -> Option<bool>) -> String {
     let last = chosen.last().and_then(|&place| Some((question.choices.get(place)?, right(place)?)));
     last.map(|(choice, right)| {
         let word = if right { "Right" } else { "Not so" };
-        // What stresses a word to the eye is not read out.
+        // Strip Markdown marks so that they are not read aloud.
         format!("{}: {word}. {}", choice.text, choice.because).replace(['*', '`'], "")
     })
     .unwrap_or_default()

@@ -17,7 +17,8 @@ use crate::way;
 pub fn use_orders(player: &Player, known: &Known, onpresent: Callback<()>) -> Callback<Order> {
     let obey =
         use_callback((player.clone(), known.clone(), onpresent), |order, (player, known, onpresent)| {
-            // The address may be ahead of the last render, so a quick hand loses no press.
+            // Read the step from the URL, which may be ahead of the last render, so that rapid key presses are not
+            // lost.
             let Some(step) = step_in_address(known) else { return };
             let go = |step| Place::Lab { id: known.id.to_string(), step }.go();
             match order {

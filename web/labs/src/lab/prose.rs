@@ -1,4 +1,4 @@
-//! Prose as elements. It is built from a tree of what there can be, so nothing in a lab can stand for HTML.
+//! Renders a lab's prose from its syntax tree, so a lab cannot inject HTML.
 
 use std::cell::RefCell;
 use std::cmp::Reverse;
@@ -10,16 +10,14 @@ use yew::prelude::*;
 
 use crate::lab::phrases::Phrase;
 
-/// Where a link leads within the run.
+/// The target of a link into the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Spot {
-    /// A time.
     Moment(Ns),
-    /// The answer of the explorer to this question, written as after [`EXPLORE`].
+    /// An explorer search, given as the arguments of `lightcone explore`.
     Search(String),
 }
 
-/// What the command line's way to ask the explorer begins with.
 const EXPLORE: &str = "lightcone explore ";
 
 /// Renders prose, and explains each term at its first use.
@@ -31,17 +29,17 @@ pub struct ProseRenderer<'a> {
 }
 
 impl<'a> ProseRenderer<'a> {
-    /// A renderer for prose that introduces these terms.
+    /// `terms` are the terms that this prose introduces.
     pub fn new(onspot: &'a Callback<Spot>, terms: &[&'static Term]) -> ProseRenderer<'a> {
         ProseRenderer { onspot, terms: RefCell::new(terms.to_vec()), has_links: true }
     }
 
-    /// Blocks, one after another. Each has the place of its list as its key: prose does not change.
+    /// Renders blocks keyed by index, which is safe because prose never changes.
     pub fn blocks(&self, blocks: &[Block]) -> Html {
         self.blocks_with(blocks, |_| None)
     }
 
-    /// The same, with what `between` gives for each number of blocks that have gone before.
+    /// Like `blocks`, but inserts `between(n)` after the first `n` blocks.
     pub fn blocks_with(&self, blocks: &[Block], between: impl Fn(usize) -> Option<Html>) -> Html {
         let at = |place: usize| {
             let more =
@@ -67,7 +65,6 @@ impl<'a> ProseRenderer<'a> {
         }
     }
 
-    /// Pieces of a paragraph.
     pub fn inlines(&self, content: &[Inline]) -> Html {
         let pieces = content.iter().enumerate();
         pieces.map(|(key, one)| html! { <span key={key.to_string()}>{ self.inline(one) }</span> }).collect()
@@ -77,7 +74,7 @@ impl<'a> ProseRenderer<'a> {
         match inline {
             Inline::Text(text) => self.text(text),
             Inline::Code(text) => match text.strip_prefix(EXPLORE).filter(|_| self.has_links) {
-                // Who reads this has no command line at hand, but the same explorer.
+                // Turn the command into a button that runs the same search in the page.
                 Some(question) => {
                     let spot = Spot::Search(question.to_owned());
                     let onclick = self.onspot.reform(move |_: MouseEvent| spot.clone());
@@ -88,14 +85,14 @@ impl<'a> ProseRenderer<'a> {
             Inline::Emphasis(content) => html! { <em>{ self.inlines(content) }</em> },
             Inline::Strong(content) => html! { <strong>{ self.inlines(content) }</strong> },
             Inline::Link { content, .. } if !self.has_links => self.inlines(content),
-            // A term within a link would be a button within another.
+            // Explain no terms inside a link: that would nest buttons.
             Inline::Link { to, content } => {
                 link(to, ProseRenderer::new(self.onspot, &[]).inlines(content), self.onspot)
             }
         }
     }
 
-    /// Text, with each term explained where it first stands.
+    /// Renders text, explaining each term at its first occurrence.
     fn text(&self, text: &str) -> Html {
         let found = {
             let terms = self.terms.borrow();
@@ -108,7 +105,7 @@ impl<'a> ProseRenderer<'a> {
         html! { <span>{ &text[..at.start] }{ term }{ self.text(&text[at.end..]) }</span> }
     }
 
-    /// Text in which Markdown's signs for code and emphasis stand, as the short texts of questions and answers have them.
+    /// Renders a short text, such as a question or an answer. Spans between asterisks or backticks are emphasised.
     pub fn marked(&self, text: &str) -> Html {
         let mut stressed = false;
         let parts = text.split_inclusive(['*', '`']).enumerate().map(|(key, part)| {
@@ -126,7 +123,7 @@ impl<'a> ProseRenderer<'a> {
     }
 }
 
-/// A term, and what it means once it is pressed. The browser closes that with Escape or a press beside it.
+/// Renders a term as a button with its definition in a popover.
 fn term(word: &str, term: &'static Term) -> Html {
     let name = term.names.first().map_or(word, String::as_str);
     let id = format!("term-{}", name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "-"));
@@ -149,7 +146,7 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
             let href = Place::Lab { id: id.clone(), step: 0 }.fragment();
             html! { <a {href}>{ content }</a> }
         }
-        // Only addresses by https come this far.
+        // The parser accepts only https URLs.
         Target::Web(href) => {
             html! { <a href={href.clone()} target="_blank" rel="noopener">{ content }</a> }
         }
@@ -162,12 +159,12 @@ pub fn unlinked(blocks: &[Block]) -> Html {
     ProseRenderer { has_links: false, ..ProseRenderer::new(&onspot, &[]) }.blocks(blocks)
 }
 
-/// A short text, marked as [`Telling::marked`] says, that explains nothing.
+/// Shorthand for `ProseRenderer::marked` with no terms to explain.
 pub fn marked(text: &str) -> Html {
     explained(text, &[])
 }
 
-/// The same, in which these terms are explained.
+/// Like `marked`, but explains the given terms.
 pub fn explained(text: &str, terms: &[&'static Term]) -> Html {
     ProseRenderer::new(&Callback::noop(), terms).marked(text)
 }

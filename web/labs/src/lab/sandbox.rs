@@ -55,7 +55,8 @@ pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
     (is_wanted && sandbox.is_ready()).then_some(work.now.at)
 }
 
-/// The sandbox, from its first run or error on. An exercise, given with a key and the part that is presented, covers it.
+/// Renders the sandbox once it has a run or an error. An `exercise`, given as (practice, render key, presented part),
+/// covers the sandbox.
 pub fn mounted(sandbox: &Actions, exercise: Option<(Practice, usize, Option<Part>)>) -> Html {
     let work = sandbox.work.get();
     html! {

@@ -14,10 +14,8 @@ use yew::prelude::*;
 
 use crate::course::{Known, summary_of};
 
-/// What [`Share`] is drawn from.
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub known: Known,
     /// The step, from 0.
     pub step: usize,
@@ -30,8 +28,7 @@ pub fn with_run(place: &Place, run: &Document) -> String {
     format!("{}?{}", place.fragment(), lightcone_web::link::fragment(run))
 }
 
-/// A button, and what it opens. The browser closes that with Escape or a press beside it. A lab that came from a file has no
-/// address that would lead others to it.
+/// The Share button and its popover. Hidden for a lab opened from a file, which has no URL to share.
 #[component]
 pub fn Share(props: &Props) -> Html {
     let Props { known, step, solved } = props;

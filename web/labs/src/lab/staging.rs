@@ -12,7 +12,6 @@ use crate::course::Known;
 use crate::lab::mine::recall;
 use crate::progress::{Ask, Did, Progress, today};
 
-/// Whether a run differs from the step's own.
 pub fn differs(known: &Known, step: usize, made: &Document) -> bool {
     !is_same_run(&made.scenario, known.lab.scenario_of(step))
 }
@@ -59,7 +58,7 @@ pub fn use_stage(
             helped.set(true);
             return sandbox.open_scene(&shared);
         }
-        // Who is asked once more has not seen what comes.
+        // Do not restore the saved run for a review question: it could reveal the answer.
         if let Some(mine) = (before.is_none() && !is_due).then(|| recall(known, *step)).flatten() {
             helped.set(mine.helped);
             return sandbox.open_scene(&mine.made);
@@ -73,7 +72,7 @@ pub fn use_stage(
         }
         let hides = question.is_some() && !knows;
         let opening = stage::document(lab, *step, mine.as_ref(), hides);
-        // A question that was answered is found with its answer, unless the reader has something to do or has done it.
+        // An answered question opens on its answer, unless the step has a task or the reader has edited the run.
         if question.is_some() && knows && task.is_none() && !differs(known, *step, &opening) {
             let answer = stage::answered(lab, *step);
             helped.set(differs(known, *step, &answer));

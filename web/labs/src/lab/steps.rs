@@ -8,13 +8,12 @@ use crate::course::Known;
 use crate::progress::{Ask, Done};
 use crate::way;
 
-/// The way through a lab.
 pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     let lab = &known.lab;
     let last = lab.steps.len().saturating_sub(1);
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
     let going = |place: Place| Callback::from(move |_: MouseEvent| place.go());
-    // While the step asks for something, the way on does not draw the eye.
+    // Do not highlight Next while the step has an open question or task.
     let onward = classes!("button", done.open_at(step).is_none().then_some("strong"));
     html! {
         <nav class="steps" aria-label="Steps">
@@ -41,7 +40,7 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     }
 }
 
-/// At the end of a lab: its tick, or what that still takes.
+/// Renders a tick if the lab is finished, and otherwise the list of unfinished steps.
 pub fn tick(known: &Known, done: &Done) -> Html {
     let steps = &known.lab.steps;
     if done.unfinished(steps.len()).next().is_none() {

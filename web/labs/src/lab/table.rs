@@ -1,5 +1,5 @@
-//! A table whose cells are runs. Each is computed here, one after another, so that the page listens in between; a cell leads to
-//! its run.
+//! A table whose cells are results of runs. Cells are computed one at a time to keep the page responsive, and clicking
+//! one opens its run.
 
 use std::rc::Rc;
 
@@ -14,23 +14,18 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::lab::charts::TEXT_PX;
 
-/// What was computed of a table's cells, in reading order.
+/// The cell results computed so far, row by row.
 type Answers = Vec<Result<String, String>>;
 
-/// Properties of [`Table`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lab.
     pub known: Known,
-    /// The step that has it.
     pub step: usize,
-    /// Which of its tables.
+    /// The index into the step's tables.
     pub place: usize,
-    /// Shows a run in the sandbox.
     pub onrun: Callback<Scenario>,
 }
 
-/// A table whose cells are runs.
 #[component]
 pub fn Table(props: &Props) -> Html {
     let answers = use_state(Answers::new);
@@ -39,7 +34,7 @@ pub fn Table(props: &Props) -> Html {
         let answers = answers.clone();
         move |(known, (step, place), done)| {
             let next = self::table(known, *step, *place).is_some_and(|table| *done < table.cells().count());
-            // One run, and then whatever the reader has done meanwhile.
+            // Compute one cell per timeout, so that input is handled in between.
             let (known, step, place) = (known.clone(), *step, *place);
             let later = next.then(|| {
                 Timeout::new(0, move || {
@@ -102,7 +97,7 @@ fn table(known: &Known, step: usize, place: usize) -> Option<&Contents> {
     known.lab.steps.get(step)?.tables.get(place)
 }
 
-/// A cell, which opens its run. Where several runs answer, that of the first.
+/// Renders a cell. Clicking it opens its first run.
 fn cell(
     key: usize,
     name: &str,

@@ -1,4 +1,4 @@
-//! Something asked of the reader: an action, or a challenge whose goal they have to bring about.
+//! A step's task: an action to perform, or a challenge with a goal to reach.
 
 use lightcone_labs::{Task as Assignment, TaskKind, Term};
 use lightcone_web::hooks::reveal::use_reveal;
@@ -8,28 +8,22 @@ use yew::prelude::*;
 use crate::lab::prose::{explained, marked};
 use crate::lab::verdict::Verdict;
 
-/// Properties of [`Task`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What is asked.
     pub task: Assignment,
-    /// The terms that its goal is the first to use.
+    /// The terms that first appear in the task's goal.
     pub terms: Vec<&'static Term>,
-    /// What there is to say about the reader's run.
     pub verdict: Verdict,
     /// Whether the solution was shown.
     pub shown: bool,
-    /// Whether the reader has done it before.
+    /// Whether the reader has ever solved this task.
     pub solved: bool,
     /// Plays the run to its goal.
     pub onplay: Callback<()>,
-    /// Shows the solution.
     pub onsolution: Callback<()>,
-    /// Begins again.
     pub onagain: Callback<()>,
 }
 
-/// Something asked of the reader.
 #[component]
 pub fn Task(props: &Props) -> Html {
     let hinted = use_state_eq(|| false);
@@ -76,7 +70,6 @@ fn follows_edit(before: &Verdict, now: &Verdict) -> bool {
     before != now && matches!((before, now), (Verdict::NotYet(_), Verdict::NotYet(_) | Verdict::Done))
 }
 
-/// Why the run does not reach the goal.
 fn missing(verdict: &Verdict) -> Html {
     let Verdict::NotYet(missing) = verdict else { return html! { <ul hidden=true /> } };
     html! {

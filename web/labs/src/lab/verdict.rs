@@ -1,4 +1,4 @@
-//! Whether the reader has done what a step asks, judged on the run that they have made.
+//! Judges whether the reader's run solves a step's task.
 
 use std::rc::Rc;
 
@@ -9,24 +9,21 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_web::lab::code;
 use lightcone_web::store::run::Run;
 
-/// What there is to say about the reader's run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// There is none yet.
+    /// There is no run yet, or it is still being computed.
     Waiting,
-    /// It is another run than the one that is asked about: another seed, another protocol, other parameters, an answer's run.
+    /// The run is not the task's: it has another seed, protocol or parameters, or belongs to an answer.
     Elsewhere,
-    /// The step's controls have made it.
+    /// The step's controls have changed the run.
     Controlled,
     /// The run is incomplete, or longer than grading allows.
     TooLong,
-    /// It does not do what is asked. These sentences say why, once the reader has changed the run.
+    /// The run misses the goal. Holds the reasons, which are empty until the reader edits the run.
     NotYet(Rc<[String]>),
-    /// It does.
     Done,
 }
 
-/// Judges a run that the reader has made in a step.
 pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)>) -> Verdict {
     let Some((made, run)) = made.filter(|(_, run)| !run.is_going_on()) else { return Verdict::Waiting };
     let given = lab.scenario_of(step);

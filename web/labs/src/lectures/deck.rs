@@ -40,7 +40,7 @@ pub async fn fetch(item: &Item) -> Result<Option<Known>, String> {
     Ok(None)
 }
 
-/// The protocols, and what runs sketches and recordings. Those that were fetched come with their code.
+/// Returns all protocols, plus the entries for sketches and recordings. Only those already fetched have their code.
 pub fn registry() -> Vec<ProtocolEntry> {
     let others = [recorded::SKETCH, recorded::NAME].into_iter().filter_map(find).copied();
     code::loaded().into_iter().chain(others).collect()

@@ -15,14 +15,11 @@ use yew::prelude::*;
 
 use super::{deck, href};
 
-/// Properties of [`Export`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lecture.
     pub lecture: Rc<Lecture>,
 }
 
-/// The ways to hand it out.
 #[component]
 pub fn Export(props: &Props) -> Html {
     let (field, copied, status) = (use_node_ref(), use_state_eq(|| ""), use_state_eq(String::new));
@@ -59,7 +56,7 @@ async fn save_handout(lecture: &Lecture, status: &UseStateSetter<String>) -> Res
     let mut pages = vec![Page::title(&lecture.title)];
     for (place, item) in lecture.items.iter().enumerate() {
         status.set(format!("Drawing item {} of {}…", place + 1, lecture.items.len()));
-        // Lets the browser show that.
+        // Yield so that the browser paints the status.
         TimeoutFuture::new(20).await;
         let failed = |why: String| format!("Item {} could not be drawn: {why}", place + 1);
         let known = deck::fetch(item).await.map_err(failed)?;
@@ -77,7 +74,7 @@ fn save(lecture: &Lecture, ending: &str, content: &str) {
     let words: Vec<&str> =
         title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).take(8).collect();
     let name = if words.is_empty() { "lecture".to_owned() } else { words.join("-") };
-    // With the type of a text, some browsers append `.txt`.
+    // Given a text MIME type, some browsers append `.txt`.
     dom::hand_over(
         &format!("{name}.{ending}"),
         Blob::new_with_options(content, Some("application/octet-stream")),

@@ -1,7 +1,7 @@
 //! Lectures of several labs, lessons, runs and sketches (`docs/lectures.md`).
 //!
-//! The address holds the place, so a reload keeps it: `#lecture/mine` is a lecture's outline, and `#lecture/mine/3.2` presents
-//! the second part of its third item. `#lectures` lists the lectures of the course.
+//! The URL holds the position, which therefore survives a reload: `#lecture/mine` is a lecture's outline, and
+//! `#lecture/mine/3.2` presents the second part of its third item. `#lectures` lists the lectures of the course.
 
 mod deck;
 mod export;
@@ -21,18 +21,17 @@ use yew::prelude::*;
 use crate::source::Refused;
 use crate::way;
 
-/// The route of the list of lectures.
 const LIST: &str = "lectures";
 
-/// A place in a presentation: the slide, of which the lecture's title is 0 and its first item 1; and the press, from 0.
+/// A position in a presentation: (slide, key press within it, from 0). Slide 0 is the lecture's title, and slide 1 its
+/// first item.
 type Spot = (usize, usize);
 
-/// Whether an address belongs to the lectures.
 pub fn is_route(id: &str) -> bool {
     id == LIST || id.starts_with(ROUTE)
 }
 
-/// The lecture's address and the place that a route names.
+/// Splits a route into the lecture's address and an optional position.
 fn parse(route: &str) -> Option<(&str, Option<Spot>)> {
     let rest = route.trim_start_matches('#').strip_prefix(ROUTE)?;
     let (address, spot) = rest.split_once('/').unwrap_or((rest, ""));
@@ -47,13 +46,13 @@ fn href(address: &str, spot: Option<Spot>) -> String {
     format!("#{ROUTE}{address}{spot}")
 }
 
-/// The fragment of the outline of the lecture that a route names.
+/// Returns the URL fragment of a lecture's outline, given any route of that lecture.
 pub fn outline_of(route: &str) -> Option<String> {
     parse(route).map(|(address, _)| href(address, None))
 }
 
 fn go(href: &str) {
-    // A browser that forbids this leaves the reader where they are.
+    // If the browser refuses, stay on the current page.
     let _ = window().location().set_hash(href);
 }
 
@@ -65,14 +64,14 @@ fn read(address: &str) -> Result<Lecture, String> {
     }
 }
 
-/// Opens a file if it is a lecture.
+/// Opens a lecture file. Returns `None` if the file is not a lecture.
 pub fn open(name: &str, text: &str) -> Option<Result<(), Refused>> {
     let lecture = is_lecture(name, text).then(|| Lecture::read(text))?;
     let opened = lecture.map(|lecture| go(&href(&lecture.address(), None)));
     Some(opened.map_err(|bad| Refused::Bad(BadLab { file: name.to_owned(), line: bad.line, text: bad.text })))
 }
 
-/// A link that presents the lab after this one, in its lecture of the course.
+/// Renders a link that presents the next lab, within the course lecture that contains it.
 pub fn next_lab(id: &str) -> Option<Html> {
     let next = way::next(id)?;
     let href = course().iter().enumerate().find_map(|(number, lecture)| {
@@ -85,18 +84,16 @@ pub fn next_lab(id: &str) -> Option<Html> {
 }
 
 lazy::chunk! {
-    /// The pages of lectures.
     static LECTURES: lectures(String) = |route| html! { <Lectures route={route.clone()} /> };
 }
 
-/// The page of a route that [`is_route`] accepts.
 pub fn page(route: &str) -> Html {
     html! { <Lazy key={LIST} part={LECTURES.with(route.to_owned())} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    /// The fragment of the address.
+    /// The URL fragment.
     route: String,
 }
 

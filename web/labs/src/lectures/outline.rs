@@ -29,11 +29,12 @@ enum Edit {
 }
 
 impl Edit {
-    /// The selector of what takes the focus after this change, in a lecture that then has `count` items.
+    /// The selector of the element to focus after this edit. `count` is the number of items after the edit.
     fn focus(&self, count: usize) -> Option<String> {
         let label = match *self {
             Edit::Append(_) => format!("Text of item {count}"),
-            // The next press moves the item on. At either end, only the other direction is left.
+            // Keep the focus on the moved item's button. At either end of the list, only the opposite button is
+            // enabled.
             Edit::Swap(from, to) if to + 1 == count || (0 < to && to < from) => {
                 format!("Move item {} up", to + 1)
             }
@@ -63,16 +64,13 @@ impl Edit {
     }
 }
 
-/// Properties of [`Outline`].
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The lecture's address.
     pub address: AttrValue,
     /// The lecture, as it was when the outline opened.
     pub lecture: Rc<Lecture>,
 }
 
-/// The outline.
 #[component]
 pub fn Outline(props: &Props) -> Html {
     let (address, is_mine) = (&props.address, props.address == MINE);
@@ -81,7 +79,7 @@ pub fn Outline(props: &Props) -> Html {
     use_effect_with(is_mine, {
         let (set, before) = (lecture.setter(), before.setter());
         move |&is_mine| {
-            // Another tab has added an item. Undo would lose it.
+            // Follow edits from other tabs, and clear the undo state, which would overwrite them.
             let follow = move |event: &Event| {
                 let key = js_sys::Reflect::get(event, &"key".into()).ok().and_then(|key| key.as_string());
                 if let (Some(mine::KEY), Ok(lecture)) = (key.as_deref(), read(MINE)) {
@@ -142,7 +140,7 @@ pub fn Outline(props: &Props) -> Html {
     }
 }
 
-/// Moves the focus to a selector once the next rendering is in the page.
+/// Returns a callback that focuses a selector after the next render.
 #[hook]
 fn use_focus() -> Callback<Option<String>> {
     let (wanted, render) = (use_mut_ref(|| None::<String>), use_force_update());
@@ -164,7 +162,7 @@ fn presenting(address: &str, spot: Spot) -> Callback<MouseEvent> {
     })
 }
 
-/// Makes a lecture the reader's own. It asks before it replaces their work.
+/// Renders the button that copies a lecture over the reader's own, with confirmation if work would be lost.
 fn copy(lecture: &Lecture, trouble: UseStateSetter<&'static str>) -> Html {
     let text = lecture.to_string();
     let onclick = Callback::from(move |_| {
@@ -202,7 +200,7 @@ fn row(address: &str, (place, count): (usize, usize), item: &Item, edit: Option<
         (Item::Lab { lab, steps }, _) => {
             html! { <a href={Place::Lab { id: lab.id.clone(), step: steps.start }.fragment()}>{ label }</a> }
         }
-        // The sandbox has no link back, so the outline keeps its tab.
+        // Open in a new tab, because the sandbox has no link back to the outline.
         (Item::Run { fragment, .. }, _) => {
             html! { <a href={format!("../#{fragment}")} target="_blank">{ label }</a> }
         }

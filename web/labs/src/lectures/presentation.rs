@@ -17,9 +17,9 @@ use crate::lab::keys::use_keys;
 use crate::lab::sandbox::{mounted, use_player};
 use crate::slide::{self, Slide, place_in_item, use_presenter_window};
 
-/// The tab keeps the presenter window's number here, so that the window still works after a reload.
+/// The session storage key of the presenter window's number, which keeps that window connected after a reload.
 const NOTES: &str = "lightcone.lecture.notes";
-/// The tab keeps the route of the last place here.
+/// The session storage key of the last presented route.
 pub const LAST: &str = "lightcone.lecture.last";
 
 #[derive(Properties, PartialEq)]
@@ -114,7 +114,7 @@ fn place_of(player: &Player) -> String {
     }
 }
 
-/// After a lecture of the course, a link that presents the next.
+/// Renders a link to the next lecture of the course, if there is one.
 fn next_lecture(address: &str) -> Option<Html> {
     let next = format!("course-{}", address.strip_prefix("course-")?.parse::<usize>().ok()? + 1);
     let title = Lecture::at_address(&next).ok()?.title;

@@ -89,7 +89,7 @@ fn name(beat: Beat) -> &'static str {
     }
 }
 
-/// The step's whole text. A question or a task refers to it, so it stays in sight until the answer or the solution.
+/// The step's whole text. A question or a task refers to it, so it stays visible until the answer or the solution.
 fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat) -> Html {
     let step = &lab.steps[place];
     let opens_step = step.beats().first() == Some(&beat);
@@ -121,7 +121,6 @@ fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html
     }
 }
 
-/// What is to be done.
 fn goal(task: &Task) -> Html {
     let sort = match task.kind {
         TaskKind::Action => "Do it: ",
@@ -130,7 +129,7 @@ fn goal(task: &Task) -> Html {
     html! { <p class="caption-question"><span class="caption-sort">{ sort }</span>{ marked(&task.goal) }</p> }
 }
 
-/// A question and its choices; once it is answered, which is right and why.
+/// Renders a question and its choices. Given `right`, also marks and explains the right answer.
 fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     let is_right = |place: usize| right.and_then(|right| right.get(place).copied());
     let because = question.choices.iter().enumerate().find(|(place, _)| is_right(*place) == Some(true));
@@ -153,7 +152,7 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     }
 }
 
-/// What a step's solution does, in words.
+/// Describes each script entry of a step's solution.
 fn deeds(known: &Known, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };
@@ -167,7 +166,7 @@ fn deeds(known: &Known, step: usize) -> Vec<String> {
     task.solution.iter().map(describe).collect()
 }
 
-/// A sentence without the number of its message, which nobody in the hall wants: `B → E vote? 2 (B#45) is lost`.
+/// Strips the message id, which means nothing to an audience, from a sentence such as `B → E vote? 2 (B#45) is lost`.
 fn without_number(deed: &str) -> String {
     let number = deed.split_once(" (").and_then(|(before, rest)| Some((before, rest.split_once(')')?)));
     match number {

@@ -1,4 +1,4 @@
-//! Shrinks a slide's text until all of it is in sight, because an audience cannot scroll.
+//! Shrinks a slide's text to fit, because an audience cannot scroll.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -6,7 +6,7 @@ use lightcone_web::hooks::layout::use_layout_effect;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// Text that does not fit at this share of its size scrolls.
+/// The smallest text scale. Text that still overflows scrolls.
 const MIN_PERCENT: u32 = 60;
 
 /// Sets the CSS variable `--fit` of the returned element whenever `content` or the window changes.

@@ -1,4 +1,4 @@
-//! A history from a file, in the place of the page until it is closed: its operations as bars, and the verdicts on it.
+//! The full-page view of a history file: its operations as bars, and its verdicts.
 
 mod bars;
 mod faults;
@@ -22,19 +22,17 @@ use crate::store::verdict::{Chosen, SharedHistory};
 use crate::store::work::WorkAction;
 use crate::style;
 
-/// A larger file is not read, in bytes.
+/// The file size limit in bytes.
 const LARGEST: f64 = 128e6;
 
-/// What [`File`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct FileProps {
-    /// The file.
     pub file: web_sys::File,
     /// Size of the smallest text.
     pub text_px: f64,
 }
 
-/// A history from a file. One that is none is refused in a sentence, and the page is as it was.
+/// Reads and shows a history file. If it is invalid, shows an error and leaves the page unchanged.
 #[component]
 pub fn File(props: &FileProps) -> Html {
     let actions = use_actions();
@@ -90,13 +88,12 @@ async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>, Vec<String
     Ok((history, faults, notes))
 }
 
-/// What [`View`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 struct ViewProps {
     name: AttrValue,
     observed: SharedHistory,
     faults: Rc<Vec<Fault>>,
-    /// What the reader guessed or left out.
+    /// The parser's notes on input that it guessed at or skipped.
     notes: Vec<String>,
     text_px: f64,
 }

@@ -11,35 +11,34 @@ use yew::prelude::*;
 use crate::dom;
 use crate::store::verdict::SharedHistory;
 
-/// Steps of a search that take about a tenth of a second.
+/// The initial search budget, which takes about 0.1 s.
 pub const FIRST_STEPS: u64 = 100_000;
 /// The factor by which the budget grows when the user asks for more.
 pub const MORE: u64 = 16;
-/// Bytes that one search may hold.
+/// The memory limit of one search.
 const BYTES: u64 = 400_000_000;
-/// Models are judged for so long before the page has its turn, in ms.
+/// The time between yields to the browser, in ms.
 const SLICE: f64 = 16.0;
 
 /// The verdicts on a history so far.
 #[derive(Clone, Debug, Default)]
 pub struct Judgement {
-    /// The history and what it is about.
     about: Option<(SharedHistory, Data)>,
     /// The verdicts so far, in the order of the models.
     pub verdicts: Vec<(Model, Rc<Verdict>)>,
-    /// Why it cannot be judged.
+    /// The reason that the history cannot be checked.
     pub refused: Option<String>,
-    /// Whether there are more to come.
+    /// Whether more verdicts are being computed.
     pub is_under_way: bool,
 }
 
 impl Judgement {
-    /// The verdict for a model.
     pub fn of(&self, model: Model) -> Option<&Rc<Verdict>> {
         self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
     }
 
-    /// The models that are held to or not, whatever may be spent on them.
+    /// Returns the conclusive verdicts, which a larger budget cannot change. Empty if they are for another history or
+    /// data type.
     fn settled(&self, about: &(SharedHistory, Data)) -> Vec<(Model, Rc<Verdict>)> {
         let is_same = self.about.as_ref() == Some(about);
         let known = self.verdicts.iter().filter(|(_, verdict)| is_same && verdict.holds().is_some());
@@ -47,7 +46,7 @@ impl Judgement {
     }
 }
 
-/// Judges a history, and again whenever it is another one or more may be spent. Earlier results are shown meanwhile.
+/// Checks a history, and rechecks when any argument changes. Returns the earlier results meanwhile.
 #[hook]
 pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Judgement> {
     let judgement = use_state(Rc::<Judgement>::default);
@@ -88,7 +87,7 @@ async fn all(
         Judgement { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };
     let open: Vec<Model> =
         data.models().iter().copied().filter(|&model| judgement.of(model).is_none()).collect();
-    // What transactions depend on is found once for all models.
+    // Check transactional models together, so that their dependency graph is built only once.
     let together = if matches!(data, Data::ListAppend | Data::RwRegister) { open.len().max(1) } else { 1 };
     let mut since = dom::ms();
     for models in open.chunks(together) {
@@ -104,7 +103,8 @@ async fn all(
         let question = Question { data, models: models.to_vec(), initial: None, budget };
         match judge(&about.0.0.history, &question) {
             Ok(mut report) => {
-                // A file has no ids of a run. In a run, the answers may still be ahead of the playhead.
+                // Only for files, which have no operation ids. In a run, the responses may just be ahead of the
+                // playhead.
                 if about.0.0.ids.is_empty() {
                     report.doubt_if_unanswered(&about.0.0.history);
                 }

@@ -1,4 +1,4 @@
-//! Operations in a few words, as they stand on bars and in sentences.
+//! Short labels for operations, used on bars and in sentences.
 
 use lightcone_check::{History, Operation, Outcome};
 use serde_json::Value;
@@ -26,19 +26,19 @@ pub fn operation(operation: &Operation) -> String {
     words
 }
 
-/// An operation and whose it is: `client 0: read x → 5`.
+/// Formats an operation with its client: `client 0: read x → 5`.
 pub fn whose(history: &History, place: u32) -> String {
     let Some(one) = history.operations.get(place as usize) else { return String::new() };
     let name = history.processes.get(one.process as usize).map_or("", |name| name.as_str());
     format!("{}: {}", client(name), operation(one))
 }
 
-/// A client's name; a number alone would be taken for anything.
+/// Prefixes a numeric client name with "client", since a bare number is ambiguous.
 pub fn client(name: &str) -> String {
     if name.chars().all(|c| c.is_ascii_digit()) { format!("client {name}") } else { name.to_owned() }
 }
 
-/// A sentence with a capital at its beginning, unless that is a name: `c2`.
+/// Capitalises a sentence, unless it starts with a name such as `c2`.
 pub fn sentence(text: &str) -> String {
     if text.chars().take_while(|c| !c.is_whitespace()).any(|c| c.is_ascii_digit()) {
         return text.to_owned();
@@ -47,7 +47,7 @@ pub fn sentence(text: &str) -> String {
     letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
 }
 
-/// Whether its answer matters even where it is nothing.
+/// Whether the operation's result should be shown even if it is nil.
 fn is_question(f: &str) -> bool {
     matches!(f, "read" | "get" | "dequeue" | "pop" | "len")
 }

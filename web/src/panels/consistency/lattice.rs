@@ -1,5 +1,5 @@
-//! The map of consistency models: implications, a history's verdicts, what each model forbids, and its availability during
-//! a partition. What it says is [`lightcone_check::map`]'s; here each model has a place that a panel has room for.
+//! The map of consistency models: implications, a history's verdicts, what each model forbids, and its availability
+//! during a partition. The content comes from `lightcone_check::map`, and this module lays it out to fit a panel.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::icons::icon;
 use crate::panels::consistency::verdicts::sign;
 
-/// Where a model stands, in eighths from the left and in rows from the top, and what it is called where there is little room.
+/// Returns a model's position (x in eighths of the width, row) and its abbreviation.
 const fn spot(model: Model) -> ((u8, u8), &'static str) {
     match model {
         Model::StrictSerializable => ((4, 0), "S-SER"),
@@ -34,18 +34,13 @@ const fn spot(model: Model) -> ((u8, u8), &'static str) {
 }
 const ROWS: u8 = 6;
 
-/// What [`Lattice`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct LatticeProps {
-    /// What was found out.
     pub verdicts: Rc<Vec<(Model, Rc<Verdict>)>>,
-    /// The model that is looked into.
     pub picked: Option<Model>,
-    /// Told which model was chosen.
     pub onpick: Callback<Model>,
 }
 
-/// The map.
 #[component]
 pub fn Lattice(props: &LatticeProps) -> Html {
     let pointed = use_state_eq(|| None::<Model>);
@@ -61,7 +56,7 @@ pub fn Lattice(props: &LatticeProps) -> Html {
             Colour::Holds => appearance(Some(true)),
             Colour::Violated => appearance(Some(false)),
             Colour::Unknown if is_judged => appearance(None),
-            // It is not defined for this data, and nothing follows for it.
+            // The model does not apply to this data type, and no other verdict implies a result.
             Colour::Unknown => (Html::default(), "not asked", "unasked"),
         };
         let point = |to: Option<Model>| {
@@ -107,7 +102,7 @@ pub fn Lattice(props: &LatticeProps) -> Html {
     }
 }
 
-/// The verdicts without what shows them: the map does not ask for that.
+/// Copies the verdicts without their evidence, which the map does not need.
 fn outline(verdicts: &[(Model, Rc<Verdict>)]) -> Report {
     let bare = |verdict: &Verdict| match verdict {
         Verdict::Holds(_) => Verdict::Holds(Vec::new()),

@@ -1,4 +1,4 @@
-//! A verdict on the bars of operations: what contradicts what, or when each operation takes effect.
+//! Draws a verdict on the operations' bars: the conflicting operations, or the point at which each takes effect.
 
 use std::rc::Rc;
 
@@ -19,12 +19,13 @@ use crate::panels::consistency::labels;
 use crate::store::verdict::Chosen;
 use crate::style;
 
-/// What is drawn of a verdict. `along`: how far along a beginning or an end is.
+/// Builds the drawable evidence for a verdict. `along` maps the index of an operation's start or end to its position on
+/// the time axis.
 pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
     let operations = &chosen.observed.0.history.operations;
     let ring = |place: u32| {
         let one = operations.get(place as usize)?;
-        // As sentences about transactions call them.
+        // Matches the transaction names in the checker's explanations.
         let tag = if one.f == "txn" { format!("T{}", one.index) } else { String::new() };
         Some(Ring { operation: place, tag, title: labels::whose(&chosen.observed.0.history, place) })
     };
@@ -55,7 +56,7 @@ pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
     }
 }
 
-/// Why one comes before another, as the literature abbreviates it, and about which key.
+/// Labels a dependency edge with its standard abbreviation and its key.
 pub fn label(relation: Relation, key: Option<&str>) -> String {
     let short = match relation {
         Relation::WriteWrite => "ww",
@@ -68,12 +69,12 @@ pub fn label(relation: Relation, key: Option<&str>) -> String {
     key.map_or_else(|| short.to_owned(), |key| format!("{short} {key}"))
 }
 
-/// Whether its order keeps real time, so that a place in it is a moment.
+/// Whether the model's order respects real time, so that its points can be placed on the time axis.
 pub fn respects_real_time(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::StrictSerializable | Model::StrongSnapshotIsolation)
 }
 
-/// Those that take effect between the same two beginnings or ends share the room between them.
+/// Positions the points at which operations take effect. Points between the same two endpoints are spaced evenly.
 fn effects(points: &[Point], along: Option<&dyn Fn(u32) -> Option<f64>>) -> Vec<Effect> {
     let mut effects = Vec::with_capacity(points.len());
     for together in points.chunk_by(|one, next| one.after == next.after) {
@@ -94,13 +95,12 @@ fn effects(points: &[Point], along: Option<&dyn Fn(u32) -> Option<f64>>) -> Vec<
     effects
 }
 
-/// Shapes as a layer of the page.
 pub fn layer(shapes: Vec<Shape>) -> Html {
     let layer = LayerData { name: "witness", chunk: 0, shapes: Rc::new(shapes) };
     html! { <Layer {layer} /> }
 }
 
-/// Scrolls the diagram so that a stretch of it is in sight, or its beginning if it is too long.
+/// Scrolls a range of the diagram into view, or its start if it is too long.
 fn bring((from, to): (f64, f64), flow: Flow, gutter: f64) {
     let Some(diagram) = document().query_selector(".pane > .scroll").ok().flatten() else { return };
     let (offset, room) = (offset(&diagram, flow), room(&diagram, flow, gutter));
@@ -109,19 +109,15 @@ fn bring((from, to): (f64, f64), flow: Flow, gutter: f64) {
     }
 }
 
-/// So much is in sight before what is too long to be seen as a whole, in px.
+/// The minimum margin in px before a range that is scrolled into view.
 const AIR: f64 = 48.0;
 
-/// What [`Marks`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct MarksProps {
-    /// The verdict.
     pub chosen: Chosen,
-    /// The layout on the page.
     pub plan: Plan,
-    /// The playhead.
     pub now: Key,
-    /// What is in sight along the time axis.
+    /// The visible range of the time axis, in px.
     pub window: Option<(f64, f64)>,
 }
 
@@ -133,7 +129,7 @@ pub fn Marks(props: &MarksProps) -> Html {
         let bars: Map<OpId, Extent> = plan.0.ops(*now).collect();
         let observed = &chosen.observed.0;
         let mut moments = vec![None; observed.history.times.len()];
-        // What its client was asked for early waits until it is free, and begins on its bar.
+        // A client queues an operation until its previous one ends, so the operation may start partway along its bar.
         let mut free = vec![0.0_f64; observed.history.processes.len()];
         for (one, id) in observed.history.operations.iter().zip(&observed.ids) {
             let (Some(bar), Some(free)) = (bars.get(id), free.get_mut(one.process as usize)) else {
@@ -145,7 +141,7 @@ pub fn Marks(props: &MarksProps) -> Html {
                 *free = bar.to;
             }
         }
-        // An end that told nothing is nobody's; its place is that of the moment before.
+        // An end with an unknown outcome belongs to no bar. Give it the previous position.
         let mut last = None;
         for moment in &mut moments {
             last = moment.or(last);
@@ -161,7 +157,7 @@ pub fn Marks(props: &MarksProps) -> Html {
     // Scroll the chosen marks into view, and again when the layout changes.
     let (reached, gutter) = (reach(marks, &bar), layout.gutter());
     use_effect_with((props.chosen.clone(), text_px, flow), move |_| {
-        // The diagram itself keeps the playhead in sight first.
+        // Deferred, so that it runs after the diagram has scrolled to the playhead.
         let timer = reached.map(|reached| Timeout::new(0, move || bring(reached, flow, gutter)));
         move || drop(timer)
     });

@@ -1,8 +1,8 @@
-//! "What clients saw": the history that clients leave is held to every consistency model that is defined for it, and the
-//! verdict is shown on the bars of their operations; in the run on the page, or in a file from elsewhere.
+//! "What clients saw": checks a client history, from the current run or a file, against every applicable consistency
+//! model, and draws the verdict on the operations' bars.
 //!
-//! All of it is one chunk. The page itself knows only what is chosen ([`verdict::Chosen`]), and hands it on to the diagram
-//! ([`use_marks`]).
+//! This is one lazily loaded chunk. The main module only holds the selected verdict (`verdict::Chosen`), which
+//! `use_marks` passes to the diagram.
 
 mod file;
 mod judging;
@@ -26,39 +26,34 @@ use crate::panels::consistency::panel::{Panel, PanelProps};
 use crate::store::run::Run;
 use crate::store::verdict;
 
-/// The look of all of it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));
 
-/// Which part of it is shown.
+/// The components in this chunk.
 #[derive(Clone, PartialEq)]
 pub enum Consistency {
     /// The panel beside the diagram.
     Panel(PanelProps),
-    /// What is chosen there, on the diagram.
+    /// The selected verdict, drawn on the diagram.
     Marks(MarksProps),
-    /// A history from a file, in the place of the page.
+    /// The full-page view of a history file.
     File(FileProps),
 }
 
 impl Consistency {
-    /// The panel beside the diagram, of a run up to the playhead.
     pub fn panel(run: Run, now: Key, playing: bool) -> Consistency {
         Consistency::Panel(PanelProps { run, now, playing })
     }
 
-    /// What is chosen there, on a layout around the playhead, as far as that is in sight.
     pub fn marks(chosen: verdict::Chosen, plan: Plan, now: Key, window: Option<(f64, f64)>) -> Consistency {
         Consistency::Marks(MarksProps { chosen, plan, now, window })
     }
 
-    /// A history from a file.
     pub fn file(file: web_sys::File, text_px: f64) -> Consistency {
         Consistency::File(FileProps { file, text_px })
     }
 }
 
 lazy::chunk! {
-    /// What clients saw, judged.
     pub static CONSISTENCY: consistency(Consistency) = |consistency| match consistency {
         Consistency::Panel(props) => html! { <Panel ..props.clone() /> },
         Consistency::Marks(props) => html! { <Marks ..props.clone() /> },

@@ -14,21 +14,16 @@ use crate::store::run::Run;
 use crate::store::verdict::{Chosen, SharedHistory};
 use crate::style;
 
-/// More operations than this are judged again only when the run stands still.
+/// A history with more operations is not rechecked during playback.
 const MANY: usize = 300;
 
-/// What [`Panel`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct PanelProps {
-    /// The run.
     pub run: Run,
-    /// The playhead.
     pub now: Key,
-    /// Whether it moves by itself.
     pub playing: bool,
 }
 
-/// What clients saw.
 #[component]
 pub fn Panel(props: &PanelProps) -> Html {
     let actions = use_actions();
@@ -46,7 +41,7 @@ pub fn Panel(props: &PanelProps) -> Html {
     }
 }
 
-/// The history up to the playhead; the very same as before while nobody has asked or heard more.
+/// Returns the history up to the playhead, keeping the same `Rc` while it is unchanged.
 #[hook]
 fn use_history(props: &PanelProps) -> SharedHistory {
     let before = use_mut_ref(|| None::<SharedHistory>);

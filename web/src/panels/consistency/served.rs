@@ -1,4 +1,4 @@
-//! How available the run was, by server and kind of call, over a window up to the playhead.
+//! The run's availability by server and kind of call, over a window that ends at the playhead.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +10,13 @@ use yew::prelude::*;
 use crate::panels::consistency::panel::PanelProps;
 use crate::parts::pick_list::PickList;
 
-/// How far back to look, in seconds; 0: to the beginning.
+/// The choices of window length in seconds. 0 means the whole run so far.
 const WINDOWS: [(u64, &str); 4] =
     [(0, "all so far"), (1, "the last second"), (3, "the last 3 s"), (10, "the last 10 s")];
-/// How long people wait, in ms.
+/// The choices of response deadline, in ms.
 const PATIENCE: [(u64, &str); 4] = [(50, "50 ms"), (100, "100 ms"), (500, "500 ms"), (2_000, "2 s")];
 
-/// How available the run was. It is measured when somebody wants to know, and while the run stands still.
+/// Shows the run's availability. Measures only while expanded and paused.
 #[component]
 pub fn Served(props: &PanelProps) -> Html {
     let open = use_state_eq(|| false);
@@ -71,7 +71,7 @@ pub fn Served(props: &PanelProps) -> Html {
     }
 }
 
-/// Who was asked first, for what, and how often that was answered in time.
+/// Renders the counts of timely responses, by first server contacted and kind of call.
 fn table(tallies: &Tallies) -> Html {
     let servers: BTreeSet<_> = tallies.keys().map(|(server, _)| *server).collect();
     let kinds: BTreeSet<_> = tallies.keys().map(|(_, kind)| kind.clone()).collect();

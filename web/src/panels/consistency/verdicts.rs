@@ -1,5 +1,4 @@
-//! The verdicts on a history: on the map of consistency models, in a list of all that are defined for it, and in words for the
-//! one that is looked into.
+//! Shows a history's verdicts on the map of consistency models and as a list, and explains the selected one.
 
 use std::rc::Rc;
 
@@ -14,19 +13,16 @@ use crate::panels::consistency::why::why;
 use crate::parts::pick_list::PickList;
 use crate::store::verdict::{Chosen, SharedHistory};
 
-/// What [`Judged`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct JudgedProps {
-    /// The history.
     pub observed: SharedHistory,
-    /// Told which verdict is looked into.
+    /// Receives the selected verdict.
     pub onchoose: Callback<Option<Chosen>>,
     /// Whether the first violated model is selected without a click.
     #[prop_or_default]
     pub selects_violation: bool,
 }
 
-/// The verdicts on a history.
 #[component]
 pub fn Judged(props: &JudgedProps) -> Html {
     let by_hand = use_state_eq(|| None::<Data>);
@@ -47,12 +43,12 @@ pub fn Judged(props: &JudgedProps) -> Html {
     use_effect_with((chosen.clone(), props.onchoose.clone()), |(chosen, onchoose)| {
         onchoose.emit(chosen.clone())
     });
-    // Closing this clears the selection made here.
+    // Clear the selection on unmount.
     use_effect_with(props.onchoose.clone(), |onchoose| {
         let onchoose = onchoose.clone();
         move || onchoose.emit(None)
     });
-    // A second press lets go.
+    // A second click deselects.
     let onpick = use_callback((*model, model.setter()), |picked: Model, (model, set)| {
         set.set(Some(picked).filter(|picked| Some(*picked) != *model));
     });
@@ -93,7 +89,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
     }
 }
 
-/// A sign, a word and a class for a verdict: never the colour alone.
+/// Returns a verdict's icon, label and CSS class, so that colour is never the only cue.
 pub fn sign(holds: Option<bool>) -> (Sign, &'static str, &'static str) {
     match holds {
         Some(true) => (Sign::Check, "holds", "holds"),

@@ -10,10 +10,10 @@ use crate::panels::consistency::verdicts::sign;
 use crate::parts::button::Button;
 use crate::store::verdict::Chosen;
 
-/// More places of an order than this are not read.
+/// The maximum number of operations listed in an order.
 const LONG: usize = 100;
 
-/// Why a verdict is as it is. `onmore`: more may be spent to find out.
+/// Explains a verdict. `onmore` retries an inconclusive check with a larger budget.
 pub fn why(chosen: &Chosen, onmore: Callback<MouseEvent>) -> Html {
     let (_, word, class) = sign(chosen.verdict.holds());
     let body = match &*chosen.verdict {

@@ -15,7 +15,6 @@ use crate::panels::job::{bring_into_sight, facts};
 use crate::parts::button::Button;
 use crate::words::{self, grouped};
 
-/// How far a search has come.
 pub fn progress(under: &Under) -> Html {
     let report = &under.report;
     let speed = if under.ms > 0.0 { (report.distinct as f64 / under.ms * 1e3) as u64 } else { 0 };
@@ -28,39 +27,32 @@ pub fn progress(under: &Under) -> Html {
     ])
 }
 
-/// Another question, one press away.
+/// A button that starts a suggested follow-up search.
 #[derive(Clone, PartialEq)]
 pub struct Offer {
-    /// What the button says.
     pub words: AttrValue,
-    /// Asks it.
     pub onclick: Callback<MouseEvent>,
 }
 
-/// What can be asked where there is no answer.
+/// Follow-up searches to offer after an inconclusive one.
 #[derive(Clone, PartialEq)]
 pub struct Offers {
-    /// About a smaller system, where there was too much to go through.
+    /// For a search that did not finish.
     pub smaller: Option<Offer>,
-    /// About a busier one, where nothing happened.
+    /// For a search in which nothing could happen.
     pub busier: Offer,
 }
 
-/// Properties of [`Answer`].
 #[derive(Properties, PartialEq)]
 pub struct AnswerProps {
-    /// The result of the search.
     pub outcome: Rc<Outcome>,
-    /// Ways to change the stores.
     pub actions: Actions,
-    /// The number of the document.
     pub number: u32,
-    /// What can be asked where there is no answer. What a link asks is left as it is.
+    /// `None` for a search requested by a link, which is not varied.
     #[prop_or_default]
     pub offers: Option<Offers>,
 }
 
-/// What a search has found out.
 #[component]
 pub fn Answer(props: &AnswerProps) -> Html {
     let outcome = &props.outcome;
@@ -103,17 +95,14 @@ pub fn Answer(props: &AnswerProps) -> Html {
     }
 }
 
-/// Properties of [`Refusal`].
 #[derive(Properties, PartialEq)]
 pub struct RefusalProps {
-    /// Why the search cannot run.
     pub why: String,
-    /// A search that can.
+    /// An alternative search that can run.
     #[prop_or_default]
     pub offer: Option<Offer>,
 }
 
-/// Why a search cannot run.
 #[component]
 pub fn Refusal(props: &RefusalProps) -> Html {
     let whole = use_node_ref();
@@ -144,7 +133,6 @@ fn offered(outcome: &Outcome, offers: &Offers) -> Html {
     offer_row(offer)
 }
 
-/// The button of an offer, if there is one.
 fn offer_row(offer: Option<&Offer>) -> Html {
     let button =
         |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();

@@ -14,10 +14,10 @@ use crate::dom;
 use crate::parts::pick_list::PickList;
 use crate::words;
 
-/// A field that servers show, and what stands in it: of some server, at the playhead.
+/// The distinct (field, value) pairs in the servers' states at the playhead.
 type Situation = Vec<(String, String)>;
 
-/// What can be written, as it was written.
+/// The form's input, with numbers still unparsed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Form {
     from: From,
@@ -27,20 +27,20 @@ pub struct Form {
     network: Network,
     /// Whether messages arrive before time-outs.
     is_synchronous: bool,
-    /// What stands in [`NUMBERS`].
+    /// The text of each field in `NUMBERS`.
     numbers: [String; NUMBERS.len()],
     symmetry: bool,
     por: bool,
 }
 
-/// Where all schedules begin.
+/// The state from which the search starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum From {
     /// At the playhead.
     Here,
-    /// Where all nodes start.
+    /// At the start of the full system.
     Start,
-    /// Where few of them start, without the others.
+    /// At the start of a system reduced to a few nodes.
     Few,
 }
 
@@ -52,11 +52,11 @@ impl From {
     }
 }
 
-/// Places in [`NUMBERS`].
+/// Indices into `NUMBERS`.
 const TIMERS: usize = 1;
 const CALLS: usize = 2;
 
-/// The numbers: name, what it means, the most that it may be.
+/// The numeric fields: (label, tooltip, maximum).
 const NUMBERS: [(&str, &str, u64); 12] = [
     ("servers that show it", "at once", 16),
     ("time-outs", "total timers that may fire; empty: no limit", 15),
@@ -72,13 +72,13 @@ const NUMBERS: [(&str, &str, u64); 12] = [
     ("steps at most", "empty: any number", 1_000_000),
 ];
 
-/// Everything that the protocol must keep.
+/// The value of `Form::what` that checks all invariants.
 const ALL: &str = "all";
-/// Something that servers show.
+/// The value of `Form::what` that searches for a value in a field of the servers' state.
 const SHOWN: &str = "shown";
 
 impl Form {
-    /// A form as it is at first: a question that comes to an answer.
+    /// Creates a form with defaults small enough for the search to finish.
     pub fn new(askable: Option<Askable>, scenario: &Scenario) -> Form {
         let is_much = askable.is_some_and(|askable| askable.grows) || !supports(scenario.node_set());
         // Delays can be bounded only from the start.
@@ -125,7 +125,7 @@ impl Form {
         Ok(self.number(place)?.unwrap_or(0) as u8)
     }
 
-    /// The question, with the playhead here.
+    /// Parses the form into a question. `now` is the playhead.
     pub fn asking(&self, now: Key) -> Result<RunQuestion, String> {
         let watched = match self.what.as_str() {
             ALL => Watched::All,
@@ -166,7 +166,7 @@ impl Form {
         self.is_synchronous
     }
 
-    /// Which schedules are searched, in words.
+    /// Describes the schedules that are searched.
     fn scope(&self) -> &'static str {
         if self.network == Network::Shared {
             "Messages arrive at once here. Tries every order in which timers fire"
@@ -185,7 +185,7 @@ impl Form {
         Rc::new(few(scenario))
     }
 
-    /// The same about less, which rather comes to an end, and what is less there.
+    /// Returns a smaller search that is more likely to finish, and a description of the reduction.
     pub fn smaller(&self) -> Option<(Form, &'static str)> {
         let number = |place| self.number(place).ok().flatten();
         let with = |place: usize, number: &str| {
@@ -206,13 +206,13 @@ impl Form {
         }
     }
 
-    /// The same about a few servers, if the scenario has more nodes than a search supports.
+    /// Returns this search on a few servers, if the scenario has more nodes than the explorer supports.
     pub fn within_limits(&self, scenario: &Scenario) -> Option<Form> {
         let is_too_large = self.from != From::Few && !supports(scenario.node_set());
         is_too_large.then(|| Form { from: From::Few, ..self.clone() })
     }
 
-    /// The same with something to do: clients call, and a timer may fire.
+    /// Returns this search with one call per client and one timeout, so that something can happen.
     pub fn busier(&self) -> Form {
         let mut form = self.clone();
         form.numbers[CALLS] = "1".to_owned();
@@ -221,7 +221,6 @@ impl Form {
     }
 }
 
-/// What servers show at the playhead.
 pub fn situation(session: &dyn Session, now: Key) -> Situation {
     let mut seen = Situation::new();
     for node in session.trace().nodes().iter().filter(|node| !node.is_client()) {
@@ -239,7 +238,6 @@ pub fn situation(session: &dyn Session, now: Key) -> Situation {
     once
 }
 
-/// The fields.
 pub fn fields(
     form: &UseStateHandle<Form>,
     askable: &Askable,
@@ -301,7 +299,6 @@ pub fn fields(
     }
 }
 
-/// A box to tick.
 fn tick(
     form: &UseStateHandle<Form>,
     words: &'static str,
@@ -328,7 +325,7 @@ const fn network_words(network: Network) -> &'static str {
     }
 }
 
-/// What servers are to show.
+/// Renders the inputs for the state field and value to search for.
 fn shown(
     form: &UseStateHandle<Form>,
     seen: &Situation,

@@ -13,73 +13,62 @@ use yew::prelude::*;
 use crate::dom;
 use crate::panels::job::{Job, PROGRESS_INTERVAL_MS, SLICE_MS, Ticket};
 
-/// States to go on from before the clock is looked at.
+/// The number of states expanded between checks of the clock.
 const STEP: u64 = 64;
 
-/// How far a search has come.
+/// The progress of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Under {
-    /// What it has found out.
     pub report: Report,
-    /// How long it has taken, in ms.
+    /// The elapsed wall-clock time.
     pub ms: f64,
 }
 
-/// Why a search is over.
+/// The reason that a search stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Over {
-    /// It came to its end.
+    /// The search covered all states, or found a counterexample.
     Ended,
-    /// The memory that it may take is full.
+    /// The search reached its memory, state or depth limit.
     Full,
-    /// It was stopped.
+    /// The user stopped the search.
     Stopped,
 }
 
-/// A shortest run in which it happens.
+/// A run that violates a property, or reaches the requested state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Story {
-    /// What is wrong, or what is shown.
+    /// Describes the violation or the state reached.
     pub text: String,
-    /// The property, or that it was asked for.
+    /// The violated property, or `ASKED_FOR` for a requested state.
     pub property: &'static str,
-    /// What happens, a line each.
+    /// One line per step.
     pub steps: Vec<String>,
-    /// The scenario in which it does, or why there is none.
+    /// A scenario that replays the run, or the reason that there is none.
     pub scenario: Result<Scenario, String>,
 }
 
-/// An answer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
-    /// How far it came.
     pub under: Under,
-    /// Why it went no further.
     pub over: Over,
-    /// Which parts of a state keep growing, where it did not finish.
+    /// For an unfinished search, the parts of the state that keep growing.
     pub growing: Vec<String>,
-    /// What was assumed.
     pub assumed: Vec<String>,
-    /// The properties that were watched; none: something was asked for.
+    /// The names of the checked properties.
     pub watched: Vec<String>,
-    /// The moment from which all schedules were explored; `None`: the beginning.
+    /// The time from which the search started. `None` means the start of the run.
     pub at: Option<Ns>,
-    /// Whether what was found need not be among the shortest, since not everything was tried in every order.
+    /// Whether partial-order reduction was on, so that the run found may not be the shortest.
     pub may_be_long: bool,
-    /// What was found.
     pub story: Option<Story>,
 }
 
-/// The status of a panel's search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum JobStatus {
-    /// Nothing has been asked.
     Idle,
-    /// It cannot be asked, for this reason.
     Refused(String),
-    /// It is under way.
     Running(Under),
-    /// It is answered.
     Answer(Rc<Outcome>),
 }
 
@@ -140,7 +129,7 @@ async fn search(
     };
     let under = Under { report: query.search.report(), ms: dom::ms() - begin };
     let story = under.report.found.as_ref().map(|found| story(&query, found, scenario));
-    // A search that ended at the most steps allowed says nothing of growth.
+    // Do not report growth if the search finished or hit its depth limit.
     let is_cut = under.report.finished || asking.limits.depth <= under.report.depth;
     let growing = if is_cut || story.is_some() { Vec::new() } else { query.search.growing() };
     let growing = growing.iter().map(|part| scenario.named(growth(part))).collect();

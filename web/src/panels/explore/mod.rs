@@ -19,7 +19,6 @@ use crate::store::look::Look;
 use crate::store::run::Run;
 
 lazy::chunk! {
-    /// "Can this ever happen?"
     pub static EXPLORE: explore(ExploreProps) = panel;
 }
 
@@ -41,17 +40,12 @@ pub fn use_written(look: &Look) {
     });
 }
 
-/// Properties of [`Explore`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct ExploreProps {
-    /// The number of the document.
     pub number: u32,
-    /// The run, which knows what servers show.
     pub run: Run,
-    /// The scenario.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
-    /// The question that a link brought, as one writes it after `lightcone explore`.
+    /// A search requested by a link, as the arguments of `lightcone explore`.
     pub written: Option<Rc<str>>,
 }

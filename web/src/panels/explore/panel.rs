@@ -1,4 +1,4 @@
-//! The panel itself.
+//! The Explore panel: its form, start button and result.
 
 use lightcone_models::{ask, ask_synchronous, askable};
 use yew::prelude::*;
@@ -15,7 +15,6 @@ use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::style;
 
-/// "Can this ever happen?"
 #[component]
 pub fn Explore(props: &ExploreProps) -> Html {
     style::adopt(CSS);
@@ -33,7 +32,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
         let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), status.setter());
         let (now, work) = (props.now, actions.work.clone());
         Callback::from(move |next_form: Form| {
-            // What is asked about stays where it is.
+            // Keep the playhead at the moment being explored.
             work.dispatch(WorkAction::Pause);
             let put = if next_form.is_synchronous() { ask_synchronous } else { ask };
             match next_form.asking(now) {
@@ -47,7 +46,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
         let form = form.clone();
         move |_: MouseEvent| (*form).clone()
     });
-    // What may come to an answer where this came to none.
+    // Follow-up searches, in case this one is inconclusive.
     let offer = |next_form: Form, words: AttrValue| Offer {
         words,
         onclick: begin.reform(move |_| next_form.clone()),

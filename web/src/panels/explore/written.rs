@@ -1,4 +1,4 @@
-//! A question that a link brings, such as a lab that quotes the command line.
+//! Runs a search given as command-line arguments in a link or a lab.
 
 use std::rc::Rc;
 
@@ -17,10 +17,10 @@ use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::style;
 
-/// Where the search ends, finished or not, in bytes.
+/// The search's memory limit in bytes.
 const MEMORY: u64 = 600_000_000;
 
-/// How the answer is told: all properties are watched, from the start.
+/// A placeholder question that only controls how the result is described: all properties, from the start.
 fn asking() -> RunQuestion {
     RunQuestion {
         at: None,
@@ -33,7 +33,7 @@ fn asking() -> RunQuestion {
     }
 }
 
-/// The question and its answer. It runs at once, since following the link is the request.
+/// Starts the search on mount, since following the link already requested it, and shows the result.
 #[component]
 pub fn Written(props: &ExploreProps) -> Html {
     style::adopt(CSS);

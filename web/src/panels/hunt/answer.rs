@@ -21,10 +21,8 @@ use crate::words::{self, grouped};
 /// The parameter that leaves out a rule of a protocol.
 const VARIANT: &str = "variant";
 
-/// Properties of [`Answer`].
 #[derive(Properties, PartialEq)]
 pub struct AnswerProps {
-    /// The latest hunt.
     pub hunted: Option<Rc<Hunted>>,
     /// The scenario on the page.
     pub scenario: Rc<Scenario>,
@@ -46,7 +44,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
         Stage::Nothing { .. } => nothing(hunted),
         Stage::Found(found) => failing_run(found, hunted, &props.scenario, &actions),
     });
-    // The live region is in the page before it has something to say.
+    // Always render the live region, so that it exists before its first announcement.
     html! {
         <div ref={verdict} class={classes!(hunted.map(|_| "explore-answer"), sort)} data-hunt={sort}>
             <div class="hunt-verdict" role="status" aria-live="polite">
@@ -58,7 +56,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
     }
 }
 
-/// The sort of an answer, its heading, and its first sentences.
+/// Returns the result's CSS class, heading and first sentences.
 fn summary(hunted: &Hunted) -> (&'static str, String, Vec<String>) {
     let runs = count(hunted.status.tally.runs, "run");
     let no_proof = || vec!["That is no proof: a run that was not tried may still fail.".to_owned()];
@@ -121,7 +119,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
     };
     let to_failure = showing(found.scenario.clone(), Key::end_of(found.failure.at));
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
-    // The invariants' panel and the diagram know nothing of such a failure.
+    // A failure in the client history appears in neither the invariants panel nor the diagram.
     let is_of_clients = found.failure.is_of_clients();
     let to_clients = to_failure.reform(|event| {
         unfold("saw", None);

@@ -27,7 +27,6 @@ use crate::style;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/hunt.css"));
 
-/// The latest hunt.
 #[derive(Clone, PartialEq)]
 pub struct Hunted {
     /// The reader's run when the hunt began.
@@ -36,7 +35,6 @@ pub struct Hunted {
     pub status: Status,
 }
 
-/// "Try to break it"
 #[component]
 pub fn Panel(props: &HuntProps) -> Html {
     style::adopt(job::CSS);
@@ -45,7 +43,7 @@ pub fn Panel(props: &HuntProps) -> Html {
     let (node, job, latest) = (use_reveal_panel(), use_job(), use_latest(props.scenario.clone()));
     let is_beyond = use_state_eq(|| false);
     let hunted = use_state(|| None::<Rc<Hunted>>);
-    // A search that has stopped, and can go on.
+    // A stopped search that can be resumed.
     let stopped = use_mut_ref(|| None::<Search>);
     let hunt = use_memo((props.scenario.clone(), *is_beyond), |(scenario, is_beyond)| {
         let entry = protocol(&scenario.protocol).ok_or_else(|| unknown_protocol(&scenario.protocol))?;
@@ -56,7 +54,7 @@ pub fn Panel(props: &HuntProps) -> Html {
         Ok(hunt) => hunt.clone(),
         Err(why) => return html! { <p class="small">{ why }</p> },
     };
-    // "Nothing found" says nothing about another run.
+    // Hide "Nothing found" once the scenario or the options change.
     let shown = (*hunted).clone().filter(|hunted| {
         !matches!(hunted.status.stage, Stage::Nothing { .. })
             || hunted.is_beyond == *is_beyond && is_same_run(&hunted.own.scenario, &props.scenario)
@@ -64,7 +62,7 @@ pub fn Panel(props: &HuntProps) -> Html {
     let is_running = shown.as_ref().is_some_and(|hunted| hunted.status.is_running());
     let goes_on = shown.as_ref().is_some_and(|hunted| matches!(hunted.status.stage, Stage::Nothing { .. }));
     let (promises, left_out) = (promises(&hunt, &props.scenario), hunt.left_out());
-    // One button has all three jobs, so it keeps the focus.
+    // A single button starts, cancels and resumes, so that it keeps the focus.
     let button = if is_running {
         let cancel = Callback::from(move |_| job.borrow_mut().cancel());
         Button::new(Sign::Cross, "Cancel", cancel).hint("Esc").class("hunt-cancel")
@@ -102,7 +100,7 @@ pub fn Panel(props: &HuntProps) -> Html {
     }
 }
 
-/// What the protocol promises, and which of that the present run's faults void.
+/// Renders the protocol's promises, and those that the current run's faults void.
 fn promises(hunt: &Hunt, scenario: &Scenario) -> Html {
     let sentences = hunt.promises().sentences();
     let has_benign = sentences.iter().any(|sentence| sentence.contains("benign"));
@@ -138,7 +136,7 @@ impl Hunter {
         report.emit(search.status(Stage::Searching));
         spawn_local(async move {
             let Some(stage) = search.run(&ticket, &report).await else { return };
-            // A reader who has edited the run meanwhile keeps it on the page.
+            // Do not replace a run that the reader has edited during the hunt.
             let is_unchanged = is_same_run(&hunted, &self.latest.borrow());
             if let (Stage::Found(found), true) = (&stage, is_unchanged) {
                 show(&self.actions, &hunted, &found.scenario, Key::end_of(found.failure.at));
@@ -155,7 +153,7 @@ fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
     *one == Scenario { until: one.until, ..other.clone() }
 }
 
-/// Puts a run in the place of the present one, as an edit that can be undone, and moves the playhead.
+/// Replaces the current run as an undoable edit, and moves the playhead.
 pub fn show(actions: &Actions, present: &Scenario, wanted: &Scenario, now: Key) {
     if !is_same_run(present, wanted) {
         actions.pick.set(None);

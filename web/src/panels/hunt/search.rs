@@ -10,22 +10,18 @@ use crate::dom;
 use crate::panels::job::{PROGRESS_INTERVAL_MS, SLICE_MS, Ticket};
 use crate::store::run::{Run, protocol};
 
-/// A hunt stops by itself after so many runs, and again after as many more.
+/// A hunt stops at each multiple of this many runs.
 const RUNS: u64 = 5_000;
 
-/// How far a hunt has come.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Stage {
-    /// It tries one run after another.
     Searching,
-    /// It shrinks a failing run that has so many faults left.
+    /// Holds the number of faults left in the failing run.
     Shrinking(usize),
-    /// It has stopped without a failure, and can go on.
+    /// Stopped without a failure. The hunt can be resumed.
     Nothing {
-        /// Whether the reader stopped it.
         is_cancelled: bool,
     },
-    /// It has found this.
     Found(Rc<Found>),
 }
 
@@ -47,18 +43,18 @@ impl Status {
 pub struct Found {
     pub scenario: Scenario,
     pub failure: Failure,
-    /// Its nodes, parameters and network, in words.
+    /// Describes the nodes, parameters and network.
     pub system: String,
     pub story: Vec<Line>,
     pub faults: usize,
-    /// Whether shrinking came to its end.
+    /// Whether shrinking finished without being cancelled.
     pub is_shrunk: bool,
 }
 
 impl Found {
     fn new(Finding { scenario, failure, .. }: Finding, is_shrunk: bool) -> Found {
         let story = Run::whole(&scenario).map(|run| story(&*run.session(), &failure)).unwrap_or_default();
-        // The description names only the parameters that are not as usual.
+        // Describe only the non-default parameters.
         let mut short = scenario.clone();
         if let Some(entry) = protocol(&scenario.protocol) {
             let usual = (entry.carried(&scenario.params).default_params)();
@@ -72,7 +68,7 @@ impl Found {
 pub struct Search {
     hunt: Hunt,
     block: Block,
-    /// The runs of the blocks before.
+    /// The totals of the completed blocks.
     earlier: Tally,
 }
 
@@ -99,8 +95,8 @@ impl Search {
         self.block.step()
     }
 
-    /// Goes on to a shrunk failure, the next multiple of [`RUNS`], or Cancel, and reports its progress meanwhile. `None`: the
-    /// hunt was abandoned.
+    /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS`, or is cancelled, reporting progress
+    /// along the way. Returns `None` if the hunt was abandoned.
     pub async fn run(&mut self, ticket: &Ticket, report: &Callback<Status>) -> Option<Stage> {
         // Render the click first.
         ticket.pause().await?;

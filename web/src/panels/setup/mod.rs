@@ -1,5 +1,4 @@
-//! The set-up: how many nodes, which seed, which parameters, how messages travel, and what goes wrong by chance. Every
-//! change is another run.
+//! The set-up panel: nodes, seed, parameters, network and random faults. Every change recomputes the run.
 
 mod network;
 mod params;
@@ -27,11 +26,9 @@ use crate::style;
 use crate::top::bar::dice;
 use crate::words;
 
-/// What only this panel shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/setup.css"));
 
 lazy::chunk! {
-    /// The set-up, for what is on the page.
     pub static SETUP: setup(SetupProps) = |props| html! { <Setup key={props.number} ..props.clone() /> };
 }
 
@@ -40,16 +37,12 @@ lazy::chunk! {
     static SYSTEM: system(SystemProps) = |props| html! { <System ..props.clone() /> };
 }
 
-/// Properties of [`Setup`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct SetupProps {
-    /// The number of the document.
     pub number: u32,
-    /// The scenario.
     pub scenario: Rc<Scenario>,
 }
 
-/// The set-up.
 #[component]
 pub fn Setup(props: &SetupProps) -> Html {
     style::adopt(CSS);
@@ -90,7 +83,6 @@ pub fn Setup(props: &SetupProps) -> Html {
     }
 }
 
-/// How many nodes, and which chance.
 fn run(form: &Form<'_>) -> Html {
     let scenario = form.scenario;
     let follows_from_params = fitted(Scenario { nodes: 0, ..(**scenario).clone() }).nodes > 0;

@@ -12,7 +12,6 @@ use crate::panels::setup::picture::picture;
 use crate::panels::setup::row::{Form, Row, no_number, ppm, share, whole};
 use crate::words;
 
-/// What the model promises of time.
 pub fn timing(form: &Form<'_>) -> Html {
     let timing = form.scenario.network.timing;
     let value = match timing {
@@ -62,7 +61,7 @@ pub fn timing(form: &Form<'_>) -> Html {
     html! { <>{ pick }{ more }</> }
 }
 
-/// How long messages take; bounds on delays leave it no say.
+/// Renders the latency settings. Only asynchronous timing has them, since the other models set their own delays.
 pub fn latency(form: &Form<'_>) -> Html {
     if form.scenario.network.timing != Timing::Asynchronous {
         return Html::default();
@@ -97,7 +96,7 @@ pub fn latency(form: &Form<'_>) -> Html {
     html! { <>{ pick }{ bounds(form) }{ picture(&form.scenario.network.latency) }</> }
 }
 
-/// What no message of this distribution takes less than, or few.
+/// The distribution's minimum latency, or half the median for a log-normal one.
 fn least(latency: &Latency) -> Ns {
     match latency {
         Latency::Constant(span) => *span,
@@ -107,7 +106,6 @@ fn least(latency: &Latency) -> Ns {
     }
 }
 
-/// A row for one time of a distribution.
 fn span(
     form: &Form<'_>,
     (name, hint): (&'static str, &'static str),
@@ -120,7 +118,7 @@ fn span(
     })
 }
 
-/// What the distribution is made of. A least above the most moves the most.
+/// Renders the distribution's parameters. Moving one bound past the other moves both.
 fn bounds(form: &Form<'_>) -> Html {
     const FROM: (&str, &str) = ("latency from", "a message takes at least this long");
     match form.scenario.network.latency.clone() {
@@ -173,7 +171,7 @@ fn bounds(form: &Form<'_>) -> Html {
     }
 }
 
-/// How far places are apart, where there are any.
+/// Renders the latency between each pair of network locations.
 pub fn places(form: &Form<'_>) -> Html {
     let places = &form.scenario.network.places;
     let pairs = (0..places.len()).flat_map(|place| (0..place).map(move |before| (before, place)));
@@ -195,7 +193,6 @@ pub fn places(form: &Form<'_>) -> Html {
     pairs.map(row).collect()
 }
 
-/// A row for a share of all messages.
 fn percent(
     form: &Form<'_>,
     (name, hint): (&'static str, &'static str),
@@ -208,7 +205,7 @@ fn percent(
     })
 }
 
-/// A number, or nothing for what has no bound.
+/// Parses an optional limit. Empty or "any" gives `None`, and an overflow gives `most`.
 fn bound<T: TryFrom<u64>>(text: &str, most: T) -> Result<Option<T>, String> {
     match text.trim() {
         "" | "any" => Ok(None),
@@ -216,7 +213,7 @@ fn bound<T: TryFrom<u64>>(text: &str, most: T) -> Result<Option<T>, String> {
     }
 }
 
-/// What befalls messages by chance, and what a link carries.
+/// Renders the settings for message loss, duplication, corruption, reordering and bandwidth.
 pub fn mishaps(form: &Form<'_>) -> Html {
     let network = &form.scenario.network;
     let reorder = network.reorder.unwrap_or_default();
@@ -259,7 +256,7 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     }
 }
 
-/// Faults that happen by chance, by their kind: how often at each server or link, and for how long.
+/// Renders the frequency and duration settings for each kind of random fault.
 pub fn faults(form: &Form<'_>) -> Html {
     const KINDS: [(What, &str, &str, &str); 8] = [
         (What::Crash, "a crash every", "a crash lasts up to", "at one server; it starts again from its disk"),

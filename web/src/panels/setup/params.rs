@@ -14,7 +14,6 @@ use crate::panels::setup::row::{Form, Row, no_number};
 use crate::parts::pick_list::PickList;
 use crate::words;
 
-/// These parameters of a protocol.
 pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec<Html> {
     let one = |&(name, means): &Meaning| {
         html! { <key={name}>{ param(form, entry, name, means) }</> }
@@ -22,7 +21,7 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
     params.iter().map(one).collect()
 }
 
-/// One parameter of the protocol, shown as what it is: a switch, a choice, a time, a number.
+/// Renders a parameter as a checkbox, dropdown or text field, depending on its type.
 fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'static str) -> Html {
     let Form { actions, scenario, .. } = *form;
     let value = scenario
@@ -71,7 +70,7 @@ fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'st
     }
 }
 
-/// The words of a description that the protocol takes as a value of this parameter.
+/// Finds a parameter's allowed values by validating each word of its description.
 fn choices(
     entry: &ProtocolEntry,
     scenario: &Scenario,

@@ -1,4 +1,4 @@
-//! How latencies are spread, as a picture: how often a message takes how long.
+//! Histograms of latency distributions.
 
 use std::fmt::Write as _;
 
@@ -10,19 +10,19 @@ use yew::prelude::*;
 
 use crate::words;
 
-/// How many messages are drawn for a picture: enough for its shape, and soon done.
+/// The number of samples: enough to show the shape, and quick to compute.
 const DRAWS: u32 = 4_000;
-/// How many bars stand side by side, and how high the highest is.
+/// (number of bars, height of the tallest)
 const BARS: (usize, f64) = (48, 40.0);
 
-/// How a distribution's latencies are spread.
+/// A sampled latency histogram.
 #[derive(Debug, PartialEq)]
 struct Spread {
     median: Ns,
     p99: Ns,
-    /// Where the picture ends: the longest, but for what a heavy tail has beyond.
+    /// The end of the axis: just past the longest sample, unless a heavy tail has to be cut off.
     end: Ns,
-    /// How many of the messages fall under each bar.
+    /// The number of samples in each bar.
     counts: Vec<u32>,
 }
 
@@ -41,19 +41,18 @@ impl Spread {
         Spread { median, p99, end, counts }
     }
 
-    /// A part of the width.
+    /// The x coordinate of a latency, in bars.
     fn along(&self, span: Ns) -> String {
         format!("{:.1}", span.0 as f64 / self.end.0 as f64 * BARS.0 as f64)
     }
 }
 
-/// How a distribution's latencies are spread.
 pub fn picture(latency: &Latency) -> Html {
     let spread = Spread::of(latency);
     let most = f64::from(spread.counts.iter().copied().max().unwrap_or(1).max(1));
     let mut bars = String::new();
     for (place, &count) in spread.counts.iter().enumerate().filter(|(_, count)| **count > 0) {
-        // What there is little of is seen all the same.
+        // A minimum height keeps rare values visible.
         let high = (f64::from(count) / most * BARS.1).max(0.8);
         let _ = write!(bars, "M{place} {:.1}v-{high:.1}h.9v{high:.1}z", BARS.1);
     }
@@ -77,7 +76,7 @@ pub fn picture(latency: &Latency) -> Html {
     }
 }
 
-/// A time with as many figures as matter.
+/// Formats a time with three significant digits.
 fn about(span: Ns) -> String {
     let mut step = 1;
     while span.0 / step >= 1_000 {
@@ -86,7 +85,7 @@ fn about(span: Ns) -> String {
     Ns((span.0 + step / 2) / step * step).to_string()
 }
 
-/// The links whose latency differs from that of the others, those of one latency together.
+/// Renders a histogram for each per-link latency override, grouping links with the same distribution.
 pub fn links(scenario: &Scenario) -> Html {
     let network = &scenario.network;
     let mut own: Vec<(&Latency, Vec<String>)> = Vec::new();

@@ -12,21 +12,18 @@ use crate::dom;
 use crate::parts::pick_list::PickList;
 use crate::store::run::{fitted, protocol};
 
-/// A value that was refused: whose, what was written, and what is wrong with it.
+/// A rejected input: (field name, entered text, error).
 pub type Wrong = (AttrValue, String, String);
 
-/// What the values of a set-up have in common.
+/// The context shared by all set-up fields.
 pub struct Form<'a> {
-    /// Ways to change the stores.
     pub actions: &'a Actions,
-    /// What runs.
     pub scenario: &'a Rc<Scenario>,
-    /// What was refused.
     pub wrong: &'a UseStateHandle<Vec<Wrong>>,
 }
 
 impl Form<'_> {
-    /// A value that is written; `put` puts what was written into a copy of the scenario.
+    /// Renders a text field. `put` applies the entered text to a copy of the scenario.
     pub fn row(
         &self,
         name: &'static str,
@@ -43,7 +40,7 @@ impl Form<'_> {
         html! { <key={name}>{ row.html(self) }</> }
     }
 
-    /// A list to choose one of; `put` puts the choice into a copy of the scenario.
+    /// Renders a dropdown. `put` applies the choice to a copy of the scenario.
     pub fn pick(
         &self,
         label: &'static str,
@@ -57,7 +54,7 @@ impl Form<'_> {
         html! { <div key={label}><PickList {label} {choices} {value} {onpick} name={label} />{ wrong }</div> }
     }
 
-    /// The callback of a control that changes the scenario, and the line below it that says why a change was refused.
+    /// Returns a control's callback for changing the scenario, and its error line.
     pub fn edit<T: 'static>(
         &self,
         name: AttrValue,
@@ -68,7 +65,7 @@ impl Form<'_> {
         let callback = Callback::from(move |value: T| {
             let mut new = (*old).clone();
             put(&mut new, value);
-            // Marks of other controls of this kind are about a change that is over.
+            // Drop the stale errors of other non-text controls, which are stored with empty text.
             let mut refused: Vec<Wrong> =
                 wrong.iter().filter(|refused| !refused.1.is_empty()).cloned().collect();
             match runs(new) {
@@ -84,26 +81,22 @@ impl Form<'_> {
     }
 }
 
-/// The scenario with a value as it was written.
+/// Parses a field's text, and returns the updated scenario.
 pub type Put = dyn Fn(&str) -> Result<Scenario, String>;
 
-/// A value that is written. It counts when it is left or Enter is pressed; one that cannot be stays marked, with what is
-/// wrong with it, until it is corrected or Escape brings back what runs.
+/// A text field that is applied on blur or Enter. Invalid input stays, with its error, until it is corrected or Escape
+/// restores the current value.
 pub struct Row {
-    /// What tests and complaints call it.
+    /// Identifies the field in tests and in `Form::wrong`.
     pub name: AttrValue,
-    /// What stands before it.
     pub label: String,
-    /// What it means.
+    /// The tooltip.
     pub hint: &'static str,
-    /// What stands in it.
     pub text: String,
-    /// The scenario with another text in it.
     pub put: Rc<Put>,
 }
 
 impl Row {
-    /// The field, with what is wrong with it.
     pub fn html(self, form: &Form<'_>) -> Html {
         let Form { actions, scenario, wrong } = *form;
         let Row { name, label, hint, text, put } = self;
@@ -161,7 +154,7 @@ impl Row {
     }
 }
 
-/// The scenario, if it runs.
+/// Validates a scenario by starting it.
 fn runs(scenario: Scenario) -> Result<Scenario, String> {
     let scenario = fitted(scenario);
     match protocol(&scenario.protocol).map(|entry| (entry.start)(scenario.clone())) {
@@ -170,27 +163,25 @@ fn runs(scenario: Scenario) -> Result<Scenario, String> {
     }
 }
 
-/// A whole number.
 pub fn whole(text: &str) -> Result<u64, String> {
     text.trim().parse().map_err(|_| no_number(text, "a whole number, such as 5"))
 }
 
-/// For what has fewer digits; what is too large for it is so for the simulation too.
+/// Parses a `u16`, saturating on overflow: the simulator rejects such a large value anyway.
 pub fn small(text: &str) -> Result<u16, String> {
     whole(text).map(|number| u16::try_from(number).unwrap_or(u16::MAX))
 }
 
-/// The error for a text that is not of the expected form.
 pub fn no_number(text: &str, wanted: &str) -> String {
     format!("“{}” is not {wanted}", text.chars().take(20).collect::<String>())
 }
 
-/// A share in parts per million, as percent.
+/// Formats parts per million as a percentage.
 pub fn share(ppm: u32) -> String {
     (f64::from(ppm) / 1e4).to_string()
 }
 
-/// A share that was written as percent, in parts per million.
+/// Parses a percentage into parts per million.
 pub fn ppm(text: &str) -> Result<u32, String> {
     let percent = decimal::read(text.trim().trim_end_matches('%'));
     match percent.filter(|percent| (0.0..=100.0).contains(percent)) {

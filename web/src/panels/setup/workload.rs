@@ -107,7 +107,6 @@ fn read(text: &str) -> Vec<WeightedOp> {
     text.split(';').filter(|text| !text.trim().is_empty()).map(one).collect()
 }
 
-/// The distribution of keys, and its numbers.
 fn keys(form: &Form<'_>) -> Html {
     let ops = &form.scenario.workload.ops;
     let present = ops.iter().find_map(|op| split(&op.op)).map_or("", |(_, key, _)| key);
@@ -135,14 +134,14 @@ fn keys(form: &Form<'_>) -> Html {
     }
 }
 
-/// An operation as what stands before its random key, that key without its braces, and the rest.
+/// Splits an operation around its random key: (prefix, key without braces, suffix).
 fn split(op: &str) -> Option<(&str, &str, &str)> {
     let at = KEYS[1..].iter().find_map(|(kind, _)| op.find(&format!("{{{kind}:")))?;
     let (key, after) = op[at + 1..].split_once('}')?;
     Some((&op[..at], key, after))
 }
 
-/// Gives each operation a random key. One that has none gets it at the end of its second word: `put x{zipf:100} 1`.
+/// Sets each operation's random key. If an operation has none, appends it to the second word: `put x{zipf:100} 1`.
 fn set_keys(scenario: &mut Scenario, kind: &str, count: &str, hot: &str) {
     let key = match kind {
         "" => String::new(),

@@ -1,4 +1,4 @@
-//! Branches: scenarios of one document that were kept beside the one at work, each with its past and its name.
+//! Branches: alternative scenarios within one document, each with a name and an undo history.
 
 use std::rc::Rc;
 
@@ -10,51 +10,46 @@ use crate::store::work::{History, Moment, Work};
 /// The longest name, in characters.
 const LONGEST: usize = 40;
 
-/// One branch.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Branch {
-    /// Its number among the branches of the document.
     pub id: u32,
-    /// The branch that it was made from.
     pub parent: Option<u32>,
-    /// What it is called.
     pub name: String,
-    /// What runs. Of the branch at work this is as it was when it was last left.
+    /// Stale for the active branch, whose current scenario is in `Work`.
     pub scenario: Rc<Scenario>,
-    /// The playhead when it was left.
+    /// The playhead when the branch was last active.
     pub now: Key,
-    /// Where undo and redo led when it was left.
+    /// The undo history when the branch was last active.
     pub history: History,
 }
 
-/// The branches of a document; none until the first one is made.
+/// The branches of a document. Empty until the first branch is created.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Branches {
-    /// All, each after its parent.
+    /// Parents come before their children.
     pub list: Rc<Vec<Branch>>,
-    /// The one at work.
+    /// The id of the active branch.
     pub current: u32,
-    /// The one that is shown beside it.
+    /// The id of the branch to compare with.
     pub beside: Option<u32>,
 }
 
 impl Branches {
-    /// The branch of this number.
     pub fn get(&self, id: u32) -> Option<&Branch> {
         self.list.iter().find(|branch| branch.id == id)
     }
 
-    /// What the branch at work is called.
+    /// The active branch's name.
     pub fn name(&self) -> &str {
         self.get(self.current).map_or("at work", |branch| &branch.name)
     }
 
-    /// The branch that is shown beside the one at work.
+    /// The branch being compared with the active one.
     pub fn shown(&self) -> Option<&Branch> {
         self.beside.filter(|&id| id != self.current).and_then(|id| self.get(id))
     }
 
-    /// The branches as a tree, flattened: each with its depth, children behind their parents.
+    /// Returns the branches in depth-first order, each with its depth.
     pub fn tree(&self) -> Vec<(usize, &Branch)> {
         fn below<'a>(
             list: &'a [Branch],
@@ -74,7 +69,7 @@ impl Branches {
 }
 
 impl Work {
-    /// A new branch begins here; the present one stays as it is.
+    /// Forks the active branch, switches to the fork, and shows the original beside it.
     pub(super) fn branch(&mut self) {
         self.begin_branches("First");
         self.leave();
@@ -86,7 +81,7 @@ impl Work {
         self.say(format!("Branch {id} begins here. The run so far is kept and shown beside it."));
     }
 
-    /// Another scenario is shown beside this one. `names` are what this one is called, unless it has a name, and the other.
+    /// Compares the run with another scenario. `names` are for this run, if it has no name yet, and for the other.
     pub(super) fn compare_with(&mut self, names: [&str; 2], scenario: Scenario) {
         self.begin_branches(names[0]);
         let known = self.branches.list.iter().find(|branch| *branch.scenario == scenario);
@@ -102,7 +97,7 @@ impl Work {
         self.say(format!("{} is shown beside it.", names[1]));
     }
 
-    /// The run as it was before the last edit is shown beside this one.
+    /// Compares the run with its version before the last edit.
     pub(super) fn compare_before(&mut self) {
         match self.history().past.last().map(|before| (*before.scenario).clone()) {
             Some(before) => self.compare_with(["After the edit", "Before the edit"], before),
@@ -110,7 +105,7 @@ impl Work {
         }
     }
 
-    /// Makes the run at work the first branch, if there is none.
+    /// Makes the current run the first branch, if there are no branches yet.
     fn begin_branches(&mut self, name: &str) {
         if self.branches.list.is_empty() {
             let first = self.as_branch(1, None, name.chars().take(LONGEST).collect());
@@ -127,7 +122,7 @@ impl Work {
         Branch { id, parent, name, scenario, now: self.now, history }
     }
 
-    /// Writes down how the branch at work stands.
+    /// Saves the current state into the active branch's entry.
     fn leave(&mut self) {
         let (scenario, history, now) = (self.scenario.clone(), self.history().clone(), self.now);
         let current = self.branches.current;
@@ -136,7 +131,7 @@ impl Work {
         }
     }
 
-    /// Goes over to another branch; where both are shown they change places. The playhead stays at its time.
+    /// Switches to another branch, keeping the playhead. If the two are being compared, they swap places.
     pub(super) fn switch(&mut self, id: u32) {
         let Some(to) = self.branches.get(id).filter(|_| id != self.branches.current).cloned() else { return };
         let run = match self.run.edited(&to.scenario) {
@@ -177,7 +172,7 @@ impl Work {
         }
     }
 
-    /// Takes out a branch that is not at work; those that were made from it stay, as its parent's.
+    /// Removes an inactive branch, and moves its children to its parent.
     pub(super) fn drop_branch(&mut self, id: u32) {
         let Some(gone) = self.branches.get(id).filter(|_| id != self.branches.current).cloned() else {
             return;
@@ -191,7 +186,6 @@ impl Work {
         self.say(format!("{} was removed.", gone.name));
     }
 
-    /// Shows a branch beside the one at work, or no longer.
     pub(super) fn show_beside(&mut self, id: Option<u32>) {
         self.branches.beside = id;
     }

@@ -1,7 +1,7 @@
 //! Computes a long run in slices so that the page stays responsive.
 //!
-//! After an edit the run before it stands on the page until the new one has come to the playhead, or is all there; so
-//! nothing is drawn that would be drawn anew at once. It is kept until then, and stands again if the person cancels.
+//! After an edit, the old run stays on screen until the new one reaches the playhead or completes, which avoids
+//! needless redraws. Cancelling restores the old run.
 
 use std::rc::Rc;
 
@@ -10,39 +10,36 @@ use lightcone_sim::cone::Cone;
 use crate::dom;
 use crate::store::work::Work;
 
-/// For so long the new run may be awaited before a part of it is shown, in ms: most are all there by then.
+/// The minimum wait before a partial new run is shown. Most runs complete sooner.
 const AWAIT_MS: f64 = 400.0;
 /// Progress is shown for computations longer than this, in ms.
 const PATIENCE_MS: f64 = 200.0;
 
-/// How far a run has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Computing {
-    /// The share of it that has been computed, in percent.
     pub percent: u32,
-    /// Whether the run on the page is the one before an edit.
+    /// Whether the page still shows the run from before the edit.
     pub is_awaited: bool,
-    /// Whether there is a run to go back to.
+    /// Whether cancelling would restore a previous run.
     pub is_edit: bool,
-    /// Whether no more of it is computed for the time being.
     pub is_stopped: bool,
-    /// It was stopped because the page has no memory for more.
+    /// Whether computation stopped for lack of memory.
     pub is_full: bool,
 }
 
 impl Work {
-    /// The document whose run is being computed: this one, or what it is to become.
+    /// The pending document if there is one, or else this one.
     fn coming(&self) -> &Work {
         self.coming.as_deref().unwrap_or(self)
     }
 
-    /// How many events have been computed, while a run is being computed.
+    /// The number of events computed so far, or `None` if no computation is in progress.
     pub fn under_way(&self) -> Option<usize> {
         let run = &self.coming().run;
         run.is_going_on().then(|| run.events())
     }
 
-    /// How far the run has come, if it takes so long that it should be told.
+    /// Returns the progress of an incomplete run, once it has stopped or has taken more than `PATIENCE_MS`.
     pub fn computing(&self) -> Option<Computing> {
         let work = self.coming();
         let (run, is_stopped) = (&work.run, !work.run.is_going_on());
@@ -56,8 +53,8 @@ impl Work {
         })
     }
 
-    /// What becomes of the document after something was done to it: where that began a run that takes longer, what was
-    /// there stays on the page for now.
+    /// Returns the state to store after an action on `base`. If the action started a long run, keeps showing `base`
+    /// with `self` pending.
     pub(super) fn settled(mut self, base: &Rc<Work>) -> Rc<Work> {
         if self.run.hides(self.now.at) {
             self.run = self.run.drawn();
@@ -80,7 +77,7 @@ impl Work {
         Rc::new(Work { coming: Some(Rc::new(self)), ..(**base).clone() })
     }
 
-    /// A stretch more is computed.
+    /// Computes the next slice, and shows the pending document once it is ready.
     pub(super) fn continued(self: Rc<Work>) -> Rc<Work> {
         let mut next = self.coming().clone();
         if !next.run.is_going_on() {
@@ -98,7 +95,7 @@ impl Work {
         Rc::new(Work { coming: Some(Rc::new(next)), ..(*self).clone() })
     }
 
-    /// A run that is all there needs no other to go back to, and tells all that the edit may have changed.
+    /// If the run is complete, drops the previous document and computes the edit's final light cone.
     fn finished(mut self) -> Work {
         if self.run.is_done()
             && let Some(before) = self.before.take()
@@ -134,7 +131,6 @@ impl Work {
         }
     }
 
-    /// A run that was stopped is computed further.
     pub(super) fn resume(&mut self) {
         if self.run.is_full() {
             return self

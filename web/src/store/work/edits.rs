@@ -14,7 +14,7 @@ use crate::store::work::{Fault, Intervention, Moment, Touch, Work};
 use crate::words;
 
 impl Work {
-    /// Takes up a changed scenario, if it runs, and puts the present one on the way back.
+    /// Applies a changed scenario as an undoable edit. If it is invalid, shows the error and returns `false`.
     pub(super) fn edit(&mut self, scenario: Scenario) -> bool {
         match self.edited(scenario) {
             Ok(()) => true,
@@ -64,8 +64,8 @@ impl Work {
         }
     }
 
-    /// What was done at another time than the playhead's is looked at where it begins to have an effect: what was before it
-    /// and what comes of it are in one view, and playing goes on from there. What is hidden stays so.
+    /// Moves the playhead to where the last edit first takes effect, so that its cause and effect are in view. Never
+    /// moves into a hidden future.
     fn go_to_effect(&mut self) {
         let Some(touch) = &self.touched else { return };
         let nodes = self.run.session().trace().nodes();
@@ -120,7 +120,7 @@ impl Work {
                 None
             }
             Intervention::Remove(id) => {
-                // What was to be late does not wait for ever.
+                // Also remove the hold of a delayed message, or it would never arrive.
                 let late = scenario.script.iter().find(|entry| entry.id == id);
                 if let Some(Action::Deliver { message }) = late.map(|entry| entry.action.clone()) {
                     self.forget_wait(&mut scenario, message);
@@ -145,7 +145,8 @@ impl Work {
         (scenario, instant)
     }
 
-    /// A message arrives at a time. To be later than it would be by itself, it has to wait from its sending on.
+    /// Makes a message arrive at `at`. To arrive later than it naturally would, it must be held from the moment it is
+    /// sent.
     fn reschedule(&self, scenario: &mut Scenario, message: MsgId, at: Ns) {
         forget_arrivals(scenario, message, Ns::ZERO);
         // An earlier release would let the message arrive before its new time.
@@ -158,7 +159,7 @@ impl Work {
         self.add(scenario, (at, 0), Action::Deliver { message });
     }
 
-    /// Takes out that a message waits from its sending on.
+    /// Removes the hold that `reschedule` puts on a message at its send time.
     fn forget_wait(&self, scenario: &mut Scenario, message: MsgId) {
         let session = self.run.session();
         let sent = session.trace().message(message).map(|record| record.sent.0);
@@ -185,7 +186,7 @@ impl Work {
     }
 }
 
-/// What makes up a fault of a node between two times, in order.
+/// Returns the timed script actions that implement a temporary fault.
 fn befalls(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)) -> Vec<(Ns, Action)> {
     match fault {
         Fault::Crash => vec![(from, Action::Crash { node }), (to, Action::Recover { node })],
@@ -195,13 +196,13 @@ fn befalls(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)
     }
 }
 
-/// Takes out what a person had said before about when a message arrives.
+/// Removes the scripted deliveries of a message at or after `from`.
 fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
     let concerns = |entry: &Entry| entry.action == Action::Deliver { message } && entry.at >= from;
     scenario.script.retain(|entry| !concerns(entry));
 }
 
-/// The light cone of the way from the present scenario to another.
+/// Computes the light cone of the edit from the current scenario to `scenario`.
 fn touch(work: &Work, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
     let (old, new) = (work.run.session(), run.session());
     let cone = Cone::of_edit((&work.scenario, old.trace()), (scenario, new.trace()))?;

@@ -1,7 +1,7 @@
 //! The current document: a scenario, its run, the playhead, and the undo and redo history.
 //!
-//! Stepping and playing move the playhead and nothing else. What a person does to the run becomes an entry of the
-//! script, at a time resolved here; the run is then computed anew. A scenario that cannot run changes nothing.
+//! Stepping and playing move the playhead. A user's intervention becomes a script entry at a time resolved here, and
+//! the run is recomputed. An edit that makes the scenario invalid is rejected.
 
 pub mod branches;
 pub mod computing;
@@ -25,68 +25,61 @@ use crate::store::opening::Opening;
 use crate::store::run::{Run, fitted};
 use crate::store::work::branches::Branches;
 
-/// The current document.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Work {
-    /// Its number among the documents that this page has opened.
+    /// The sequence number among the documents that this page has opened.
     pub number: u32,
-    /// What runs.
     pub scenario: Rc<Scenario>,
-    /// How it ran.
     pub run: Run,
-    /// The playhead: all at or before it has happened.
+    /// The playhead. Events at or before it have happened.
     pub now: Key,
-    /// How often it was sent somewhere, so that it is brought into sight even where it stands already.
+    /// Counts playhead jumps, so that even a jump to the current position scrolls it into view.
     pub gone: u32,
-    /// Whether the playhead moves by itself.
     pub playing: bool,
-    /// Where playing stops: at the answer to a question.
+    /// The moment at which playback stops, such as the answer to a question.
     pub stop: Option<Key>,
-    /// Whether it is a quiz: what lies ahead of the playhead stays hidden, wherever its link opens.
+    /// Hides events after the playhead. Unlike `is_veiled`, this is saved in links.
     pub quiz: bool,
-    /// Whether the reader hides what lies ahead for the time being.
+    /// Temporarily hides events after the playhead.
     pub is_veiled: bool,
-    /// Whether a lesson is told: then what lies ahead is hidden, and nothing comes after the run's end.
+    /// Whether a lesson is open. A lesson starts with the future hidden, and playback does not extend its run.
     pub is_lesson: bool,
-    /// The story of that lesson, once it has loaded.
+    /// The open lesson's story, once it has loaded.
     story: Option<Rc<Story>>,
-    /// What was done last, in a sentence.
+    /// Describes the last action, for screen readers.
     pub announcement: Announcement,
-    /// What could not be done.
+    /// The error to display.
     pub trouble: Option<Announcement>,
-    /// The protocol whose code is on its way, for another document.
+    /// The title of a protocol that is downloading for another document.
     pub awaited: Option<&'static str>,
-    /// What could not be opened since the code of its protocol did not come.
+    /// The document that failed to open because its protocol's download failed, kept for a retry.
     pub missed: Option<Rc<Opening>>,
-    /// Whether the complaint is about a download that failed.
+    /// Whether `trouble` is about a failed download.
     pub is_unloaded: bool,
-    /// What was left for it with edits of its own, and is kept.
+    /// The protocol title of the edited document that this one replaced, to offer a way back.
     pub left: Option<&'static str>,
-    /// What the last edit may have changed.
+    /// The light cone of the last edit.
     pub touched: Option<Touch>,
-    /// Whether that stays in sight.
+    /// Whether `touched` stays highlighted.
     pub traced: bool,
-    /// As it was when it was opened.
+    /// The scenario as it was opened.
     pub origin: Rc<Scenario>,
-    /// Other scenarios that were kept beside it.
     pub branches: Branches,
-    /// What it is to become once its run has been computed so far that it can be shown.
+    /// The document that will replace this one once enough of its run is computed.
     coming: Option<Rc<Work>>,
-    /// What it was before its run began to be computed, as long as that goes on.
+    /// The document to restore if the computation in progress is cancelled.
     before: Option<Rc<Work>>,
-    /// When its run began to be computed, in ms.
+    /// The wall-clock time in ms at which computation started.
     began: f64,
     history: History,
-    /// No entry's number up to this one is given again.
+    /// The highest script entry id used so far. Ids are never reused.
     highest: u32,
 }
 
-/// A sentence, and how many were said before it, so that the same sentence twice is said twice.
+/// A message with a sequence number, so that a repeated message is announced again.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Announcement {
-    /// The sentence.
     pub text: AttrValue,
-    /// How many came before.
     pub count: u32,
 }
 
@@ -99,60 +92,50 @@ impl Announcement {
 /// The light cone of an edit.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Touch {
-    /// How many edits came before.
+    /// The edit's sequence number.
     pub count: u32,
-    /// All that it may have changed.
     pub cone: Rc<Cone>,
-    /// Whether it took an edit back.
+    /// Whether the change was an undo or a branch switch.
     pub back: bool,
 }
 
-/// A scenario and where in it the playhead was.
+/// An undo or redo entry: a scenario and its playhead.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Moment {
-    /// What ran.
     pub scenario: Rc<Scenario>,
-    /// The playhead.
     pub now: Key,
 }
 
-/// What undo and redo lead to, each with what comes next at its end. It is shared, so that one sees at once whether it
-/// has changed.
+/// The undo and redo stacks, with the next entry last. A change can be detected by comparing pointers.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
-    /// Where undo leads.
     pub past: Rc<Vec<Moment>>,
-    /// Where redo leads.
     pub future: Rc<Vec<Moment>>,
 }
 
-/// What a person does to a run at the playhead.
+/// A user's edit to a run.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Intervention {
-    /// This happens now.
+    /// Applies the action at the playhead.
     Now(Action),
-    /// This happens at a time of its own.
     At(Ns, Action),
     /// The message arrives next.
     Deliver(MsgId),
     /// The timer fires next.
     Fire(TimerId),
-    /// The message arrives so much later than it would.
+    /// Delays the message's arrival by this duration.
     Delay(MsgId, Ns),
     /// The message arrives at this time.
     Arrive(MsgId, Ns),
-    /// An entry of the script becomes another.
+    /// Replaces the script entry that has the same id.
     Change(Entry),
-    /// An entry leaves the script.
     Remove(EntryId),
-    /// This befalls a node from one time to another.
+    /// Applies a fault to a node between two times.
     Span(NodeId, Fault, Ns, Ns),
-    /// A node is called something else.
     Rename(NodeId, String),
 }
 
 impl Intervention {
-    /// This happens at a time, or else now.
     pub fn at(at: Option<Ns>, action: Action) -> Intervention {
         match at {
             Some(at) => Intervention::At(at, action),
@@ -161,104 +144,89 @@ impl Intervention {
     }
 }
 
-/// What can befall a node for a while.
+/// A temporary node fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// It is down, and starts again from its disk.
+    /// The node crashes, and recovers from its disk.
     Crash,
-    /// It is down, and starts again without its disk.
+    /// The node crashes, and recovers with an empty disk.
     Amnesia,
-    /// Its process stands still.
     Pause,
-    /// No other server hears it, and it hears none.
+    /// The node is partitioned from all other servers.
     CutOff,
 }
 
-/// What can happen to the current document.
 #[derive(Clone, Debug)]
 pub enum WorkAction {
-    /// Another document takes its place.
     Replace(Box<Work>),
-    /// The playhead goes to the next event.
     Step,
-    /// The playhead goes back by one event.
     StepBack,
-    /// The playhead goes to the next event that matters, or (`false`) to the one before.
+    /// Goes to the next (`true`) or previous notable event.
     Highlight(bool),
-    /// The playhead goes to the beginning.
     ToStart,
-    /// The playhead goes to the end.
     ToEnd,
-    /// The playhead goes here.
     Go(Key),
-    /// The playhead begins to move by itself, or stops.
     TogglePlay,
-    /// The playhead stops.
     Pause,
-    /// So much simulated time passed while playing.
+    /// Advances playback by this much simulated time.
     Tick(Ns),
-    /// A person does something.
     Do(Intervention),
-    /// Another seed, size, parameter: another run of the same document.
+    /// Replaces the scenario as an undoable edit, such as a change of seed or parameter.
     Apply(Box<Scenario>),
-    /// One edit back.
     Undo,
-    /// One edit forth.
     Redo,
-    /// A branch begins here.
+    /// Creates a branch, and switches to it.
     Branch,
-    /// Another branch comes to work.
+    /// Switches to the branch with this id.
     Switch(u32),
-    /// A branch is called something else.
     RenameBranch(u32, String),
-    /// A branch that is not at work becomes this scenario.
+    /// Replaces the scenario of an inactive branch.
     EditBranch(u32, Rc<Scenario>),
-    /// A branch is taken out.
     DropBranch(u32),
-    /// A branch is shown beside the one at work, or none.
+    /// Sets or clears the branch to compare with.
     Beside(Option<u32>),
-    /// Another scenario is shown beside it. The names are its own, if it has none (empty: as its log is called), and the other's.
+    /// Compares the run with another scenario. The names are for this run, if it has none yet, and for the other. An
+    /// empty first name defaults to the log's title.
     CompareWith([String; 2], Box<Scenario>),
-    /// The run before the last edit is shown beside it.
+    /// Compares the run with its version before the last edit.
     CompareBefore,
-    /// As it was when it was opened, from the beginning.
+    /// Restores the scenario as it was opened, and restarts playback.
     Reset,
-    /// Plays from where something begins to happen.
+    /// Restarts playback from just before the first event.
     Restart,
-    /// Computes a stretch more of a long run.
+    /// Computes the next slice of a long run.
     Continue,
-    /// A run that is being computed is not waited for.
+    /// Cancels the computation in progress.
     Cancel,
-    /// A run that was stopped is computed further.
+    /// Resumes a stopped computation.
     GoOn,
-    /// What the last edit may have changed stays in sight, or no longer.
+    /// Toggles the highlight on the last edit's light cone.
     Trace,
-    /// Shows what lies ahead of the playhead.
+    /// Shows events after the playhead, even in a quiz.
     Reveal,
-    /// Hides it for the time being, or no longer.
+    /// Sets `is_veiled`.
     Veil(bool),
-    /// A lesson is told, or no longer.
+    /// Starts or ends a lesson.
     Teach(bool),
-    /// The story of that lesson has loaded.
     SetStory(Rc<Story>),
-    /// It stands before an audience, which is not to see a crash before it happens; or no longer.
+    /// Starts or ends a presentation, which hides the future from the audience.
     Present(bool),
-    /// Says what could not be done.
+    /// Displays an error.
     Complain(String),
-    /// Says that the code of a protocol is on its way.
+    /// Reports that the protocol with this title is downloading.
     Await(&'static str),
-    /// A chunk did not come: the complaint.
+    /// Displays an error about a chunk that failed to download.
     NotLoaded(String),
-    /// The code of a protocol did not come, for this.
+    /// Reports a failed protocol download: the protocol's title, and the document to retry.
     Miss(&'static str, Rc<Opening>),
-    /// Its complaint was read.
+    /// Clears the error.
     Dismiss,
-    /// What was left need not be told any more.
+    /// Clears `left`, the notice about the previous document.
     Forget,
 }
 
 impl Work {
-    /// A document that begins with this scenario, or what is wrong with it.
+    /// Starts a document's run. Fails if the scenario is invalid.
     pub fn open(number: u32, scenario: Scenario, now: Option<Key>, quiz: bool) -> Result<Work, String> {
         let scenario = fitted(scenario);
         let mut run = Run::start(&scenario)?;
@@ -301,30 +269,28 @@ impl Work {
         Work { now: Key::START, gone: 0, announcement: Announcement::default(), ..self.clone() }
     }
 
-    /// Whether what lies ahead of the playhead is hidden.
+    /// Whether events after the playhead are hidden.
     pub fn hides(&self) -> bool {
         self.quiz || self.is_veiled
     }
 
-    /// Whether there is an edit to undo.
     pub fn can_undo(&self) -> bool {
         !self.history.past.is_empty()
     }
 
-    /// Whether there is an edit to redo.
     pub fn can_redo(&self) -> bool {
         !self.history.future.is_empty()
     }
 
-    /// How many events have happened, and how many the run has.
+    /// Returns (events up to the playhead, events in the run).
     pub fn place(&self) -> (usize, usize) {
         let session = self.run.session();
         let trace = session.trace();
         (trace.count_until(self.now), trace.count_until(Key::end_of(self.scenario.until)))
     }
 
-    /// Whether what the last edit may have changed stays in sight; nothing, if there is no such edit. What was taken
-    /// back is gone, and a quiz tells nothing of what is to come.
+    /// Whether the last edit's light cone stays highlighted. `None` if there is nothing to highlight: the cone is
+    /// absent or empty, the edit was an undo, or the future is hidden.
     pub fn changed(&self) -> Option<bool> {
         let touch =
             self.touched.as_ref().filter(|touch| !touch.back && !touch.cone.is_empty() && !self.hides());
@@ -351,7 +317,7 @@ impl Reducible for Work {
     type Action = WorkAction;
 
     fn reduce(self: Rc<Self>, action: WorkAction) -> Rc<Self> {
-        // Whatever is done while a new run is awaited is done to that.
+        // While a new run is pending, actions apply to its document.
         let base = match (&self.coming, &action) {
             (_, WorkAction::Continue) => return self.continued(),
             (_, WorkAction::Cancel) => return Rc::new(self.cancelled()),

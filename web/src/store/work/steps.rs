@@ -1,4 +1,4 @@
-//! Moving the playhead: step by step, playing, and to the end of a run that then becomes longer.
+//! Stepping and playback, which extend the run when the playhead reaches its end.
 
 use std::rc::Rc;
 
@@ -15,18 +15,17 @@ use crate::store::run::Run;
 use crate::store::work::{Intervention, Work};
 use crate::words;
 
-/// How much longer a run becomes when the playhead reaches its end.
+/// The amount by which a run is extended at a time.
 const MORE: Ns = Ns::s(5);
-/// How far on a step looks for the next event in a run that has fallen silent.
+/// The maximum time that a step looks ahead for the next event.
 const FAR: Ns = Ns::s(60);
 
-/// The first of these moments that is still to come.
 fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
     moments.into_iter().find(|&moment| moment > now)
 }
 
 impl Work {
-    /// Makes the run last until then at least; false if that is not to be had.
+    /// Extends the run to at least `until`. Returns `false` if it is a recording, or would become invalid.
     pub(super) fn reach(&mut self, until: Ns) -> bool {
         if until > self.scenario.until {
             if is_recorded(&self.scenario) {
@@ -72,8 +71,8 @@ impl Work {
         self.say("Nothing more happens by itself.");
     }
 
-    /// To the next event that matters, or else to the last one of the run. Where none ever matters, as in most logs, and
-    /// where everything waits, that is a step.
+    /// Goes to the next notable event, or else to the last event. Takes a single step instead if all messages are held,
+    /// or if no event is notable, as in most logs.
     pub(super) fn next_highlight(&mut self) {
         let notable = self.highlights();
         if notable.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
@@ -92,7 +91,7 @@ impl Work {
         }
     }
 
-    /// What comes soon after the end of the run, by a look at a longer one. The run stays as long as it is.
+    /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
     fn beyond(&self, find: impl FnOnce(&Trace) -> Option<Key>) -> Option<Key> {
         if is_recorded(&self.scenario) || self.is_lesson || !self.run.is_done() {
             return None;
@@ -103,7 +102,7 @@ impl Work {
         find(session.trace())
     }
 
-    /// To the event before that matters, or to the beginning.
+    /// Goes to the previous notable event, or to the start.
     pub(super) fn previous_highlight(&mut self) {
         let notable = self.highlights();
         if notable.is_empty() {
@@ -117,7 +116,7 @@ impl Work {
         }
     }
 
-    /// Where everything waits, a step lets the first of what waits happen.
+    /// While all messages are held, returns the intervention that triggers the first deliverable message or timer.
     fn waiting(&self) -> Option<Intervention> {
         let session = self.run.session();
         if !gesture::holds_all(&*session, self.now) {
@@ -143,7 +142,7 @@ impl Work {
         self.say(format!("{description} {broke}").trim_end().to_owned());
     }
 
-    /// The first invariant that broke between an earlier playhead and this one, in a sentence.
+    /// Describes the first invariant violation between `before` and the playhead.
     fn broke_since(&self, before: Key) -> Option<String> {
         let session = self.run.session();
         let trace = session.trace();
@@ -174,7 +173,7 @@ impl Work {
         self.run.is_done().then(|| last.map_or(Ns::ZERO, |last| last.at()))
     }
 
-    /// Why a run cannot go on by itself, if that is not for lack of events.
+    /// Explains why the run cannot continue, if it is a recording or all messages are held.
     fn standstill(&self) -> Option<&'static str> {
         if is_recorded(&self.scenario) {
             Some("The log ends here.")
@@ -183,7 +182,7 @@ impl Work {
         }
     }
 
-    /// Plays. From the end of the run that makes it longer, if anything more happens soon.
+    /// Starts playback. At the end of the run, extends it if more events follow soon.
     pub(super) fn play(&mut self) {
         self.playing = true;
         if self.last_moment().is_none_or(|end| self.now.at < end) {
@@ -197,7 +196,7 @@ impl Work {
         }
     }
 
-    /// Plays up to a moment. Where motion is unwelcome, it is there at once.
+    /// Plays up to `stop`, or jumps there if `is_still` (the user prefers reduced motion).
     pub fn play_to(&mut self, stop: Key, is_still: bool) {
         let stop = stop.min(Key::end_of(self.scenario.until));
         self.playing = !is_still && stop > self.now;
@@ -234,7 +233,7 @@ impl Work {
         }
         let before = self.now;
         self.now = Key::end_of(at.max(self.now.at)).max(self.now);
-        // What breaks is worth a halt: playing stands still right behind it.
+        // Pause at an invariant violation.
         if let Some(broke) = self.broke_since(before) {
             self.playing = false;
             self.say(broke);

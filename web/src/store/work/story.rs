@@ -6,27 +6,23 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::store::work::Work;
 
-/// The story of a lesson.
 #[derive(Debug, PartialEq)]
 pub struct Story {
-    /// The run that it is about.
     pub scenario: Scenario,
-    /// Its moments in order, each with its sentence.
+    /// The stops in order, each with its caption.
     pub stops: Vec<(Key, String)>,
-    /// What each of them shows.
+    /// One scene per stop.
     pub scenes: Vec<Scene>,
-    /// From here on the run has answered the lesson's question.
+    /// The moment at which the run answers the lesson's question.
     pub answered: Key,
     /// The presenter's notes: the thing to point at, the question, and its answer.
     pub notes: [String; 3],
 }
 
-/// What a stop of a lesson shows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
-    /// What it is about.
     pub focus: Focus,
-    /// Its pictures of state.
+    /// The names of the state pictures to show.
     pub state: Option<Vec<String>>,
 }
 
@@ -55,7 +51,7 @@ impl Work {
         self.story.as_deref().filter(|story| Scenario { until, ..story.scenario.clone() } == *self.scenario)
     }
 
-    /// What the story says at this moment, if it stops there.
+    /// Returns the story's caption if it has a stop at `moment`.
     pub fn story_at(&self, moment: Key) -> Option<&str> {
         let (_, sentence) = self.story()?.stops.iter().find(|(stop, _)| *stop == moment)?;
         Some(sentence)

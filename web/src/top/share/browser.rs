@@ -8,7 +8,6 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
 
-/// SVG as an image that the browser has drawn.
 async fn image(svg: &str) -> Result<(HtmlImageElement, ObjectUrl), JsValue> {
     let url = ObjectUrl::from(Blob::new_with_options(svg, Some("image/svg+xml")));
     let image = HtmlImageElement::new()?;
@@ -17,7 +16,7 @@ async fn image(svg: &str) -> Result<(HtmlImageElement, ObjectUrl), JsValue> {
     Ok((image, url))
 }
 
-/// Draws SVG on a canvas, with so many pixels for each px.
+/// Draws an SVG on a canvas with `density` pixels per CSS px.
 pub async fn canvas(svg: &str, density: f64) -> Result<HtmlCanvasElement, JsValue> {
     let (image, _url) = image(svg).await?;
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.dyn_into()?;
@@ -28,7 +27,7 @@ pub async fn canvas(svg: &str, density: f64) -> Result<HtmlCanvasElement, JsValu
     Ok(canvas)
 }
 
-/// A canvas whose pixels are read stays in the processor's memory: to fetch them from the graphics card takes longer than to draw.
+/// Returns a 2D context backed by CPU memory, because reading pixels back from the GPU takes longer than drawing them.
 pub fn pen(canvas: &HtmlCanvasElement) -> Result<CanvasRenderingContext2d, JsValue> {
     let options = js_sys::Object::new();
     js_sys::Reflect::set(&options, &"willReadFrequently".into(), &JsValue::TRUE)?;
@@ -36,11 +35,10 @@ pub fn pen(canvas: &HtmlCanvasElement) -> Result<CanvasRenderingContext2d, JsVal
     Ok(pen.dyn_into()?)
 }
 
-/// SVG as PNG.
 pub async fn png(svg: &str, density: f64) -> Result<Blob, JsValue> {
     let canvas = canvas(svg, density).await?;
     let done = Promise::new(&mut |resolve, reject| {
-        // A canvas that is too large gives nothing.
+        // An oversized canvas yields a null blob.
         let taken = Closure::once_into_js(move |blob: JsValue| {
             let _ = if blob.is_null() { reject.call0(&blob) } else { resolve.call1(&JsValue::NULL, &blob) };
         });
@@ -49,7 +47,7 @@ pub async fn png(svg: &str, density: f64) -> Result<Blob, JsValue> {
     Ok(Blob::from(JsFuture::from(done).await?.dyn_into::<web_sys::Blob>()?))
 }
 
-/// Opens the browser's print dialogue for pictures alone, a page each. It saves PDF with real text, too.
+/// Opens the print dialogue with one picture per page. Printing to PDF keeps the text as text.
 pub async fn print(svgs: &[String]) -> Result<(), JsValue> {
     let sheets = document().create_element("div")?;
     sheets.set_class_name("printed");

@@ -14,17 +14,15 @@ use crate::parts::pick_list::PickList;
 use crate::store::preferences::{Preferences, Shade};
 use crate::store::run::protocol;
 
-/// What is embedded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shown {
-    /// A run: what stands behind the `#` of its link.
+    /// A run's URL fragment.
     Run(String),
-    /// A lab of the course from one of its steps on, which is counted from 1, and how many follow that.
+    /// (lab id, first step counted from 1, number of steps after it)
     Lab(String, usize, usize),
 }
 
 impl Shown {
-    /// What stands behind the `#` of its address.
     fn fragment(&self) -> String {
         match self {
             Shown::Run(fragment) => escape_markup(fragment),
@@ -32,7 +30,7 @@ impl Shown {
         }
     }
 
-    /// The element's attributes.
+    /// The content attributes of `<lightcone-diagram>`.
     fn attributes(&self) -> String {
         match self {
             Shown::Run(fragment) => format!("src=\"{}\"", escape_markup(fragment)),
@@ -40,7 +38,7 @@ impl Shown {
         }
     }
 
-    /// By how many presses it goes on before the next slide.
+    /// The number of key presses that the diagram consumes before the next slide.
     fn presses(&self) -> usize {
         match self {
             Shown::Run(_) => 5,
@@ -49,7 +47,7 @@ impl Shown {
     }
 }
 
-/// Where the code is to stand.
+/// The kind of page to embed in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Host {
     Html,
@@ -64,11 +62,11 @@ impl Host {
         ("reveal", "reveal.js slides", Host::Reveal),
     ];
 
-    /// What is pasted there. `page` is the address of the sandbox.
+    /// Returns the HTML to paste. `page` is the sandbox's URL.
     fn code(self, page: &str, shown: &Shown, title: &str, theme: &str) -> String {
         let (page, title) = (escape_markup(page), escape_markup(title));
         let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
-        // Left alone, it is as light or dark as the page around it.
+        // Without a `theme` attribute, the element follows the host page's theme.
         let own = if theme == "auto" { String::new() } else { format!(" theme=\"{theme}\"") };
         let diagram = |more: &str, script: &str| {
             let what = shown.attributes();
@@ -115,24 +113,20 @@ impl Host {
     }
 }
 
-/// What a run is called on pages of others.
 fn title(document: &Document) -> String {
     let name = &document.scenario.protocol;
     format!("{} in Lightcone", protocol(name).map_or(name.as_str(), |entry| entry.title))
 }
 
-/// What [`Code`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct CodeProps {
     /// The address of the sandbox.
     pub page: String,
-    /// What is embedded.
     pub shown: Shown,
-    /// What it is called there.
     pub title: String,
 }
 
-/// Code to paste, for the kind of page that is chosen.
+/// Shows the embed code for the selected kind of page.
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
     let host = use_state_eq(|| Host::Html);
@@ -172,7 +166,6 @@ pub fn Code(props: &CodeProps) -> Html {
     }
 }
 
-/// The run as it stands, for pages of others.
 #[component]
 pub fn Embed(props: &ShareProps) -> Html {
     let document = link::document(&props.work, &props.look);

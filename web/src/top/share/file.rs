@@ -1,4 +1,4 @@
-//! A run as a file, and files that are opened.
+//! The Share section for saving and opening files.
 
 use lightcone_formats::link::Document;
 use lightcone_sim::recorded::whole;
@@ -14,7 +14,6 @@ use crate::link;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
 
-/// Saves the current document, and opens others.
 #[component]
 pub fn File(props: &ShareProps) -> Html {
     let actions = use_actions();

@@ -1,5 +1,4 @@
-//! The frames of a film. All are drawn on one canvas, as the diagram is that has too many marks for elements: to read each of them
-//! as SVG takes a browser several times as long.
+//! Renders the frames of a GIF directly on one canvas, which is several times faster than decoding an SVG for each.
 
 use gloo::utils::{body, document, window};
 use lightcone_diagram::{Flow, Scene, Sheet, Theme};
@@ -15,13 +14,12 @@ pub struct Frames {
     pen: CanvasRenderingContext2d,
     paints: Paints,
     ground: String,
-    /// Has the film's colours, and the element in which marks are tried.
+    /// A hidden element that sets the theme, and holds the probe for reading mark styles.
     room: Element,
     size: (u32, u32),
 }
 
 impl Frames {
-    /// A canvas for frames of this theme, with so many px.
     pub fn new(theme: Theme, (width, height): (f64, f64)) -> Result<Frames, JsValue> {
         let is_dark = theme == Theme::Dark || (theme == Theme::Auto && matches(DARK));
         let room = document().create_element("div")?;
@@ -39,12 +37,11 @@ impl Frames {
         Ok(Frames { pen: pen(&canvas)?, paints: Paints::new(probe), ground, room, size })
     }
 
-    /// Width and height, in px.
     pub fn size(&self) -> (u32, u32) {
         self.size
     }
 
-    /// The pixels of a scene, four bytes each.
+    /// Draws a scene, and returns its RGBA pixels.
     pub fn draw(&mut self, (scene, sheet): &(Scene, Sheet)) -> Result<Vec<u8>, JsValue> {
         let (width, height) = (f64::from(self.size.0), f64::from(self.size.1));
         let pen = &self.pen;

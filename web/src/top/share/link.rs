@@ -1,4 +1,4 @@
-//! A link to this very moment.
+//! The Share section for a link to the run at the playhead.
 
 use lightcone_formats::link::Document;
 use lightcone_lectures::Item;
@@ -17,7 +17,6 @@ use crate::parts::button::Button;
 use crate::player::mine::Add;
 use crate::store::run::protocol;
 
-/// A link, and whether it opens as a quiz.
 #[component]
 pub fn Link(props: &ShareProps) -> Html {
     let quiz = use_state_eq(|| false);
@@ -26,7 +25,7 @@ pub fn Link(props: &ShareProps) -> Html {
     let mut document = link::document(&props.work, &props.look);
     document.quiz = *quiz;
     let fragment = link::fragment(&document);
-    // A long log does not travel with its scenario.
+    // A long log is stored outside its scenario, so a link cannot hold it.
     let is_kept = is_kept(&document.scenario);
     let too_long = is_kept || link::is_too_long(&fragment);
     let link = format!("{}#{fragment}", dom::home());
@@ -81,7 +80,7 @@ fn select(event: MouseEvent) {
     }
 }
 
-/// Copies a text; where the browser forbids it, marks it in its field for the reader to copy.
+/// Copies text to the clipboard. If the browser refuses, selects it in `field` for manual copying.
 pub fn copy(text: String, field: NodeRef, status: UseStateSetter<&'static str>) {
     spawn_local(async move {
         if copied(&text).await {

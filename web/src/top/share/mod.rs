@@ -1,4 +1,4 @@
-//! Sharing: one section for each way to export a run. First one says what for, then how.
+//! The Share sheet, with one section for each way to export a run.
 
 mod browser;
 mod copy;
@@ -22,14 +22,10 @@ use crate::store::look::Look;
 use crate::store::work::Work;
 use crate::style;
 
-/// What [`SHARE`] is drawn from.
 #[derive(Clone, Properties)]
 pub struct ShareProps {
-    /// The current document.
     pub work: Handle<Work>,
-    /// How it is looked at.
     pub look: Handle<Look>,
-    /// The diagram on the page.
     pub shown: Shown,
 }
 
@@ -39,18 +35,16 @@ impl PartialEq for ShareProps {
     }
 }
 
-/// What only this sheet shows comes with it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/share.css"));
 
 lazy::chunk! {
-    /// Sharing.
     pub static SHARE: share(ShareProps) = |props| {
         crate::diagram::scene::load();
         html! { <Share ..props.clone() /> }
     };
 }
 
-/// A way to share: its sign, its word, and what is shown once it is chosen.
+/// (icon, label, content)
 type Section = (Sign, &'static str, fn(ShareProps) -> Html);
 
 /// The sections, the most usual first.

@@ -16,7 +16,6 @@ use crate::link;
 use crate::parts::button::Button;
 use crate::store::run::protocol;
 
-/// Saves the page with the current document in it, and says what came of it.
 #[component]
 pub fn SavePage(props: &ShareProps) -> Html {
     let status = use_state_eq(String::new);
@@ -55,7 +54,7 @@ async fn save(name: &str, fragment: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The page in one script, where this page is such a file itself.
+/// Returns the bundled script, if this page is itself a single-file export.
 fn own() -> Option<String> {
     let find = |selector: &str| document().query_selector(selector).ok().flatten();
     let script = find("html[data-run] script")?.text_content()?;
@@ -64,7 +63,7 @@ fn own() -> Option<String> {
     Some(format!("//{hash}\n{script}"))
 }
 
-/// The same from the page's host. Its name is that of the page's script, with another ending.
+/// Downloads the bundled script, which is named after the page's script with the suffix `-one.js`.
 async fn fetched() -> Option<String> {
     let address = document().get_element_by_id("page-script")?.get_attribute("href")?;
     let address = format!("{}-one.js", address.strip_suffix(".js")?);

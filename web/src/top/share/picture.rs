@@ -1,4 +1,4 @@
-//! The run as a picture: first what it shows and where it goes, then as what kind of file.
+//! The Share section for exporting pictures: SVG, PNG, PDF, a ZIP of steps, or a GIF.
 
 use std::rc::{Rc, Weak};
 
@@ -28,23 +28,22 @@ use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::store::run::Run;
 
-/// A run with more events is drawn from afar.
+/// Above this many events, the picture is an overview.
 const MANY: usize = 3_000;
-/// How many pixels a px gets, so that a picture is sharp on a projector and in print.
+/// PNG pixels per CSS px, for sharpness on projectors and in print.
 const DENSITY: f64 = 2.0;
-/// So many frames of a film are drawn before the page listens again.
+/// The number of GIF frames drawn between yields to the browser.
 const AT_ONCE: usize = 4;
-/// What is longer than this fits on no screen and no page, in px.
+/// Warn about a picture longer than this, which fits no screen or page.
 const STRIP_PX: f64 = 4_000.0;
-/// Smaller text is hard to read, in px.
+/// Warn about text smaller than this.
 const SMALL_PX: f64 = 7.0;
-/// More pictures at once fill hundreds of megabytes.
+/// The limit on step pictures per export. More would take hundreds of megabytes.
 const MOST_STEPS: usize = 500;
 
-/// What a picture shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shown {
-    /// The moment at which the page stands.
+    /// The run at the playhead.
     Moment,
     /// The run at its end.
     End,
@@ -72,18 +71,17 @@ const THEMES: [(Theme, &str, &str); 3] = [
     (Theme::Auto, "auto", "Reader's setting"),
 ];
 
-/// What was chosen.
 #[derive(Clone, Debug, PartialEq)]
 struct Choice {
     shown: Shown,
     size: Size,
     theme: Theme,
-    /// From when to when, as it was written.
+    /// The start and end times, as typed.
     span: (String, String),
 }
 
 impl Choice {
-    /// What a person sees: the part of a longer run that is on the page.
+    /// Defaults to the time range that is visible in the diagram.
     fn first(on_page: &OnPage) -> Choice {
         let element = document().query_selector(".scroll").ok().flatten();
         let span = on_page.plan().zip(element).and_then(|(Plan(layout), element)| {
@@ -101,7 +99,7 @@ impl Choice {
         (from, to.filter(|to| from.is_none_or(|from| from < *to)))
     }
 
-    /// Gives all of a run its place, as `lightcone draw` does.
+    /// Lays out the run as `lightcone draw` does.
     fn lay(&self, run: &Run, view: &Map<String, Value>, quiz: bool) -> Option<Laid> {
         let mut drawing = Drawing::of(view, quiz).ok()?;
         (drawing.size, drawing.theme) = (self.size, self.theme);
@@ -114,7 +112,6 @@ impl Choice {
     }
 }
 
-/// How many events there are from one time to another.
 fn events(run: &Run, (from, to): (Option<Ns>, Option<Ns>)) -> usize {
     let session = run.session();
     let until =
@@ -122,7 +119,7 @@ fn events(run: &Run, (from, to): (Option<Ns>, Option<Ns>)) -> usize {
     until(to, run.events()).saturating_sub(until(from, 0))
 }
 
-/// What a picture's file is called: as the log that it shows, or as the protocol.
+/// The file name without extension: the log's title, or else the protocol.
 fn name(scenario: &Scenario) -> String {
     let title = scenario.params.get("title").and_then(Value::as_str).filter(|_| is_recorded(scenario));
     let stem = title.and_then(|title| title.split(['.', ',']).next()).unwrap_or(&scenario.protocol);
@@ -134,11 +131,10 @@ fn time(written: &str) -> Option<Ns> {
     written.parse().ok()
 }
 
-/// Options, a look at the picture, and buttons for the kinds of file that it can be.
 #[component]
 pub fn Picture(props: &ShareProps) -> Html {
     let choice = use_state_eq(|| Choice::first(&props.shown));
-    // Closing this cancels any drawing in progress.
+    // Dropped on unmount, which cancels any export in progress.
     let open = use_memo((), |()| Rc::new(()));
     let status = use_state_eq(String::new);
     let work = &props.work;
@@ -148,7 +144,7 @@ pub fn Picture(props: &ShareProps) -> Html {
         (work.run.clone(), props.look.to_map(), work.quiz, (*choice).clone()),
         |(run, view, quiz, choice)| choice.lay(run, view, *quiz).map(Rc::new),
     );
-    // Laid out once, a run is another place in memory.
+    // Each new layout has a new address, so the pointer serves as the memo key.
     let place = (*laid).as_ref().map(Rc::as_ptr);
     let drawn = use_memo((place, now), |_| {
         let svg = (*laid).as_ref().map(|laid| laid.svg(&*work.run.session(), now)).unwrap_or_default();
@@ -218,7 +214,7 @@ fn options(choice: &UseStateHandle<Choice>, status: &UseStateHandle<String>) -> 
     }
 }
 
-/// A list of what stands in a table: values, their names, their words.
+/// Renders a dropdown from a table of (value, name, label).
 fn list<T: Copy + PartialEq>(
     label: &'static str,
     table: &[(T, &'static str, &'static str)],
@@ -235,7 +231,7 @@ fn chosen<T: Copy>(table: &[(T, &str, &str)], name: &str) -> T {
     table.iter().find(|(_, one, _)| *one == name).unwrap_or(&table[0]).0
 }
 
-/// What it takes to save a picture while the page goes on.
+/// The state of a background export.
 #[derive(Clone)]
 struct Saving {
     laid: Rc<Laid>,
@@ -243,11 +239,10 @@ struct Saving {
     name: String,
     theme: Theme,
     status: UseStateSetter<String>,
-    /// Gone once nobody waits for it any more.
+    /// Cannot be upgraded once the section is closed, which cancels the export.
     wanted: Weak<()>,
 }
 
-/// The kinds of file that what is shown can be.
 fn buttons(shown: Shown, svg: String, saving: &Saving) -> Html {
     let button = |sign, word: &'static str, does: fn(Saving, String)| {
         let (saving, svg) = (saving.clone(), svg.clone());
@@ -290,7 +285,7 @@ fn file(data: &str, kind: &str) -> Blob {
 }
 
 impl Saving {
-    /// Does something that takes a while, and says so if it fails.
+    /// Spawns an export, and shows an error if it fails.
     fn go<F: Future<Output = Result<(), JsValue>> + 'static>(self, work: impl FnOnce(Saving) -> F + 'static) {
         spawn_local(async move {
             let status = self.status.clone();
@@ -308,8 +303,8 @@ impl Saving {
         self.laid.svg(&*self.run.session(), now)
     }
 
-    /// Draws each step in its turn, with its number from 1, while the page goes on and says how far it is; whether it came to
-    /// the end before it was put away.
+    /// Passes each step's number (from 1) and SVG to `take`, yielding and reporting progress in between. Returns
+    /// `false` if cancelled.
     async fn steps(
         &self,
         mut take: impl FnMut(usize, String) -> Result<(), JsValue>,
@@ -327,7 +322,7 @@ impl Saving {
         Ok(true)
     }
 
-    /// A picture for each step, in one archive.
+    /// Downloads a ZIP with one SVG per step.
     async fn archive(&self) -> Result<(), JsValue> {
         let mut archive = Archive::new();
         let add = |number: usize, svg: String| {
@@ -341,14 +336,14 @@ impl Saving {
         Ok(())
     }
 
-    /// The run as it goes, a frame after another; the page says how far it is.
+    /// Renders and downloads an animated GIF, reporting progress.
     async fn film(&self) -> Result<(), JsValue> {
         let moments = self.laid.film();
         let (Some(&last), half) = (moments.last(), moments[moments.len() / 2]) else { return Ok(()) };
         let mut frames = Frames::new(self.theme, self.laid.size())?;
         let (width, height) = frames.size();
         let mut draw = |now: Key| frames.draw(&self.laid.shapes(&*self.run.session(), now));
-        // Half-way there are faint colours that the end has no longer.
+        // Sample a middle frame for the palette too: it has faint colours that the last frame lacks.
         let (end, middle) = (draw(last)?, draw(half)?);
         let text = |error: &dyn std::fmt::Display| JsValue::from(error.to_string());
         let mut film = Film::new(width, height, FRAMES_PER_S, &[&end[..], &middle].concat())

@@ -15,12 +15,11 @@ use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::store::run::Run;
 
-/// So many lines are shown before it is saved.
+/// The number of lines in the preview.
 const LINES: usize = 8;
-/// A run with more events is written only once it is asked for.
+/// Above this many events, the export has no preview and is generated on demand.
 const MANY: usize = 20_000;
 
-/// A format, what it is for, how it begins, and two ways to have it.
 #[component]
 pub fn Tools(props: &ShareProps) -> Html {
     let chosen = use_state_eq(|| Format::Mermaid);

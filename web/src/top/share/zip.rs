@@ -7,16 +7,13 @@ use flate2::Compression;
 use flate2::write::DeflateEncoder;
 use rawzip::{CompressionMethod, ZipArchiveWriter};
 
-/// An archive to which files are added.
 pub struct Archive(ZipArchiveWriter<Vec<u8>>);
 
 impl Archive {
-    /// An archive with nothing in it.
     pub fn new() -> Archive {
         Archive(ZipArchiveWriter::new(Vec::new()))
     }
 
-    /// Adds a file: its name and its text.
     pub fn add(&mut self, name: &str, text: &str) -> Result<(), Box<dyn Error>> {
         let file = self.0.new_file(name).compression_method(CompressionMethod::DEFLATE);
         let (mut entry, config) = file.start()?;
@@ -28,7 +25,6 @@ impl Archive {
         Ok(())
     }
 
-    /// The whole of it.
     pub fn finish(self) -> Result<Vec<u8>, Box<dyn Error>> {
         Ok(self.0.finish()?)
     }

@@ -1,4 +1,4 @@
-//! The bars of a history. However long it is, only what is in sight is drawn.
+//! Draws a history's operations as bars. Only the visible part is rendered.
 
 use std::rc::Rc;
 
@@ -24,20 +24,16 @@ use crate::style;
 /// The viewport is reported in steps of this many px.
 const STEP: f64 = 256.0;
 
-/// What [`Bars`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct BarsProps {
-    /// The history.
     pub observed: SharedHistory,
-    /// What was done to the system meanwhile.
     pub faults: Rc<Vec<Fault>>,
-    /// The verdict that is looked into.
     pub chosen: Option<Chosen>,
     /// Size of the smallest text.
     pub text_px: f64,
 }
 
-/// The bars of a history, and what shows the verdict upon them.
+/// Renders a history's bars, with the selected verdict's evidence on top.
 #[component]
 pub fn Bars(props: &BarsProps) -> Html {
     let node = use_node_ref();
@@ -65,7 +61,7 @@ pub fn Bars(props: &BarsProps) -> Html {
             .map(|chosen| proof(chosen, &|place| calls.along(order.operation(place), zoom)))
             .unwrap_or_default()
     });
-    // What was chosen comes into sight.
+    // Scroll the selected verdict's evidence into view.
     use_effect_with(props.chosen.clone(), {
         let (node, calls, marks, zoom) = (node.clone(), calls.clone(), marks.clone(), zoom);
         move |_| {
@@ -145,7 +141,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     }
 }
 
-/// How far it is scrolled, in steps.
+/// Tracks the (left, top) scroll offsets, rounded down to `STEP`.
 #[hook]
 fn use_scrolled(node: &NodeRef) -> (f64, f64) {
     let at = use_state_eq(|| (0.0, 0.0));
@@ -182,12 +178,12 @@ fn calls(observed: &SharedHistory, faults: &[Fault], order: &Order, room: (f64, 
     let (bars, more) = order.bars(faults, lanes.len() as u32);
     let by = faults.first().map_or(String::new(), |fault| fault.by.to_string());
     lanes.extend((0..more).map(|_| by.clone()));
-    // Behind the operations, which verdicts name by their places.
+    // Append faults after the operations, because verdicts refer to operations by index.
     let calls = history.operations.iter().map(call).chain(bars).collect();
     Calls::new(lanes, calls, order.length(history.times.len()), room)
 }
 
-/// How wide the clients' names are.
+/// The width of the column of client names, in px.
 fn gutter(calls: &Calls, text_px: f64) -> f64 {
     let all = calls.heads((0.0, calls.across()));
     let widest =

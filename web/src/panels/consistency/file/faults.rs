@@ -3,15 +3,14 @@
 use lightcone_check::read::Fault;
 use lightcone_diagram::calls::{Call, Fate};
 
-/// Beginnings and ends of operations and of faults in one order.
+/// Merges the endpoints (starts and ends) of operations and faults into one sequence.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Order {
-    /// Of each beginning and end of a fault, how many of operations come before it; in order.
+    /// For each fault endpoint, the number of operation endpoints before it. Sorted.
     faults: Vec<u32>,
 }
 
 impl Order {
-    /// With these faults among them.
     pub fn new(faults: &[Fault]) -> Order {
         let mut places: Vec<u32> =
             faults.iter().flat_map(|fault| [Some(fault.began), fault.ended]).flatten().collect();
@@ -19,17 +18,18 @@ impl Order {
         Order { faults: places }
     }
 
-    /// How many beginnings and ends there are, where so many are of operations.
+    /// The length of the merged sequence, given the number of operation endpoints.
     pub fn length(&self, operations: usize) -> usize {
         operations + self.faults.len()
     }
 
-    /// The place of the n-th beginning or end of an operation.
+    /// Maps the index of an operation endpoint to its index in the merged sequence.
     pub fn operation(&self, place: u32) -> u32 {
         place + self.faults.partition_point(|&before| before <= place) as u32
     }
 
-    /// The bars of the faults, on lanes from this one on, and how many lanes they need: faults that overlap stand below each other.
+    /// Lays out the faults' bars from lane `first` on, giving overlapping faults separate lanes. Also returns the
+    /// number of lanes used.
     pub fn bars(&self, faults: &[Fault], first: u32) -> (Vec<Call>, u32) {
         let mut used = vec![false; self.faults.len()];
         let mut place = |before: u32| {

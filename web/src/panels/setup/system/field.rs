@@ -23,7 +23,7 @@ const SHAPES: [(&str, &str); 5] = [
     ("pareto", "Pareto: a heavy tail"),
 ];
 
-/// Reads what a person wrote as a value of the description.
+/// Parses a field's text into a JSON value.
 type Read = dyn Fn(&str) -> Result<Value, String>;
 
 impl Editor<'_> {
@@ -91,7 +91,7 @@ impl Editor<'_> {
         html! { <div title={field.help}><PickList {label} {choices} value={value.to_owned()} {onpick} name={id(path, field.name)} />{ wrong }</div> }
     }
 
-    /// A text field. Left empty, it has its default again.
+    /// Renders a text field. Clearing it restores the default.
     fn text(
         &self,
         (path, field): (&str, &'static Field),
@@ -154,7 +154,7 @@ impl Editor<'_> {
     }
 }
 
-/// A distribution of a shape whose usual value is so many nanoseconds.
+/// Builds a distribution of the given shape around a typical value in ns.
 fn shaped(shape: &str, usual: u64) -> Value {
     match shape {
         "exponential" => json!({ shape: { "min": 0, "mean": usual } }),
@@ -165,7 +165,7 @@ fn shaped(shape: &str, usual: u64) -> Value {
     }
 }
 
-/// What tests and complaints call a field: `tiers.1.workers`.
+/// A field's id for tests and errors, such as `tiers.1.workers`.
 fn id(path: &str, name: &str) -> String {
     format!("{}.{name}", path.trim_start_matches('/').replace('/', "."))
 }
@@ -174,7 +174,7 @@ fn default(field: &Field) -> Value {
     serde_json::from_str(field.default).unwrap_or_default()
 }
 
-/// Sets a field. A default is left out, so that links stay short. Calls follow a tier that is renamed.
+/// Sets a field, omitting default values to keep links short. Renaming a tier also updates references to it.
 fn set(system: &mut Value, path: &str, field: &Field, value: Value) {
     if field.name == "name" && path.matches('/').count() == 2 {
         let old = system.pointer(path).map(name).unwrap_or_default().to_owned();

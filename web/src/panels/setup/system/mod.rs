@@ -1,4 +1,4 @@
-//! A system of services: its tiers, and who calls whom. The form follows from the protocol's tables of fields.
+//! The form for a system of services: its tiers and their calls. Generated from the protocol's field tables.
 
 mod field;
 
@@ -21,20 +21,17 @@ const BASICS: &str = "basics";
 /// The fields that name a tier.
 const REFERENCES: [&str; 3] = ["to", "via", "flags_from"];
 
-/// Properties of [`System`].
 #[derive(Clone, Properties, PartialEq)]
 pub struct SystemProps {
-    /// What runs.
     pub scenario: Rc<Scenario>,
-    /// What was refused.
     pub wrong: UseStateHandle<Vec<Wrong>>,
 }
 
-/// The clients' call and the tiers, each in a fold of its own.
+/// Renders the clients' call and each tier in a collapsible section.
 #[component]
 pub fn System(props: &SystemProps) -> Html {
     let actions = use_actions();
-    // Tiers from this place on were added here, and are unfolded.
+    // The index of the first tier added in this form. Added tiers start expanded.
     let added = use_state_eq(|| None::<usize>);
     let form = Form { actions: &actions, scenario: &props.scenario, wrong: &props.wrong };
     let editor = Editor { form: &form, system: description(&props.scenario) };
@@ -63,14 +60,13 @@ pub fn System(props: &SystemProps) -> Html {
     }
 }
 
-/// A scenario's parameters, with the usual ones where it has none.
+/// The system's `clients` and `tiers` parameters, with defaults for missing ones.
 fn description(scenario: &Scenario) -> Value {
     let usual = Params::default();
     let part = |name: &str, usual: Value| scenario.params.get(name).cloned().unwrap_or(usual);
     json!({ "clients": part("clients", usual.clients), "tiers": part("tiers", usual.tiers) })
 }
 
-/// Changes a scenario's description.
 fn change(scenario: &mut Scenario, change: impl FnOnce(&mut Value)) {
     let mut system = description(scenario);
     change(&mut system);
@@ -98,7 +94,7 @@ impl Editor<'_> {
         self.system.pointer(path).unwrap_or(&Value::Null)
     }
 
-    /// A button with its words and its whole name, which changes the description.
+    /// Renders a button that applies `edit` to the description. `text` is visible, and `label` is the accessible name.
     fn button(&self, sign: Sign, (text, label): (&str, String), edit: impl Fn(&mut Value) + 'static) -> Html {
         let (onclick, wrong) = self.form.edit(label.clone().into(), move |new, _| change(new, &edit));
         html! { <>{ Button::new(sign, label, onclick).text(text.to_owned()).class("small-button").html() }{ wrong }</> }
@@ -126,7 +122,7 @@ impl Editor<'_> {
         }
     }
 
-    /// The basic fields of an object, then a fold for each other group, then the basic lists.
+    /// Renders an object's basic fields, then a collapsible section for each other group, then its basic lists.
     fn object(&self, path: &str, fields: &'static [Field]) -> Html {
         let basics = fields.iter().filter(|field| field.group == BASICS);
         let (lists, plain): (Vec<&Field>, Vec<&Field>) =
@@ -182,7 +178,8 @@ impl Editor<'_> {
         }
     }
 
-    /// A list's next item. A call goes to a later tier that its owner does not call yet, or else to any that makes no circle.
+    /// Creates a new list item. A new call targets a later tier that the owner does not call yet, or else any tier that
+    /// creates no cycle.
     fn fresh(&self, owner: &str, field: &Field, list: &[Value]) -> Option<Value> {
         if field.name != "calls" {
             return Some(json!({ "name": unused("class", list) }));
@@ -194,7 +191,7 @@ impl Editor<'_> {
         Some(json!({ "to": to }))
     }
 
-    /// Whether calls lead from one tier to another, or both are the same.
+    /// Whether tier `to` is reachable from tier `from` by zero or more calls.
     fn leads(&self, from: &str, to: &str) -> bool {
         let (mut reached, mut next) = (vec![from], 0);
         while let Some(&caller) = reached.get(next) {
@@ -252,7 +249,7 @@ fn raise_tier(system: &mut Value, place: usize) {
     edit_list(system, "", "tiers", |tiers| tiers.swap(place - 1, place));
 }
 
-/// Makes all that names a tier name another, or none.
+/// Renames all references to tier `from`, or removes them if `to` is `None`.
 fn redirect(value: &mut Value, from: &str, to: Option<&str>) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(|item| redirect(item, from, to)),
