@@ -28,7 +28,6 @@ fn main() -> io::Result<()> {
     fs::write(out.join("course.json"), serde_json::to_string(&course)?)
 }
 
-/// The names and titles of all lessons.
 fn offered(lessons: &str) -> Vec<(String, String)> {
     let table: toml::Table = match lessons.parse() {
         Ok(table) => table,

@@ -9,7 +9,6 @@ use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::run::{json, whole};
 
-/// Either [`broken`] or [`broken_in_records`].
 pub type Law = fn(&dyn Session, &dyn Session, &Cone) -> Option<String>;
 
 /// Asserts that an edit of the script changed nothing outside its cone. Returns how much of the run the cone covers.
@@ -61,7 +60,6 @@ pub fn broken(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Option<Strin
         .or_else(|| violations_differ(new.trace(), old.trace(), cone))
 }
 
-/// Chooses the check for a protocol: with or without comparing monitor violations.
 pub fn law_of(protocol: &ProtocolEntry) -> Law {
     /// These protocols' monitors depend only on information that has reached the event's node.
     const STRICT: [&str; 3] = ["raft", "paxos", "2pc"];

@@ -284,7 +284,6 @@ impl Random {
         }
     }
 
-    /// Returns the scenario with one more slowdown, clock change, suspension or Byzantine intervention.
     pub fn model_edit(&mut self, scenario: &Scenario, run: &dyn Session) -> Scenario {
         let mut edited = scenario.clone();
         for (at, action) in self.model_deed(scenario, run, true) {
@@ -293,7 +292,6 @@ impl Random {
         edited
     }
 
-    /// Returns the scenario with a random script entry added, removed or moved.
     pub fn edit(&mut self, scenario: &Scenario, run: &dyn Session, ops: &[&str]) -> Scenario {
         let mut edited = scenario.clone();
         let count = edited.script.len() as u64;
@@ -334,7 +332,6 @@ fn amnesiac(action: &Action) -> Option<NodeId> {
     if let Action::Amnesia { node } = action { Some(*node) } else { None }
 }
 
-/// Returns the action's name in scripts: its `do` field.
 pub fn kind(action: &Action) -> String {
     let value = serde_json::to_value(action).unwrap_or_default();
     value.get("do").and_then(|word| word.as_str()).unwrap_or_default().to_owned()

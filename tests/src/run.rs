@@ -17,13 +17,13 @@ pub fn in_turn(scenarios: u64) -> impl Iterator<Item = (&'static ProtocolEntry, 
     (0..scenarios).map(protocol_and_seed)
 }
 
-/// The scenario of [`in_turn`] with this number.
 pub fn protocol_and_seed(number: u64) -> (&'static ProtocolEntry, u64) {
     let protocols = all().len() as u64;
     (&all()[(number % protocols) as usize], number / protocols)
 }
 
-/// The seeds below `count`, for a test that judges each seed alone. `LIGHTCONE_SEEDS` chooses the `first` fifth or the `rest`.
+/// Returns the seeds `0..count`, for a test whose seeds are independent. `LIGHTCONE_SEEDS=first` selects the first
+/// fifth, and `rest` the others.
 pub fn seeds(count: u64) -> Range<u64> {
     let is_marked = thread::current().name().is_some_and(|test| test.contains("::seeded_"));
     assert!(is_marked, "begin the test's name with `seeded_`, or CI will not run its remaining seeds");

@@ -27,16 +27,13 @@ pub struct Actions {
     pub look: Store<Look>,
     pub preferences: Store<Preferences>,
     pub lecture: Store<Lecture>,
-    /// The selected event or message.
     pub pick: Store<Option<Pick>>,
-    /// The open menu or sheet.
     pub pop: Store<Option<Pop>>,
     /// The consistency verdict that is drawn on the diagram.
     pub chosen: Store<Option<Chosen>>,
     pub phrases: Store<Phrases>,
     pub scenes: Store<Scenes>,
     pub shown: Shown,
-    /// The element that contains the sandbox.
     pub root: NodeRef,
     /// Opens a document at the reader's request. The route decides whether that adds to the browser's history.
     pub open: Callback<Opening>,
@@ -94,7 +91,6 @@ pub enum Goes {
 }
 
 impl Actions {
-    /// Applies a user's intervention to the run.
     pub fn act(&self, intervention: Intervention) {
         self.work.dispatch(WorkAction::Do(intervention));
     }
@@ -145,12 +141,10 @@ impl Actions {
         Callback::from(move |_| set.set(pop.clone()))
     }
 
-    /// A callback that opens `pop`, or closes it if it is `open`.
     pub fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
         self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
     }
 
-    /// Pauses, and moves the playhead.
     pub fn go(&self, now: Key) {
         self.work.dispatch(WorkAction::Pause);
         self.work.dispatch(WorkAction::Go(now));
@@ -161,7 +155,6 @@ impl Actions {
         self.work.dispatch(WorkAction::Apply(Box::new(scenario)));
     }
 
-    /// Opens files that were dropped or chosen.
     pub fn take(&self, files: Option<web_sys::FileList>, goes: Goes) {
         let files = files.map(|files| (0..files.length()).filter_map(|place| files.get(place)).collect());
         if let Some(files) = files.filter(|files: &Vec<_>| !files.is_empty()) {

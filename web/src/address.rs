@@ -46,7 +46,6 @@ struct Address {
     highest: u32,
     /// The undo history that was last stored, and its document's number.
     history: Option<(u32, History)>,
-    /// The branches that were last stored.
     branches: Option<Branches>,
     timer: Option<Timeout>,
     subscriptions: Vec<Subscription>,

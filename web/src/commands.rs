@@ -29,7 +29,6 @@ use crate::transport::verbs::choose;
 use crate::views::sights::offered;
 use crate::words;
 
-/// Listens to the keyboard, and carries out its commands.
 #[hook]
 pub fn use_commands(actions: &Actions) {
     let keyless = use_store(&actions.preferences).keyless;

@@ -55,7 +55,6 @@ pub fn press(selector: &str) {
     }
 }
 
-/// Scrolls to the first matching element, and focuses it.
 pub fn look_at(selector: &str) {
     let element = document().query_selector(selector).ok().flatten();
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
@@ -73,7 +72,6 @@ pub fn focus(selector: &str) {
     }
 }
 
-/// Removes the focus from the event's target.
 pub fn let_go(event: &Event) {
     let element = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
     if let Some(element) = element {
@@ -87,7 +85,6 @@ pub fn middle(selector: &str) -> Option<(f64, f64)> {
     Some((bounds.left() + bounds.width() / 2.0, bounds.top() + bounds.height() / 2.0))
 }
 
-/// Downloads text as a file with the JSON MIME type.
 pub fn download(name: &str, text: &str) {
     hand_over(name, Blob::new_with_options(text, Some("application/json")));
 }
@@ -106,13 +103,11 @@ pub fn hand_over(name: &str, file: Blob) {
     gloo::timers::callback::Timeout::new(10_000, move || drop(url)).forget();
 }
 
-/// The address without its fragment.
 pub fn base() -> String {
     let href = window().location().href().unwrap_or_default();
     href.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// Returns the address without its query and fragment.
 pub fn page() -> String {
     base().split('?').next().unwrap_or_default().to_owned()
 }

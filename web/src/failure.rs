@@ -12,7 +12,6 @@ use crate::address::flush;
 use crate::dom;
 use crate::store::run::protocol;
 
-/// The texts of the crash screen.
 #[derive(Clone, Copy, Debug)]
 pub struct Apology {
     pub title: &'static str,
@@ -37,7 +36,6 @@ pub fn show_failures(apology: Apology) {
     }));
 }
 
-/// Reports that the page cannot start because a protocol's code failed to download.
 pub fn show_protocol_not_fetched(name: &str) {
     let title = protocol(name).map_or(name, |entry| entry.title);
     show_not_fetched(title, "The address still holds the run.");

@@ -37,12 +37,10 @@ pub struct Part<P: 'static, T: 'static = Html> {
 }
 
 impl<P, T> Part<P, T> {
-    /// Called by the `chunk!` macro.
     pub const fn new(fetch: fn() -> Fetching<Draw<P, T>>) -> Part<P, T> {
         Part { fetch, here: OnceLock::new() }
     }
 
-    /// Returns the entry point if the chunk is loaded.
     pub fn get(&self) -> Option<Draw<P, T>> {
         self.here.get().copied()
     }

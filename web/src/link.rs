@@ -52,7 +52,6 @@ pub fn fragment(document: &Document) -> String {
     link::to_fragment(document, Here)
 }
 
-/// Whether a fragment is too long to share as a link.
 pub fn is_too_long(fragment: &str) -> bool {
     fragment.len() > MAX_LINK
 }

@@ -30,7 +30,8 @@ pub struct Phrases {
     pub in_diagram: Option<usize>,
 }
 
-/// Connects the diagram in `node` to the lab's phrases, unless it `is_off`. Subjects are looked for in `span` first.
+/// Links the diagram in `node` to the lab's phrases, unless `is_off` is set. Searches for their subjects in `span`
+/// first.
 #[hook]
 pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<Focus>, is_off: bool) {
     let store = use_actions().phrases;

@@ -139,7 +139,6 @@ pub fn groups(groups: &[Vec<NodeId>], scenario: &Scenario) -> String {
     groups.iter().map(group).collect::<Vec<_>>().join(" | ")
 }
 
-/// Formats a message as its route, label and id.
 pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String {
     match (session.message(id), session.trace().message(id)) {
         (Some(view), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), view.label),
@@ -147,7 +146,6 @@ pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String 
     }
 }
 
-/// Formats a timer as its label, node and id.
 pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String {
     let what = session.timer(id).unwrap_or_else(|| "timer".to_owned());
     format!("{} of {} ({id})", what, name(scenario, id.node))
@@ -244,12 +242,10 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
-/// Formats a message's sender and receiver as `A → B`.
 pub fn route(scenario: &Scenario, id: MsgId, to: NodeId) -> String {
     format!("{} → {}", name(scenario, id.node), name(scenario, to))
 }
 
-/// Returns the event or message that a script entry targets.
 pub fn target(entry: &Entry) -> Option<crate::store::pick::Pick> {
     use crate::store::pick::Pick;
     match entry.action {

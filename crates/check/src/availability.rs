@@ -42,7 +42,6 @@ pub enum Fate {
 #[doc(hidden)]
 pub use crate::compat::availability::*;
 
-/// An operation, and the first server that its client contacted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {
     /// An index into the operations of the run's history.
@@ -55,14 +54,11 @@ pub struct Request {
     pub in_majority: bool,
 }
 
-/// The counts of outcomes for one server and one kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
     /// Requests that went to this server first: the sum of the other three counts.
     pub asked: u32,
-    /// Requests completed in time.
     pub answered: u32,
-    /// Requests rejected in time.
     pub refused: u32,
     pub too_late: u32,
 }
@@ -94,7 +90,6 @@ impl fmt::Display for Level {
     }
 }
 
-/// The requests made during a time window of a run, with their outcomes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Availability {
     pub told: RunHistory,

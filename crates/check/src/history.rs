@@ -12,7 +12,6 @@ pub const FINAL: &str = "final";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum OpStatus {
-    /// The operation took effect, and the client received its result.
     Ok,
     /// The operation did not take effect.
     Fail,
@@ -41,12 +40,11 @@ pub struct Operation {
     /// The position of the invocation in the observed order of all invocations and responses.
     pub began: u32,
     /// The position of the response in the observed order of all invocations and responses. `None` if there was none
-    /// ([`Outcome::Unknown`]).
+    /// ([`OpStatus::Unknown`]).
     pub ended: Option<u32>,
 }
 
 impl Operation {
-    /// Whether this operation had ended before another began.
     pub fn is_before(&self, other: &Operation) -> bool {
         self.ended.is_some_and(|ended| ended < other.began)
     }
@@ -56,7 +54,6 @@ impl Operation {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
     pub operations: Vec<Operation>,
-    /// The clients' names.
     pub processes: Vec<EcoString>,
     /// The time in ns, if known, of each invocation and response, in observed order. Indexed by [`Operation::began`]
     /// and [`Operation::ended`].

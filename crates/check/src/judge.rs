@@ -25,7 +25,6 @@ impl Default for Budget {
     }
 }
 
-/// The options of a check: the history's data type, the models to check, and the budget for each model.
 #[derive(Clone, Debug)]
 pub struct Question {
     pub data: Data,
@@ -36,7 +35,6 @@ pub struct Question {
 }
 
 impl Question {
-    /// Selects all models that are defined for a data type, with the default budget.
     pub fn all(data: Data) -> Question {
         Question { data, models: data.models().to_vec(), initial: None, budget: Budget::default() }
     }

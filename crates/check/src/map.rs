@@ -52,19 +52,16 @@ pub enum Obstacle {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Node {
     pub model: Model,
-    /// The display name.
     pub name: &'static str,
     pub family: Family,
     /// The weaker models that this one directly implies.
     pub implies: &'static [Model],
-    /// A sentence that says what the model forbids.
     pub forbids: &'static str,
     /// The anomalies that this model forbids and weaker ones may allow. The names are from Adya 1999 (transactions),
     /// Bailis et al. 2014 (transactions and sessions) and Bouajjani et al. 2017 (causal models).
     pub phenomena: &'static [&'static str],
     pub availability: Availability,
     pub obstacles: &'static [Obstacle],
-    /// A sentence that explains `availability`.
     pub why: &'static str,
     /// The (column, row) of the node's centre. Columns run from 1 to [`WIDTH`] - 1, with neighbours 2 apart. Rows run
     /// from 0 (the strongest model) to [`HEIGHT`] - 1.

@@ -6,7 +6,6 @@ use std::str::FromStr;
 /// The type of the objects that a history operates on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Data {
-    /// `read` and `write` of one register.
     Register,
     /// `read`, `write` and `cas` (compare and set) on one register, or on one per key.
     CasRegister,
@@ -16,11 +15,8 @@ pub enum Data {
     MultiRegister,
     /// `get`, `put`, `append` and `cas` on one string per key.
     Kv,
-    /// `enqueue` and `dequeue`, first in, first out.
     Queue,
-    /// `push`, `pop` and `len`.
     Stack,
-    /// `acquire` and `release`.
     Mutex,
     /// Each `propose` returns the chosen value: the first proposal that took effect.
     Consensus,
@@ -150,7 +146,6 @@ const MODELS: &[(Model, &str)] = &[
 ];
 
 const LINEAR: &[Model] = &[M::Linearizable, M::Sequential];
-/// The models that are defined for plain registers.
 const MEMORY: &[Model] = &[
     M::Linearizable,
     M::Sequential,

@@ -40,7 +40,6 @@ pub(crate) fn judge(history: &History, question: &Question) -> Result<Report, Ba
 struct Judge<'a> {
     history: &'a History,
     question: &'a Question,
-    /// Built on first use.
     registers: Option<memory::Checker<'a>>,
     /// Includes models that were not requested, but checked to decide others.
     verdicts: BTreeMap<Model, Verdict>,

@@ -9,7 +9,7 @@
 //! JSON events may also form a single array. Gzip compression and the text encoding are detected automatically.
 //!
 //! A process has at most one open operation. An operation that ends with `info`, or never ends, is
-//! [`Outcome::Unknown`](crate::Outcome::Unknown): it may take effect at any later time. A process may continue after
+//! [`OpStatus::Unknown`](crate::OpStatus::Unknown): it may take effect at any later time. A process may continue after
 //! `info`.
 //!
 //! A process with a name instead of a number is a client too, unless it is the nemesis or has only `info` events. The
@@ -53,7 +53,6 @@ pub enum Format {
 }
 
 impl Format {
-    /// Returns the name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Format::Jsonl => "jsonl",
@@ -70,7 +69,6 @@ pub struct File {
     pub lines: Vec<u32>,
 }
 
-/// A parsed file, with its injected faults and the parser's warnings.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Source {
@@ -142,7 +140,6 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     Ok(Source { file, faults, notes })
 }
 
-/// Returns whether a text looks like a history in a supported format.
 pub fn is_history(text: &str) -> bool {
     /// The number of leading bytes that are searched for an event.
     const HEAD: usize = 4_096;
@@ -158,7 +155,6 @@ pub fn is_history(text: &str) -> bool {
     has(&[":process", "\"process\""]) && has_type || etcd::has_operation(head)
 }
 
-/// Detects the format of a text.
 fn guess(text: &str) -> Result<Format, BadFile> {
     let line = 1 + newlines(&text.as_bytes()[..text.len() - text.trim_start().len()]);
     let first = text.trim_start().lines().next().unwrap_or_default();
@@ -191,7 +187,6 @@ fn cut_note(line: u32) -> String {
     format!("line {line}: the last record is cut short, and was left out")
 }
 
-/// Returns the warning for a file whose list of records is never closed.
 fn open_note(bracket: u8, line: u32) -> String {
     format!("the `{}` of line {line} is never closed: the history may be cut short", char::from(bracket))
 }
@@ -200,7 +195,6 @@ fn newlines(bytes: &[u8]) -> u32 {
     bytes.iter().filter(|&&byte| byte == b'\n').count() as u32
 }
 
-/// Prepares untrusted text for a message: removes control characters and truncates it.
 fn shown(text: &str) -> String {
     let mut shown: String = text.chars().filter(|c| !c.is_control()).take(40).collect();
     if text.chars().nth(40).is_some() {

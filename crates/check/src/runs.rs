@@ -129,13 +129,11 @@ fn calls(session: &dyn Session, now: Key) -> Vec<Call> {
     trace.ops().filter_map(call).collect()
 }
 
-/// Returns whether an operation is a membership change.
 fn is_about_servers(op: &str) -> bool {
     let verb = op.split_whitespace().find(|&word| word != "joint");
     matches!(verb, Some("add-server" | "add-learner" | "remove-server" | "leave-joint"))
 }
 
-/// Returns the index of `name` in `known`, adding it if it is new.
 fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
     let place = known.iter().position(|other| other == name).unwrap_or_else(|| {
         known.push(name.into());
@@ -144,7 +142,6 @@ fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
     place as u32
 }
 
-/// Parses an operation from the text of its request and response.
 fn operation(at: u32, process: u32, op: &str, ret: Option<&str>) -> Operation {
     let (verb, rest) = op.split_once(' ').unwrap_or((op, ""));
     let words: Vec<&str> = rest.split_whitespace().collect();
@@ -180,12 +177,10 @@ pub fn outcome(ret: Option<&str>) -> OpStatus {
     }
 }
 
-/// Parses a value. `nil`, the initial value, becomes null.
 fn value_of(text: &str) -> Value {
     if text == "nil" { Value::Null } else { text.into() }
 }
 
-/// Infers a history's data type from its operations.
 pub fn data(history: &History) -> Option<Data> {
     let has = |f: &str| history.operations.iter().any(|operation| operation.f == f);
     let has_step = |name: &str| {

@@ -15,7 +15,6 @@ use crate::history::{History, OpStatus, Operation};
 #[doc(hidden)]
 pub use crate::compat::staleness::*;
 
-/// The staleness of a successful read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAge {
     /// An index into [`History::operations`].

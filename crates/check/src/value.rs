@@ -11,12 +11,10 @@ use crate::history::History;
 /// The key of the wrapper object that distinguishes an EDN set from a list with the same elements.
 pub(crate) const SET: &str = "#set";
 
-/// Returns a string that uniquely identifies a value.
 pub(crate) fn identity(value: &Value) -> EcoString {
     value.to_string().into()
 }
 
-/// The elements of a list or a set.
 pub(crate) fn elements(value: &Value) -> Option<&[Value]> {
     value.get(SET).unwrap_or(value).as_array().map(Vec::as_slice)
 }
@@ -57,7 +55,6 @@ impl Notation {
         Notation { has_quotes: values.any(has_other_than_text) }
     }
 
-    /// Formats a value, truncated to 60 characters.
     pub fn short(self, value: &Value) -> String {
         let text = self.show(value);
         match text.char_indices().nth(60) {

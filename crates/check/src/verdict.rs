@@ -2,7 +2,6 @@
 
 use ecow::EcoString;
 
-/// The result of checking a history against a model.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verdict {
     /// The model holds. Lists the operations in a valid total order if the model requires one, and is empty otherwise.
@@ -22,7 +21,6 @@ impl Verdict {
         }
     }
 
-    /// The phenomenon that violates the model, if it has a name.
     pub(crate) fn anomaly(&self) -> Option<&'static str> {
         match self {
             Verdict::Violated(evidence) => evidence.anomaly,
@@ -41,7 +39,6 @@ pub struct Point {
     pub operation: u32,
 }
 
-/// The explanation of a violation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Evidence {
     /// The phenomenon, where the literature has a name for it: `G-single`, `lost-update`, `CyclicCF`.

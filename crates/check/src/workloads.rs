@@ -19,7 +19,6 @@ use crate::model::Data;
 use crate::value::{self, Notation, Numerals, identity};
 use crate::verdict::{Evidence, Verdict};
 
-/// Checks a history against its workload's validity rule.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let mut report = Report::default();
     for &model in &question.models {
@@ -111,7 +110,6 @@ fn number(operation: Option<&Operation>, value: &Value) -> Result<i128, BadHisto
     whole(value).ok_or_else(|| wrong(operation, format!("a whole number is wanted, not {}", shown(value))))
 }
 
-/// The lower and upper bound of a sum.
 #[derive(Clone, Copy, Default)]
 struct Bounds {
     least: i128,
@@ -221,7 +219,6 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// Sorts inclusive ranges, and merges those that overlap or are adjacent.
 fn joined(mut ranges: Vec<(i128, i128)>) -> Vec<(i128, i128)> {
     ranges.sort_unstable();
     let mut joined: Vec<(i128, i128)> = Vec::new();
@@ -325,7 +322,6 @@ fn list<'v>(operation: Option<&Operation>, value: &'v Value) -> Result<&'v [Valu
         .ok_or_else(|| wrong(operation, format!("a list of elements is wanted, not {}", shown(value))))
 }
 
-/// Checks one read for lost and unexpected elements.
 fn whole_set(
     history: &History,
     initial: &BTreeSet<EcoString>,
@@ -420,7 +416,6 @@ fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// Builds the verdict for two reads that each saw a write that the other missed.
 fn fork(
     history: &History,
     (less, fewer): (usize, &BTreeMap<EcoString, Value>),

@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 use crate::history::{History, OpStatus, Operation};
 
-/// The event at one position of the observed order.
 #[derive(Clone, Copy)]
 enum Event {
     /// A response with an unknown outcome. It is equivalent to no response, so it is not written.

@@ -1,5 +1,3 @@
-//! Availability while the network is partitioned, measured from runs.
-
 use std::ops::Range;
 
 use lightcone_check::availability::service::{answered, apdex, calls, harvest, uptime};
@@ -67,7 +65,6 @@ fn raft_answers_where_the_majority_is() {
         assert!(asked >= 3 && answered + refused + too_late == asked, "{tallies:?}");
         assert_eq!(answered, if server < 2 { 0 } else { asked }, "{tallies:?}");
     }
-    // Before the partition, every request was answered.
     assert_eq!(Availability::new(&*run, Ns::ZERO..Ns::s(1), PATIENCE).level(None), Some(Level::Total));
 }
 

@@ -8,14 +8,12 @@ fn open(text: &str) -> Source {
     read::open(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// Returns whether a history satisfies a model, or `None` if that is unknown.
 fn holds(history: &History, data: Data, model: Model) -> Option<bool> {
     let question = Question { models: vec![model], ..Question::all(data) };
     let report = judge(history, &question).unwrap_or_else(|error| panic!("{error}"));
     report.verdicts[0].1.holds()
 }
 
-/// Formats a value as EDN. Strings become keywords.
 fn edn(value: &Value) -> String {
     match value {
         Value::Null => "nil".to_owned(),
@@ -30,7 +28,6 @@ fn edn(value: &Value) -> String {
     }
 }
 
-/// Formats the events in every supported notation.
 fn notations(events: &[Value]) -> Vec<String> {
     let lines =
         |line: &dyn Fn(&Value) -> String| events.iter().map(|event| line(event) + "\n").collect::<String>();
@@ -97,7 +94,6 @@ fn a_history_is_the_same_in_every_notation() {
     let keys: Vec<Option<&str>> = keyed.operations.iter().map(|operation| operation.key.as_deref()).collect();
     assert_eq!(keys, [Some("x"), Some("x"), Some("y"), Some("x")]);
     assert_eq!(holds(&keyed, Data::CasRegister, Model::Linearizable), Some(true));
-    // The history survives a round trip through JSON lines.
     let mut lines = Vec::new();
     write::json_lines(&keyed, &mut lines).expect("memory takes it");
     assert_eq!(read::history(&lines, None), Ok(keyed));
@@ -196,12 +192,10 @@ fn only_final_reads_must_see_all_where_some_are_marked() {
     }
 }
 
-/// An operation that ends with `ok`.
 fn call(process: u32, f: &str, argument: Value, answer: Value) -> [Value; 2] {
     [event(process, "invoke", f, argument), event(process, "ok", f, answer)]
 }
 
-/// Checks the guessed type of a history and its verdict in every notation.
 fn assert_everywhere(calls: &[[Value; 2]], data: Data, model: Model, expected: bool) {
     for text in notations(calls.as_flattened()) {
         let history = open(&text).file.history;
@@ -376,7 +370,6 @@ fn a_log_of_two_tests_is_not_taken_for_one_history() {
     assert!(refused.starts_with("line 4: a second test begins here"), "{refused}");
 }
 
-/// Parses a file from the external test data, if that is available.
 fn shared(name: &str) -> Option<Source> {
     let path = lightcone_test_data::find(&format!("inputs/{name}"))?;
     let bytes = std::fs::read(path).expect("a file");

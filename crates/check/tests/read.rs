@@ -1,5 +1,3 @@
-//! Tests the history file parsers.
-
 use std::io::Write;
 
 use flate2::Compression;
@@ -30,7 +28,6 @@ fn history(text: &str) -> History {
     read::history(text.as_bytes(), None).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
-/// Returns the parse error for an invalid text.
 fn refused(text: &str) -> String {
     let error = read::history(text.as_bytes(), None).expect_err(text).to_string();
     assert!(!error.contains(char::is_control), "{error:?}");
@@ -236,7 +233,6 @@ fn what_is_written_is_read_as_the_same_history() {
     assert_eq!(again, expected);
 }
 
-/// A fuzzer that randomly corrupts valid history files.
 struct FileMutator {
     chance: Xoshiro256PlusPlus,
     good: Vec<Vec<u8>>,

@@ -1,5 +1,3 @@
-//! Tests the client histories and availability extracted from runs of any protocol.
-
 use lightcone_check::availability::Availability;
 use lightcone_check::{Data, Operation, read, runs, write};
 use lightcone_sim::order::Key;
@@ -8,7 +6,6 @@ use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// The event limit for each run.
 const MOST_EVENTS: u64 = 50_000;
 
 /// Returns a protocol's default scenario, one whose clients use every operation, and its examples.

@@ -20,7 +20,6 @@ fn histories(calls: &Calls<'_>) -> [History; 3] {
     [edn, log, read::history(&json, None).unwrap()]
 }
 
-/// Every model's verdict in every notation.
 fn verdicts(data: Data, calls: &Calls<'_>) -> Vec<(Model, Verdict)> {
     histories(calls)
         .iter()

@@ -52,7 +52,6 @@ fn lines(text: &str) -> impl Iterator<Item = (usize, String, &str)> {
 }
 
 impl Assignment {
-    /// Whether the text starts like an assignment. The rest is not validated.
     pub fn is_one(text: &str) -> bool {
         lines(text).next().is_some_and(|(_, keyword, _)| keyword == "assignment")
     }

@@ -62,7 +62,6 @@ pub(crate) fn attempt(
     Some(Exercise { kind, sketch, description, question, blanks })
 }
 
-/// Generates a send and a receive for each message, plus one local event.
 fn random_events(messages: usize, dice: &mut Dice) -> Vec<Event> {
     let (mut events, mut under_way, mut counts) = (Vec::new(), Vec::new(), [0; NODES.len()]);
     let (count, mut unsent) = (2 * messages + 1, messages);

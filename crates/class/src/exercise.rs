@@ -13,7 +13,6 @@ pub(crate) const NODES: [&str; 3] = ["P", "Q", "R"];
 
 const ROOM: Room = Room { width: 760.0, height: 320.0, flow: Flow::LeftToRight, text_px: 14.0 };
 
-/// A random sketch with a question about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exercise {
     pub kind: ExerciseKind,
@@ -29,11 +28,9 @@ pub enum Form {
     Number,
     /// One number for each node.
     Vector,
-    /// `yes` or `no`.
     YesNo,
 }
 
-/// One answer to fill in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Blank {
     /// An event's name, or a short question.
@@ -135,7 +132,7 @@ impl Exercise {
         each.collect::<Vec<_>>().join("; ") + "."
     }
 
-    /// The sketch as an SVG file, with its width and height. A solved one shows its clocks, or its cut's verdict.
+    /// Returns the SVG with its width and height. A solved sketch shows its clocks, or its cut's verdict.
     pub fn picture(&self, is_solved: bool, theme: Theme) -> (String, (f64, f64)) {
         self.picture_in(ROOM, is_solved, theme)
     }

@@ -36,7 +36,6 @@ pub enum Mark {
     Right,
     /// Holds the wrong choice, the mistake, or the feedback on the run.
     Wrong(String),
-    /// Not tried.
     Missing,
 }
 
@@ -53,7 +52,6 @@ impl From<Mark> for Cell {
     }
 }
 
-/// Marks the hand-ins for one assignment.
 pub struct Grader {
     pub assignment: Assignment,
     pub items: Vec<Item>,
@@ -123,13 +121,11 @@ impl Grader {
         })
     }
 
-    /// Generates this student's version of an exercise. `None` if the item is not an exercise.
     pub fn exercise(&self, item: &Item, student: &str) -> Option<Exercise> {
         let Subject::Exercise(practice) = item.subject else { return None };
         Some(Exercise::new(practice, self.assignment.seed(student, &item.id)))
     }
 
-    /// Grades a file and adds its row to `grades`, or records why it was refused.
     pub fn grade(&self, grades: &mut Grades, file: &str, bytes: &[u8]) {
         let (file, title) = (file.replace(char::is_control, " "), &self.assignment.title);
         match HandIn::read(bytes) {

@@ -17,7 +17,6 @@ pub struct Grades {
     pub refused: Vec<String>,
 }
 
-/// The marks of one hand-in.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     pub file: String,
@@ -71,7 +70,6 @@ impl Grades {
         self.marks(item).filter(|mark| **mark == Mark::Right).count()
     }
 
-    /// Returns an item's most common wrong answers, with their counts.
     pub fn common_mistakes(&self, item: usize) -> Vec<(&str, usize)> {
         let mut counts = BTreeMap::new();
         for mark in self.marks(item) {

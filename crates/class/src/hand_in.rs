@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::VERSION;
 
-/// The size limit for assignment and hand-in files.
 pub const MAX_BYTES: usize = 1 << 20;
 pub(crate) const TOO_LARGE: &str = "is too large for a hand-in: the limit is 1 MiB";
 const MAX_NAME: usize = 100;
@@ -60,7 +59,6 @@ struct File<T> {
 struct Nothing {}
 
 impl HandIn {
-    /// Whether the text has the hand-in marker. The rest is not validated.
     pub fn is_one(text: &str) -> bool {
         text.contains("\"lightcone-hand-in\"")
     }

@@ -5,11 +5,11 @@ use lightcone_labs::{ExerciseKind, end};
 
 use crate::exercise::{Blank, Dice, Exercise, NODES, run};
 
-/// The minimum duration of an operation. With `LONGEST`, the maximum for a history, it makes every label fit its bar.
+/// The minimum duration of an operation. Together with `LONGEST`, which limits the whole history, it ensures that every
+/// label fits its bar.
 const SHORTEST: usize = 4;
 const LONGEST: usize = 19;
 
-/// Makes a history, and keeps it if it has the wanted answer.
 pub(crate) fn attempt(operations: usize, is_yes: bool, dice: &mut Dice) -> Option<Exercise> {
     let lines = random_lines(operations, dice)?;
     let sketch = format!("sketch 1\nnodes {}\n{}\n", NODES.join(", "), lines.join("\n"));

@@ -24,7 +24,6 @@ pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
 pub use lightcone_labs::{ExerciseKind, Practice};
 pub use upload::Upload;
 
-/// The file format version of assignments and hand-ins.
 pub const VERSION: u32 = 1;
 
 pub const CAVEAT: &str = "A student can look up the answers to a lab's questions and the solutions of its tasks: the lab shows \

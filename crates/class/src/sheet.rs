@@ -9,13 +9,11 @@ use crate::exercise::{Exercise, Form};
 /// Half of an A4 page, in px.
 const PAGE: (f64, f64) = (794.0, 560.0);
 const MARGIN: f64 = 36.0;
-/// The maximum height of the diagram.
 const PICTURE_PX: f64 = 310.0;
 /// The line length at which text wraps.
 const LINE: usize = 96;
 const COLUMNS: usize = 6;
 
-/// One version of an exercise, or its key, as an SVG file.
 pub fn svg(exercise: &Exercise, version: u64, is_key: bool) -> String {
     let (width, height) = PAGE;
     let mut page = format!(

@@ -4,7 +4,6 @@ pub(crate) const ESCAPE: u8 = 0x1b;
 /// The longest escape sequence that is recognised; anything longer is text.
 const LONGEST: usize = 1 << 12;
 
-/// Strips escape sequences from streamed text.
 #[derive(Debug, Default)]
 pub(crate) struct Escapes {
     /// An incomplete sequence from the end of the previous chunk.

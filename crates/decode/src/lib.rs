@@ -100,7 +100,6 @@ impl Decoder {
         if self.letters.is_none() { self.begin(true) } else { Ok(self.decode(&[], true)) }
     }
 
-    /// Warnings about guessed encodings and lost bytes.
     pub fn notes(&self) -> Vec<String> {
         self.letters.iter().flat_map(CharDecoder::notes).collect()
     }

@@ -1,6 +1,5 @@
 //! Line endings.
 
-/// Normalizes the line endings of streamed text to `\n`.
 #[derive(Debug, Default)]
 pub(crate) struct Ends {
     /// Whether `\r` alone ends a line, as on old Macs. `None` before the first chunk.

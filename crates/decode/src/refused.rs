@@ -23,7 +23,6 @@ const KNOWN: [(&[u8], NotText); 6] = [
     (b"\x89PNG", NotText("this is a picture")),
 ];
 
-/// Returns an error if `head` looks like the start of a binary file.
 pub(crate) fn refuse(head: &[u8]) -> Option<NotText> {
     let known = KNOWN.iter().find(|(magic, _)| head.starts_with(magic)).map(|&(_, why)| why);
     // Text may contain a few NULs where a program wrote an unfilled buffer.

@@ -1,5 +1,3 @@
-//! Tests with the encodings, line endings and colour codes of real files.
-
 use lightcone_decode::{Decoder, text};
 
 const LOG: &str =

@@ -76,9 +76,7 @@ impl FromStr for Network {
 /// The maximum number of faults of each kind in one run. No other faults occur.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Budgets {
-    /// Lost messages.
     pub drops: u8,
-    /// Duplicated messages.
     pub duplicates: u8,
     /// Crashes that preserve the disk. A crashed node may restart.
     pub crashes: u8,
@@ -162,13 +160,11 @@ impl Budgets {
 /// The properties to check. States omit the history that only unchecked properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Watched {
-    /// All of the protocol's properties.
     #[default]
     All,
     Only(String),
     /// Searches for a state in which enough servers show a given value, instead of checking the protocol's properties.
     Shown(Shown),
-    /// Checks no property, and only enumerates the states.
     Nothing,
 }
 
@@ -186,7 +182,6 @@ pub struct Shown {
 pub const ASKED_FOR: &str = "asked for";
 
 impl Shown {
-    /// Returns whether a running server shows the value.
     pub(crate) fn is_in(&self, status: Status, view: &dyn Fn() -> View) -> bool {
         if self.field == ROLE {
             return status.role == self.value;
@@ -194,14 +189,12 @@ impl Shown {
         view().fields.iter().any(|field| field.name == self.field && field.value == self.value)
     }
 
-    /// Returns whether a server shows the value at the run's current time.
     pub(crate) fn is_in_run(&self, run: &dyn Session, node: NodeId) -> bool {
         let shown = run.node(node, played::end(run)).filter(|_| !node.is_client());
         let shown = shown.and_then(|node| node.status.zip(node.view));
         shown.is_some_and(|(status, view)| self.is_in(status, &|| view.clone()))
     }
 
-    /// Returns a sentence saying that the servers in `who` show the value.
     pub(crate) fn words(&self, who: &[NodeId]) -> String {
         let who: Vec<String> = who.iter().map(NodeId::to_string).collect();
         let (shows, at_once) = if who.len() == 1 { ("shows", "") } else { ("show", " at once") };

@@ -14,15 +14,12 @@ pub enum Intervention {
     Duplicate(u32),
     /// Replaces a message in flight with a falsified one: (original, lie).
     Lie(u32, u32),
-    /// A node crashes and keeps its disk.
     Crash(NodeId),
     /// A node crashes, and its disk is lost.
     Amnesia(NodeId),
-    /// A crashed node restarts.
     Restart(NodeId),
     /// Partitions the servers in this bit mask from the others.
     Cut(u32),
-    /// All cuts heal.
     Heal,
     /// Advances a node's clock by one tick, or all clocks if `None`.
     Tick(Option<NodeId>),

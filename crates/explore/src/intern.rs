@@ -27,13 +27,11 @@ pub(crate) struct Numbering {
 }
 
 impl Numbering {
-    /// Returns the number of the item that has this fingerprint and satisfies `is_it`.
     pub fn find(&self, print: u64, is_it: &dyn Fn(u32) -> bool) -> Option<u32> {
         let is_it = |&number: &u32| self.prints[number as usize] == print && is_it(number);
         self.table.find(print, is_it).copied()
     }
 
-    /// Assigns the next number to an item with this fingerprint.
     pub fn add(&mut self, print: u64) -> u32 {
         let number = self.prints.len() as u32;
         self.prints.push(print);
@@ -50,7 +48,6 @@ impl Numbering {
         self.prints[number as usize]
     }
 
-    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (self.prints.capacity() * 8 + self.table.capacity() * 5) as u64
     }
@@ -126,7 +123,6 @@ impl Memo {
         self.table.insert_unique(hash_of(key), (key, value), |&(key, _)| hash_of(key));
     }
 
-    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (self.table.capacity() * 17) as u64
     }

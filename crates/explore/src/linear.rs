@@ -80,7 +80,6 @@ impl Orders {
         !self.orders.is_empty()
     }
 
-    /// Returns the first (client, result) that no linearization explains.
     pub fn refused(&self) -> Option<&(u16, u32)> {
         self.refused.as_ref()
     }

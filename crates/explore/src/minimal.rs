@@ -11,7 +11,6 @@ use crate::choice::{Choice, Intervention, Move};
 use crate::search::Counterexample;
 use crate::space::{Batch, NEVER_STUCK, Space, StateSpace};
 
-/// Shortens a counterexample and sorts it into causal order.
 pub fn minimised<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     minimise(space.states_mut(), found)
 }

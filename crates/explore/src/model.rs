@@ -13,10 +13,8 @@ use lightcone_sim::time::Ns;
 
 use crate::tables::{Input, Tables};
 
-/// The constant properties of a protocol.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Traits {
-    /// A copy of [`lightcone_sim::explored::Explored::SOMETIMES`].
     pub sometimes: &'static [&'static str],
     pub looks_at_all: bool,
     pub looks_between: bool,
@@ -30,7 +28,6 @@ pub(crate) struct StepEffects {
     pub local: u32,
     /// The messages sent, in order.
     pub sends: Vec<u32>,
-    /// The number of operations completed.
     pub replies: u16,
     /// The results of the completed operations, if linearizability is checked.
     pub returned: Vec<u32>,
@@ -68,9 +65,7 @@ pub(crate) struct Step {
 /// The part of a system state that properties can inspect.
 #[derive(Debug)]
 pub(crate) struct SystemState<'a> {
-    /// Each node's state.
     pub locals: &'a [u32],
-    /// The milestones reached so far.
     pub milestones: Vec<&'a Milestone>,
 }
 
@@ -85,13 +80,10 @@ pub(crate) trait Model: Any + Send + Sync {
         is_synchronous: bool,
     ) -> u32;
 
-    /// Parses an operation and appends it to the list of client operations.
     fn add_op(&mut self, text: &str) -> Result<(), String>;
 
-    /// Interns a node's state at the run's current time.
     fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32>;
 
-    /// Interns a message from a run.
     fn envelope_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32>;
 
     fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> StepEffects;
@@ -99,10 +91,8 @@ pub(crate) trait Model: Any + Send + Sync {
     /// Applies a crash or a clock tick, which runs no handler. Returns the node's new state.
     fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32;
 
-    /// Returns whether a node accepts a message in its current state.
     fn takes(&self, place: usize, local: u32, envelope: u32) -> bool;
 
-    /// Whether a message may still arrive at a node in this state.
     fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool;
 
     /// Returns whether messages to this node are delivered within the sending step.
@@ -111,7 +101,6 @@ pub(crate) trait Model: Any + Send + Sync {
     /// Checks a state against one invariant, or against all if `property` is `None`.
     fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken>;
 
-    /// Checks the transition between two states.
     fn between(&self, before: &SystemState<'_>, after: &SystemState<'_>) -> Option<Broken>;
 
     /// Returns whether a run may end in this state without counting as stuck.
@@ -126,46 +115,39 @@ pub(crate) trait Model: Any + Send + Sync {
     /// Returns the numeric fields of a message that a Byzantine sender can falsify.
     fn facts(&self, envelope: u32) -> Vec<(&'static str, i64)>;
 
-    /// Interns a copy of a message with the field `name` set to `value`.
     fn lie(&mut self, tables: &mut Tables, envelope: u32, name: &str, value: i64) -> Option<u32>;
 
-    /// Returns whether setting the field `name` of `letter` to `value` gives the message `lie`.
+    /// Returns whether setting the field `name` of `envelope` to `value` gives the message `lie`.
     fn is_lie(&self, envelope: u32, name: &str, value: i64, lie: u32) -> bool;
 
     /// Returns the groups of symmetric servers, or the reason why there are none.
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str>;
 
-    /// Applies a permutation of node ids to a node's state.
     fn renamed_local(&mut self, tables: &mut Tables, local: u32, names: &Names<'_>) -> u32;
 
-    /// Applies a permutation of node ids to a message.
     fn renamed_envelope(&mut self, tables: &mut Tables, envelope: u32, names: &Names<'_>) -> u32;
 
     /// Returns the index of the node that a state belongs to, and the state's displayed fields.
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>);
 
-    /// Returns the milestone with index `which` among those of a node's state.
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone>;
 
     /// Returns a message's sender, receiver and label.
     fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String);
 
-    /// Formats a message in full, for error messages.
     fn envelope_in_full(&self, envelope: u32) -> String;
 
     fn timer_words(&self, timer: u32) -> String;
 
-    /// Formats a timer in full, for error messages.
     fn timer_in_full(&self, timer: u32) -> String;
 
     fn op_words(&self, op: usize) -> String;
 
     fn ret_words(&self, ret: u32) -> String;
 
-    /// Returns whether a run's message has the same content, sender and receiver as the interned `letter`.
+    /// Returns whether a run's message has the same content, sender and receiver as the interned `envelope`.
     fn is_envelope(&self, run: &dyn Session, id: MsgId, to: NodeId, envelope: u32) -> bool;
 
-    /// Returns whether a run's timer equals the interned `timer`.
     fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool;
 
     /// Returns whether the protocol has a sequential specification and the run is linearizable.

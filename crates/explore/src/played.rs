@@ -25,7 +25,6 @@ impl Runs {
         Runs { start, milestones: milestones::<P>, traffic: |run| typed::<P>(run).traffic() }
     }
 
-    /// Runs a scenario up to `until`.
     pub(crate) fn play(&self, scenario: Scenario, until: Ns) -> Result<Box<dyn Session>, String> {
         let mut run = self.start(scenario)?;
         run.run_until(until, u64::MAX);
@@ -37,7 +36,6 @@ impl Runs {
     }
 }
 
-/// The moment that a run has reached.
 pub(crate) fn end(run: &dyn Session) -> Key {
     Key::end_of(run.trace().reached())
 }
@@ -46,7 +44,6 @@ pub(crate) fn typed<P: Explored>(run: &dyn Session) -> &Run<P> {
     run.as_any().downcast_ref().expect("a model plays runs of its own protocol")
 }
 
-/// Returns the milestones of a node's state at the run's current time.
 fn milestones<P: Explored>(run: &dyn Session, node: NodeId) -> Vec<Milestone> {
     let run = typed::<P>(run);
     match &run.local(node) {

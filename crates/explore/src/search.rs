@@ -20,10 +20,8 @@ pub use self::growth::Growth;
 use crate::choice::Choice;
 use crate::space::{Space, TooBig};
 
-/// The limits at which a search stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The maximum number of distinct states.
     pub states: u64,
     /// The approximate memory limit.
     pub bytes: u64,
@@ -37,7 +35,6 @@ impl Default for Limits {
     }
 }
 
-/// The order in which states are expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
     /// Finds a shortest counterexample.
@@ -68,17 +65,13 @@ pub struct Strategy {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The search is not finished.
     More,
     /// All states were explored.
     All,
-    /// A violation was found.
     Broken,
-    /// A limit was reached.
     Limit,
 }
 
-/// A counterexample: a violated property and the path to the violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counterexample {
     pub property: &'static str,
@@ -91,7 +84,6 @@ pub struct Counterexample {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// The number of distinct states visited.
     pub distinct: u64,
     /// The number of states that the visited ones represent. Equals `distinct` without symmetry reduction.
     pub stand_for: u64,
@@ -102,9 +94,7 @@ pub struct Report {
     pub depth: u32,
     /// The number of states visited but not yet expanded.
     pub frontier: u64,
-    /// The approximate memory use.
     pub bytes: u64,
-    /// Whether all states were explored.
     pub finished: bool,
     pub found: Option<Counterexample>,
     /// Each checked [`Explored::SOMETIMES`] property, and whether a visited state satisfied it. One that a finished

@@ -50,7 +50,7 @@ const PACE: u64 = 1_000;
 /// The number of seeds tried in order to reproduce the nodes' random choices.
 const SEEDS: u64 = 2_000;
 
-/// Builds a scenario that replays a finding. `base` gives the protocol, parameters and nodes.
+/// Builds a scenario that replays a counterexample. `base` gives the protocol, parameters and nodes.
 pub fn scenario<P: Explored>(
     space: &Space<P>,
     base: &Scenario,
@@ -82,7 +82,6 @@ pub(crate) fn build_scenario(
     Err(why)
 }
 
-/// Builds the scenario that replays one path.
 struct ScenarioBuilder<'a> {
     space: &'a StateSpace,
     scenario: Scenario,
@@ -110,7 +109,6 @@ impl<'a> ScenarioBuilder<'a> {
         ScenarioBuilder { space, scenario, now: Ns::ZERO, step, part }.holding_all()
     }
 
-    /// A builder that continues an existing run from the start of the search.
     fn continuing(space: &'a StateSpace, start: &AnyStart) -> ScenarioBuilder<'a> {
         let (scenario, now) = (start.base.clone(), start.at + Ns(1));
         ScenarioBuilder { space, scenario, now, step: STEP, part: PART }.holding_all()
@@ -139,7 +137,6 @@ impl<'a> ScenarioBuilder<'a> {
         Ok(self.scenario)
     }
 
-    /// Checks that the replayed run reproduces the finding.
     fn check_replay(&self, run: &dyn Session, found: &Counterexample) -> Result<(), ReplayError> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
         if run.monitors().contains(&found.property) && !is_broken {
@@ -233,7 +230,6 @@ impl<'a> ScenarioBuilder<'a> {
         Ok(())
     }
 
-    /// The action that replaces a message with a lie.
     fn lie(&mut self, message: u32, lie: u32) -> Result<Action, ReplayError> {
         let model = &self.space.model;
         let Some((field, value)) =
@@ -264,7 +260,6 @@ impl<'a> ScenarioBuilder<'a> {
         }
     }
 
-    /// Returns the node that takes a step in this action, if any.
     fn who(&self, deed: Intervention) -> Option<NodeId> {
         match deed {
             Intervention::Deliver(message) => Some(self.space.model.envelope_words(message).1),

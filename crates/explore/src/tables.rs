@@ -12,11 +12,8 @@ use crate::intern::{Interner, Lists, Memo, Numbering};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
     Boot,
-    /// A crash that preserves the disk.
     Crash,
-    /// A crash that erases the disk.
     Amnesia,
-    /// The node's clocks advance by one tick.
     Tick,
     /// A message from the network. It stays in flight until the node accepts it.
     Message(u32),
@@ -47,7 +44,6 @@ impl Input {
 pub(crate) struct Transition {
     /// The node's state after the step.
     pub local: u32,
-    /// The number of client operations completed.
     pub replies: u16,
     /// If the node crashed during the step, the number of effects before the crash.
     pub crash_after: Option<u16>,
@@ -68,7 +64,6 @@ pub(crate) const WAITS: u32 = u32::MAX;
 /// A special outcome number: the node is down, so the message is lost.
 pub(crate) const LOST: u32 = u32::MAX - 1;
 
-/// The maximum number of operations per client.
 pub(crate) const MOST_OPS: usize = 64;
 
 /// Cached properties of a node state. `Tables::timers_set` and `Tables::reached` hold its timers and milestones.
@@ -79,7 +74,6 @@ pub(crate) struct LocalInfo {
     pub has_milestones: bool,
     /// Whether the node shows the value that `Watched::Shown` looks for.
     pub shows: bool,
-    /// The number of clock ticks so far.
     pub ticks: u8,
     /// A bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties that this state satisfies.
     pub sometimes: u32,
@@ -191,7 +185,6 @@ impl Tables {
         self.timers_set.get(local)
     }
 
-    /// Returns the milestones of a node state.
     pub fn reached(&self, local: u32) -> &[u32] {
         self.reached.get(local)
     }
@@ -214,7 +207,6 @@ impl Tables {
         u32::from(from) << 16 | u32::from(to)
     }
 
-    /// A node state that reaches a milestone, and the milestone's index among that state's milestones.
     pub fn milestone_source(&self, milestone: u32) -> (u32, u32) {
         self.milestone_source[milestone as usize]
     }
@@ -233,7 +225,6 @@ impl Tables {
         self.steps.get(u64::from(local) << 32 | u64::from(input.word()))
     }
 
-    /// Caches a result for `find`.
     pub fn keep_step(&mut self, local: u32, input: Input, first: u32) {
         self.steps.put(u64::from(local) << 32 | u64::from(input.word()), first);
     }
@@ -243,7 +234,6 @@ impl Tables {
         self.outcomes.len() as u32
     }
 
-    /// Appends an outcome of the step being computed.
     pub fn keep_outcome(&mut self, outcome: Transition, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
         let sets_out = |(place, message): (usize, &u32)| {
             let to = usize::from(self.ends(*message).1);
@@ -256,7 +246,6 @@ impl Tables {
         self.returned.push(returned);
     }
 
-    /// Marks the latest outcome as the last of its step.
     pub fn end_step(&mut self) {
         if let Some(last) = self.outcomes.last_mut() {
             last.is_last = true;
@@ -309,7 +298,6 @@ impl Tables {
         EntryId(self.first_entry + 16 * MOST_OPS as u32)
     }
 
-    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         let numberings = [&self.locals, &self.envelopes, &self.timers, &self.rets];
         let lists =

@@ -67,7 +67,6 @@ impl AnyModel {
         AnyModel { model, nodes, calls: Vec::new(), traits: Typed::<P>::traits(), is_narrowed, runs }
     }
 
-    /// Creates a model with a list of operations for each client.
     pub(crate) fn with_ops<P: Explored>(
         protocol: P,
         nodes: Nodes,
@@ -135,7 +134,6 @@ impl<P: Explored> Typed<P> {
         number
     }
 
-    /// Computes and caches the properties of a newly interned node state.
     fn describe(&mut self, tables: &mut Tables, number: u32) {
         let (place, local) = &self.locals[number as usize];
         let (protocol, me) = (&self.protocol, self.nodes.at(usize::from(*place)));
@@ -406,7 +404,6 @@ impl<P: Explored> Model for Typed<P> {
     }
 }
 
-/// Returns a mask in which bit `i` is set if `some` contains `all[i]`.
 fn bits(all: &[&str], some: Vec<&str>) -> u32 {
     all.iter().zip(0..32).filter(|(name, _)| some.contains(name)).fold(0, |bits, (_, bit)| bits | 1 << bit)
 }

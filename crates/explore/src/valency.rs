@@ -30,7 +30,6 @@ pub struct Valency {
 }
 
 impl Valency {
-    /// Whether two different decisions can be reached.
     pub fn is_bivalent(&self) -> bool {
         self.decisions.len() > 1
     }
@@ -69,7 +68,7 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// Converts the schedule to a `Found`, for replay as a scenario. Its property name matches no monitor.
+    /// Converts the schedule to a `Counterexample`, for replay as a scenario. Its property name matches no monitor.
     pub fn found(&self) -> Counterexample {
         let text = "Either decision can still be reached.".to_owned();
         Counterexample { property: "bivalence", text, start: self.start, path: self.path.clone() }
@@ -92,7 +91,6 @@ impl<P: Explored> Adversary<P> {
         &self.space
     }
 
-    /// Returns the valency of each initial state.
     pub fn initial(&mut self) -> Vec<Valency> {
         self.game.initial(self.space.states_mut())
     }
@@ -110,7 +108,6 @@ impl<P: Explored> Adversary<P> {
 /// The part of `Adversary` that is independent of the protocol's types.
 struct Game {
     property: &'static str,
-    /// The state limit for each search.
     limit: usize,
     /// Caches valencies by state fingerprint.
     known: BTreeMap<u64, Valency>,
@@ -121,7 +118,6 @@ impl Game {
         space.initial().iter().map(|state| self.valency(space, state)).collect()
     }
 
-    /// Returns the decisions already made in a state.
     fn decided(&self, space: &StateSpace, state: &[u32]) -> Vec<u64> {
         let milestones = space.milestones(state).into_iter();
         milestones

@@ -17,7 +17,6 @@ use crate::text::{from_hex, to_hex};
 
 const SHORT: usize = 6;
 const MARKS: usize = 12;
-/// The maximum number of marks accepted when parsing.
 const MARKS_MAX: usize = 64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +28,6 @@ impl fmt::Display for ShortHash {
     }
 }
 
-/// A checksum of a run up to a moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Seal {
@@ -49,8 +47,8 @@ pub enum SealVerdict {
     Same,
     /// The first difference is at or after this event.
     DiffersFrom(EventId, Ns),
-    /// The runs differ after this event, the current run's last before the seal's moment. `None` if it has no events by
-    /// then.
+    /// The runs differ after this event, which is the current run's last one up to `Seal::at`. `None` if the run has no
+    /// such event.
     DiffersAfter(Option<(EventId, Ns)>),
     /// The run has not been computed up to the seal's moment.
     NotComputed,
@@ -98,7 +96,6 @@ impl Seal {
         self.hash
     }
 
-    /// Compares a run with the checksum, and locates the first difference.
     pub fn compare(&self, session: &dyn Session) -> SealVerdict {
         let trace = session.trace();
         if trace.reached() < self.at.at.min(session.scenario().until) {
@@ -130,7 +127,6 @@ impl Seal {
         (self.hash.to_string(), format!("{}.{}", self.events, to_hex(self.marks.as_flattened())))
     }
 
-    /// The inverse of [`Seal::link_parts`].
     pub(crate) fn from_link_parts(at: Key, hash: &str, trail: &str) -> Option<Seal> {
         let (events, marks) = trail.split_once('.')?;
         Some(Seal { at, hash: read_hash(hash)?, events: events.parse().ok()?, marks: read_marks(marks)? })
@@ -142,7 +138,6 @@ fn place(events: u32, marks: usize, mark: usize) -> usize {
     (u64::from(events) * mark as u64 / marks as u64) as usize
 }
 
-/// The two-byte hash of the run's first `events` events.
 fn mark_of(session: &dyn Session, events: usize) -> Option<[u8; 2]> {
     let (_, key) = timed(session.trace(), events.checked_sub(1)?)?;
     let [first, second, ..] = session.hash(key);

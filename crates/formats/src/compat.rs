@@ -1,6 +1,6 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Names from earlier releases, kept for compatibility. Lightcone's own code does not use them.
 //!
-//! Each module here holds the old names of the module that it is named after, which exports them.
+//! Each submodule is re-exported by the crate's module of the same name.
 
 pub use crate::checksum as seal;
 use crate::import::ExternalTrace;

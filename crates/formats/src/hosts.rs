@@ -44,7 +44,6 @@ impl Hosts {
         self.nodes.index(node).and_then(|place| self.names.get(place)).map_or("", String::as_str)
     }
 
-    /// All names, in the order of the nodes.
     pub(crate) fn names(&self) -> &[String] {
         &self.names
     }

@@ -52,7 +52,6 @@ impl<'a> Lines<'a> {
         Lines { trace, events, violations, fates: fates.into_iter().peekable(), last: None }
     }
 
-    /// Pops the next fate if it precedes `key`.
     fn fate_before(&mut self, key: Key) -> Option<Line<'a>> {
         let (at, id) = self.fates.next_if(|&(at, _)| at < key)?;
         let message = self.trace.message(id)?;
@@ -83,7 +82,6 @@ impl<'a> Iterator for Lines<'a> {
     }
 }
 
-/// Writes a run as JSON, one object a line.
 pub fn write_json(session: &dyn Session, until: Ns, to: &mut dyn io::Write) -> io::Result<()> {
     Lines::new(session.trace(), until).try_for_each(|line| json::write(session, line, to))
 }

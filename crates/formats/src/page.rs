@@ -12,9 +12,7 @@ pub const MAX_FRAGMENT: usize = 1_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BadPage {
-    /// The script is not the single-script build of the page.
     NotThePage,
-    /// The run has too many edits to fit in a URL.
     TooLong,
 }
 

@@ -7,12 +7,10 @@ const EXCERPT: usize = 60;
 /// The maximum length of an error message, in characters.
 const SENTENCE: usize = 300;
 
-/// Shortens untrusted text to one line, for quoting in an error.
 pub(crate) fn excerpt(text: &str) -> String {
     shorten(text, EXCERPT)
 }
 
-/// Shortens text, such as a library's error message, to one line of bounded length.
 pub(crate) fn one_line(text: &str) -> String {
     shorten(text, SENTENCE)
 }
@@ -63,7 +61,6 @@ pub(crate) fn push_encoded(link: &mut String, text: &str) {
     }
 }
 
-/// Reads percent-encoded text; `None` if it is damaged.
 pub(crate) fn decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();

@@ -223,7 +223,7 @@ impl Block {
             return None;
         }
         let weight = |(situation, reached): (&Situation, &Reached)| {
-            // Most situations are receipts. The few kinds that take several faults to reach must not drown among them.
+            // Most situations are receipts, so give more weight to the kinds that take several faults to reach.
             let factor: u64 = match situation {
                 Situation::Receipt { is_from_last_reign: false, .. } => 1,
                 Situation::Receipt { .. } => 5,
@@ -242,7 +242,7 @@ impl Block {
         reached.visits += 1;
         let mut link = dice.pick(&reached.links)?.clone();
         link.mix.draw_kinds(dice);
-        // After old messages have got through, the deposed leader soon learns of its successor.
+        // One run is enough after replaying old messages, since the deposed leader then soon learns of its successor.
         let is_last = matches!(link.situation, Some(Situation::Rivals { old_message: Some(_), .. }));
         let length = if is_last { 1 } else { dice.between(1, 3) };
         let length = if link.needs_many_tries() { 2 * length } else { length };

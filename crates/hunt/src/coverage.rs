@@ -176,7 +176,6 @@ pub(crate) fn servers(trace: &Trace) -> impl Iterator<Item = NodeId> + use<> {
     (0..trace.nodes().servers).map(NodeId::server)
 }
 
-/// Returns the clients with no call in flight at `at`.
 pub(crate) fn idle_clients(trace: &Trace, at: Ns) -> Vec<NodeId> {
     let is_idle = |&client: &NodeId| {
         let now = trace.node_count_until(client, Key::end_of(at));
@@ -293,7 +292,6 @@ fn kinds_sent(sent_by_kind: &SentByKind, node: NodeId) -> impl Iterator<Item = (
         .map(|(&(_, kind), &sent)| (kind, sent))
 }
 
-/// Whether `node` recently received a message from a server.
 fn is_in_touch(trace: &Trace, node: NodeId, now: Key) -> bool {
     let events =
         trace.lane(node).map_or(&[][..], |lane| &lane.events[..trace.node_count_until(node, now) as usize]);

@@ -20,7 +20,6 @@ impl Dice {
         self.between(0, (length as u64).saturating_sub(1)) as usize
     }
 
-    /// Returns true with a probability of `share` percent.
     pub fn percent(&mut self, share: u64) -> bool {
         self.between(1, 100) <= share
     }
@@ -37,7 +36,6 @@ impl Dice {
         Ns::ms(self.between(least, most))
     }
 
-    /// Returns a number in `-most..=most`.
     pub fn around_zero(&mut self, most: u64) -> i64 {
         self.between(0, 2 * most) as i64 - most as i64
     }

@@ -16,7 +16,6 @@ use crate::trial::{Finding, Scope};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FixedParts {
     pub params: Vec<String>,
-    /// Whether the number of servers is fixed.
     pub nodes: bool,
     /// Whether the clients and their calls are fixed.
     pub workload: bool,
@@ -142,7 +141,6 @@ impl Hunt {
         Shrinker::new(self.clone(), finding)
     }
 
-    /// Runs the shrinker to completion.
     pub fn shrink(&self, finding: Finding) -> Finding {
         let mut shrinker = self.shrinker(finding);
         while shrinker.step() {}

@@ -16,9 +16,10 @@ pub(crate) fn groups(trace: &Trace, promises: &Promises) -> (Vec<Vec<NodeId>>, u
     (all.chunks(group.max(1).into()).map(<[NodeId]>::to_vec).collect(), needed.into())
 }
 
-/// Running servers that make a quorum, with all links among them and none to any other running server.
+/// Finds a quorum of running servers that are fully connected to each other and have no link to any other running
+/// server.
 ///
-/// A server that keeps some links can depose leaders for ever, so a partial partition leaves no such quorum.
+/// A partly connected server can depose leaders forever, so a partial partition leaves no such quorum.
 pub(crate) fn find(trace: &Trace, promises: &Promises, from: Ns) -> Option<Vec<NodeId>> {
     let (groups, needed) = groups(trace, promises);
     let up: Vec<NodeId> =

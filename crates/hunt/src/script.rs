@@ -1,4 +1,4 @@
-//! Reads a script as faults, each with its end, and writes faults of messages into it.
+//! Groups a script's entries into faults (a start with its end), and appends message faults to a script.
 
 use std::collections::BTreeMap;
 
@@ -89,7 +89,6 @@ pub fn count_faults(scenario: &Scenario) -> usize {
     faults(scenario).len()
 }
 
-/// Returns the `until` field of a cut, a partition or a Byzantine fault.
 pub(crate) fn end_of(action: &mut Action) -> Option<&mut Option<Ns>> {
     match action {
         Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } => {
@@ -129,7 +128,7 @@ pub(crate) fn message_of(entry: &Entry) -> Option<MsgId> {
     }
 }
 
-/// Adds entries to a script. Faults of a message begin a nanosecond after it is sent.
+/// Appends entries to a script. A message fault starts 1 ns after the message is sent.
 pub(crate) struct Writer<'a> {
     script: &'a mut Vec<Entry>,
     next: u32,

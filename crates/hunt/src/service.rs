@@ -115,7 +115,6 @@ fn is_steady(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) 
         && (0..scenario.nodes).map(NodeId::server).all(is_steady)
 }
 
-/// The clients that are up at the end.
 fn clients(trace: &Trace) -> impl Iterator<Item = NodeId> + '_ {
     let is_up = |&client: &NodeId| trace.status(client, Key::end_of(trace.reached())).is_some();
     (0..trace.nodes().clients).map(NodeId::client).filter(is_up)

@@ -14,7 +14,6 @@ use crate::trial::Failure;
 pub struct Line {
     pub at: Ns,
     pub text: String,
-    /// Whether the line describes the start or end of a fault.
     pub is_fault: bool,
 }
 

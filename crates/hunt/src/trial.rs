@@ -21,7 +21,6 @@ const AFTERMATH: Ns = Ns::ms(300);
 /// The time that clients wait on a lossy network before the run is repeated with the network healed.
 const PATIENCE: Ns = Ns::s(2);
 
-/// A guarantee that a run has broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Failure {
@@ -209,7 +208,6 @@ impl Trial {
         (self, judgement)
     }
 
-    /// Plays a scenario to its end, or to a broken invariant.
     pub fn as_written(
         hunt: &Hunt,
         scenario: Scenario,
@@ -231,7 +229,8 @@ impl Trial {
         let calm = script::last_fault(&scenario);
         let least = scenario.until.max(calm + AFTERMATH).min(MAX_UNTIL);
         let is_lasting = scope.only == Some(Guarantee::ServiceDuringFaults);
-        // An answer that is under way when a lasting fault begins proves nothing.
+        // Ignore replies that were already in flight when a lasting fault began: they do not show that service
+        // continues.
         let (since, grace) = if is_lasting {
             (calm + AFTERMATH, service::quorum_grace(&scenario))
         } else {

@@ -52,7 +52,6 @@ pub trait Registered: Protocol {
         Run::start(scenario)
     }
 
-    /// Builds the protocol from a scenario's parameters.
     fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
         lightcone_sim::validate::protocol(scenario)
     }
@@ -68,7 +67,6 @@ pub trait Registered: Protocol {
 
 impl<P: Protocol> Registered for P {}
 
-/// One protocol in a chapter's list.
 #[derive(Clone, Copy, Debug)]
 pub struct ChapterEntry {
     /// The registry entry. Holds only names and the summary if the code is in a separate chunk.
@@ -83,7 +81,6 @@ pub const fn explored<P: Searched>() -> Model {
     P::MODEL
 }
 
-/// A pending fetch of a chunk.
 pub type Fetching<T> = Pin<Box<dyn Future<Output = Result<T, NotFetched>>>>;
 
 /// Fetching a chunk failed. The browser's console shows why. The fetch can be retried.
@@ -117,7 +114,8 @@ macro_rules! listed {
     };
 }
 
-/// Builds the `Listed` for one line of `chapter!`. Code reachable only from the function `$chunk` goes into that chunk.
+/// Builds the `ChapterEntry` for one line of `chapter!`. Code reachable only from the function `$chunk` goes into that
+/// chunk.
 #[cfg(feature = "split")]
 #[doc(hidden)]
 #[macro_export]

@@ -6,7 +6,6 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
-/// A participant's vote on whether to commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Vote {
     /// A promise that the participant can commit, even after a crash.

@@ -160,7 +160,6 @@ impl<M: Clone> Channels<M> {
 }
 
 impl<M: Clone> Incoming<M> {
-    /// Accepts a message, and returns the messages that are ready for delivery.
     fn take(&mut self, number: u32, message: &M, in_order: bool) -> Vec<M> {
         let mut ready = Vec::new();
         if number <= self.upto || self.early.contains_key(&number) {
@@ -184,7 +183,6 @@ impl<M: Clone> Incoming<M> {
 mod tests {
     use super::*;
 
-    /// Returns the messages delivered after each arrival.
     fn handled(numbers: &[u32], in_order: bool) -> Vec<Vec<u32>> {
         let mut channel = Incoming::default();
         numbers.iter().map(|&number| channel.take(number, &number, in_order)).collect()

@@ -26,13 +26,11 @@ pub fn with_lease(lease: Ns) -> Hazards {
 
 // Each value is written once, so that a checker can tell which write a read saw.
 
-/// Reads and writes of two keys.
 pub const REGISTERS: &[&str] = &["put x {c}00{n}", "get x", "get x", "put y {c}00{n}", "get y"];
 
 /// Reads, writes and appends. An append reveals a command that is executed twice.
 pub const STORE: &[&str] = &["put x {c}.{n}", "append x {c}.{n}", "get x", "get x", "put y {c}.{n}", "get y"];
 
-/// Proposals of different values.
 pub const PROPOSALS: &[&str] = &["propose {c}.{n}"];
 
 /// Transactions to commit, some of them with a vote against.

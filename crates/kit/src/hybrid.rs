@@ -29,7 +29,6 @@ impl Hybrid {
         self.max(other).tick(now)
     }
 
-    /// The smallest timestamp greater than this one.
     pub fn next(self) -> Hybrid {
         Hybrid { count: self.count.saturating_add(1), ..self }
     }

@@ -44,7 +44,6 @@ impl<T> List<T> {
         Iter { list: self, from: 0, to: self.len() }
     }
 
-    /// Returns a list of the first `count` items.
     pub fn beginning(&self, count: usize) -> List<T> {
         let mut items = self.items.clone();
         items.truncate(self.taken.saturating_add(count));

@@ -137,7 +137,6 @@ pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     milestones
 }
 
-/// Checks that each leader's log holds every entry that earlier leaders executed.
 pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
     let executed = || world.milestones.iter().filter(|milestone| milestone.property == NOTHING_LOST);
     for (leader, local) in &world.nodes {
@@ -157,7 +156,6 @@ pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
     Ok(())
 }
 
-/// Returns up to `count` entries after index `before`, for display.
 pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem> {
     let last = log.last_index().0.min(before.saturating_add(count));
     let item = |index| {
@@ -168,7 +166,6 @@ pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem
     (before + 1..=last).filter_map(item).collect_vec()
 }
 
-/// Builds the view of up to `count` entries after index `before`.
 pub fn view(shown: Option<LogState<'_>>, before: u64, count: u64) -> LogView {
     let Some(LogState { log, executed, .. }) = shown else {
         return LogView { shared: Some(SharedUpTo::default()), ..LogView::default() };
@@ -177,7 +174,6 @@ pub fn view(shown: Option<LogState<'_>>, before: u64, count: u64) -> LogView {
     LogView { items: items(log, executed, before, count), length: log.last_index().0, shared }
 }
 
-/// Formats the first 20 keys and values of a state machine, or a dash if it is empty.
 pub fn values(machine: &Machine) -> String {
     machine.values().take(20).map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
 }

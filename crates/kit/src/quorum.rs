@@ -45,7 +45,6 @@ impl Quorum {
 pub enum Vote {
     /// Too many have voted no for a majority to be possible.
     Lost,
-    /// The result depends on outstanding votes.
     Pending,
     Won,
 }

@@ -50,7 +50,6 @@ impl<T: Clone + PartialOrd> RealTime<T> {
         self.clients.remove(&client);
     }
 
-    /// Records the start of an operation.
     pub fn begins(&mut self, client: NodeId) {
         let before = self.most.clone();
         self.of(client).before.push_back(before);

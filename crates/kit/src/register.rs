@@ -20,7 +20,6 @@ use crate::client::{Call, Caller, Calls, Fallback, Timeout};
 use crate::readings::RealTime;
 use crate::words::TextOr;
 
-/// The client's time-out.
 pub const PATIENCE: Ns = Ns::ms(500);
 
 pub const DESCRIBE_PATIENCE: &str = "the client's patience";
@@ -91,7 +90,6 @@ impl fmt::Display for Ret {
     }
 }
 
-/// A server's reply to an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answer<V> {
     pub id: OpId,
@@ -105,10 +103,8 @@ pub trait Registers: Protocol<Op = Op, Ret = Ret> {
     /// Orders the values of a key from older to newer.
     type Version: Clone + Debug + Ord + Hash + Send + Sync;
 
-    /// The message with which a client asks for an operation.
     fn ask(id: OpId, op: Op) -> Self::Msg;
 
-    /// The timer of a client that waits for an answer.
     fn patience() -> Self::Timer;
 
     fn client(state: &Self::State) -> Option<&Client<Self::Version>>;
@@ -121,7 +117,6 @@ pub struct Client<V> {
     pub told: Map<EcoString, LastAnswer<V>>,
 }
 
-/// The result of a client's latest operation on a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LastAnswer<V> {
     /// The number of the client's operations on the key that have ended.

@@ -59,7 +59,6 @@ impl<T> Stack<T> {
         self.map_span(from, to, |value| value)
     }
 
-    /// Maps the items in `from..to`.
     pub fn map_span<'a, U>(&'a self, from: usize, to: usize, map: impl Fn(&'a T) -> U) -> Vec<U> {
         let count = to.min(self.height()).saturating_sub(from);
         if count == 0 {

@@ -19,7 +19,6 @@ use crate::list::List;
 
 pub const SWITCH: NodeId = NodeId::server(0);
 
-/// A protocol whose messages pass a switch.
 #[derive(Debug)]
 pub struct Switched<P> {
     options: Options,
@@ -46,7 +45,6 @@ const MEANINGS: [Meaning; 2] = [
     ("queue", "how many packets each of its queues has room for"),
 ];
 
-/// A message with its original sender and final destination.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Packet<M> {
     from: NodeId,
@@ -72,7 +70,6 @@ struct Queues<M: Clone> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
     Inside(T),
-    /// The next packet for that node is forwarded.
     Forward(NodeId),
 }
 

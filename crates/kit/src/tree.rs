@@ -28,11 +28,9 @@ struct Node<K, V> {
     item: (K, V),
     /// The heap priority: at least that of both children.
     rank: u32,
-    /// The left and right subtrees.
     below: [Link<K, V>; 2],
 }
 
-/// Derives a pseudo-random rank from the insertion count.
 fn rank(inserted: u32) -> u32 {
     let mixed = (inserted ^ inserted >> 16).wrapping_mul(0x7feb_352d);
     let mixed = (mixed ^ mixed >> 15).wrapping_mul(0x846c_a68b);
@@ -157,7 +155,6 @@ impl<K: Ord, V> TreeMap<K, V> {
         self.node(key).map(|node| &node.item.1)
     }
 
-    /// Keys and values from this key on, in order.
     pub fn iter_from(&self, first: &K) -> Iter<'_, K, V> {
         let (mut iter, mut link) = (Iter { next: Vec::new() }, &self.root);
         while let Some(node) = link {
@@ -354,7 +351,6 @@ impl<T: Ord + Clone> TreeSet<T> {
         self.0.remove(item).is_some()
     }
 
-    /// Inserts the smaller set into the larger one.
     pub fn union(self, other: TreeSet<T>) -> TreeSet<T> {
         let (mut most, rest) = if self.len() < other.len() { (other, self) } else { (self, other) };
         for item in rest.iter() {

@@ -6,7 +6,6 @@ use lightcone_sim::time::Ns;
 const LEAST: Ns = Ns::ms(1);
 const MOST: Ns = Ns::s(3_600);
 
-/// Checks that each named duration is between 1 ms and an hour.
 pub fn check(waits: &[(&str, Ns)]) -> Result<(), String> {
     match waits.iter().find(|(_, wait)| !(LEAST..=MOST).contains(wait)) {
         Some((name, wait)) => Err(format!("{name} is {wait}; it must be from {LEAST} to an hour")),

@@ -5,7 +5,6 @@ use std::fmt::Display;
 use itertools::Itertools;
 
 pub trait TextOr {
-    /// The value as text, or `none` if there is no value.
     fn text_or(self, none: &str) -> String;
 }
 
@@ -16,7 +15,6 @@ impl<T: Display> TextOr for Option<T> {
 }
 
 pub trait JoinOr {
-    /// The items with a separator between them, or `empty` if there are no items.
     fn join_or(self, separator: &str, empty: &str) -> String;
 }
 

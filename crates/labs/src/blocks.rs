@@ -42,7 +42,6 @@ pub(crate) fn maybe_written<'de, D: Deserializer<'de>, T: FromStr<Err: fmt::Disp
     written(from).map(Some)
 }
 
-/// Serializes a time in the form that `written` parses.
 pub(crate) fn write<S: Serializer>(time: &Ns, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_str(&time.to_string().replace(' ', ""))
 }

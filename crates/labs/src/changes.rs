@@ -9,7 +9,7 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     let mut entries: Vec<&Entry> =
         entries.filter(|entry| !matches!(entry.action, Action::Note { .. })).collect();
     entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
-    // The first entries of the changes that a later entry may still belong to.
+    // The first entry of each change that later entries may still join.
     let mut open: Vec<&Entry> = Vec::new();
     let mut changes = 0;
     for entry in entries {
@@ -27,7 +27,6 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     changes
 }
 
-/// The message whose time of arrival an entry changes.
 fn retimed(entry: &Entry) -> Option<MsgId> {
     match entry.action {
         Action::Hold { message } | Action::Release { message } | Action::Deliver { message } => Some(message),

@@ -44,7 +44,6 @@ struct Block {
 }
 
 impl StepChart {
-    /// Parses a chart block and validates it against the step's scenario.
     pub(crate) fn new(
         source: &str,
         (is_after, place): (bool, usize),
@@ -73,7 +72,6 @@ impl StepChart {
         Ok(StepChart { chart, is_after, place, expect })
     }
 
-    /// Computes the whole chart, blocking until it is done.
     pub fn computed(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Job, String> {
         let mut job = Job::new(&self.chart, scenario, registry)?;
         job.advance(u64::MAX)?;

@@ -169,7 +169,6 @@ fn numbers(predicate: &Predicate, session: &dyn Session) -> String {
     }
 }
 
-/// A predicate as one would write it in a lab.
 fn as_written(predicate: &Predicate) -> String {
     toml::Value::try_from(predicate).map_or_else(|error| error.to_string(), |value| value.to_string())
 }

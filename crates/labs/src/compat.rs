@@ -1,3 +1,3 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Aliases from earlier releases, kept for compatibility. Lightcone itself does not use them.
 
 pub use crate::{AnswerView as Outcome, CellQuery as Asks, CheckReport as Checked, NewTerms as Explained};

@@ -21,12 +21,10 @@ use crate::scenario::{changed, json, of_protocol, validated};
 
 const MAX_SETTINGS: usize = 201;
 
-/// A slider or a switch.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Control {
     pub label: String,
-    /// True for a range of numbers, false for a switch.
     pub is_slider: bool,
     /// At least two.
     pub settings: Vec<Setting>,
@@ -60,12 +58,10 @@ enum Change {
 pub enum Report {
     /// The first sentence if a predicate holds, and the second otherwise.
     Whether(Predicate, String, String),
-    /// A measure and its label.
     Measure(Measure, String),
 }
 
 impl Report {
-    /// Formats the report for a finished run.
     pub fn of(&self, session: &dyn Session) -> String {
         match self {
             Report::Whether(when, yes, no) => {
@@ -149,7 +145,6 @@ fn applied(base: &Scenario, changes: &[&Change], registry: &[ProtocolEntry]) -> 
 }
 
 impl Control {
-    /// Builds a control from its block, and validates it against the step's scenario.
     pub(crate) fn new(
         mut block: ControlBlock,
         (is_after, place): (bool, usize),

@@ -30,7 +30,6 @@ impl TextError {
         TextError { at: None, text: text.into() }
     }
 
-    /// Locates the error at the first occurrence of `word`, unless it already has a position.
     pub fn near(mut self, source: &str, word: &str) -> TextError {
         self.at = self.at.or_else(|| source.find(word));
         self
@@ -43,7 +42,6 @@ impl TextError {
     }
 }
 
-/// Suggests the closest known name, or lists all names if none is close.
 pub(crate) fn instead<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let known: Vec<&str> = known.into_iter().collect();
     let nearest = known.iter().map(|name| (strsim::normalized_damerau_levenshtein(given, name), *name));

@@ -13,9 +13,7 @@ use crate::predicate::{Operation, Predicate};
 const SAMPLES: usize = 128;
 /// The maximum number of messages shown in a causal chain.
 const CHAIN: usize = 4;
-/// The maximum number of calls shown as evidence.
 const CALLS: usize = 3;
-/// The maximum number of messages shown as evidence.
 const MESSAGES: usize = 8;
 
 /// A leaf of a predicate, with its value at `now`.
@@ -184,7 +182,6 @@ impl Judge<'_> {
 }
 
 impl Operation {
-    /// Returns this filter without its conditions on the answer.
     pub(crate) fn whatever_the_answer(&self) -> Operation {
         Operation { answered: None, answer: None, within: None, ..self.clone() }
     }

@@ -113,7 +113,6 @@ impl Judge<'_> {
         }
     }
 
-    /// Describes the result of the last matching call, or the number of calls if the predicate bounds it.
     fn answered(&self, wanted: &Operation, fact: Fact<'_>) -> Option<String> {
         let mut calls = self.calls(wanted, fact.now);
         if wanted.at_least.max(wanted.at_most).is_some() && !calls.is_empty() {
@@ -176,7 +175,6 @@ impl Judge<'_> {
     }
 }
 
-/// Capitalizes a clause and adds a full stop. A client name such as `c1` stays lowercase.
 fn sentence(clause: &str) -> String {
     let is_client = clause.chars().nth(1).is_some_and(|second| second.is_ascii_digit());
     let mut letters = clause.chars();

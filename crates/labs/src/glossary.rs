@@ -79,7 +79,6 @@ pub fn explained(lab: &Lab, step: usize) -> NewTerms {
     NewTerms { lead: if step == 0 { lead } else { Vec::new() }, ..explained }
 }
 
-/// Splits text at Markdown's code and emphasis markers.
 fn marked(text: &str) -> impl Iterator<Item = &str> {
     text.split(['*', '`'])
 }

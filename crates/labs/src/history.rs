@@ -4,7 +4,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventRecord, OpRecord};
 
-/// A put or a get of a key.
 struct Access {
     write: bool,
     key: String,

@@ -39,7 +39,6 @@ impl<'a> Judge<'a> {
         Judge { session, given }
     }
 
-    /// Evaluates a predicate on the run up to `now`.
     pub fn holds(&self, predicate: &Predicate, now: Key) -> bool {
         match predicate {
             Predicate::All(parts) => parts.iter().all(|part| self.holds(part, now)),
@@ -68,12 +67,10 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// The first moment up to `now` at which a predicate holds.
     pub fn first(&self, predicate: &Predicate, now: Key) -> Option<Key> {
         self.moments(now).find(|&moment| self.holds(predicate, moment))
     }
 
-    /// The keys of all events up to `now`, in order.
     pub(crate) fn moments(&self, now: Key) -> impl Iterator<Item = Key> + use<'a> {
         let trace = self.session.trace();
         let keys = trace.order().iter().filter_map(|&id| trace.event(id).map(|event| event.key));
@@ -202,7 +199,6 @@ impl<'a> Judge<'a> {
         })
     }
 
-    /// The script entries that the reader added.
     pub(crate) fn added(&self) -> impl Iterator<Item = &'a Entry> + use<'a> {
         let given = self.given;
         self.session.scenario().script.iter().filter(move |entry| !given.contains(entry))

@@ -30,7 +30,6 @@ pub struct Lab {
     /// The claim's source: paper, section, figure. [`linked`](crate::linked) finds the links in it.
     pub source: Option<String>,
     pub scenario: Scenario,
-    /// The prose before the first step.
     pub intro: Vec<Block>,
     /// The steps, at least one.
     pub steps: Vec<Step>,
@@ -41,7 +40,7 @@ impl Lab {
         self.opening.as_ref().unwrap_or(&self.claim)
     }
 
-    /// The closing text, unless it was shown at the beginning.
+    /// The claim as closing text, or `None` if it already serves as the introduction.
     pub fn recap(&self) -> Option<&str> {
         self.opening.is_some().then_some(&self.claim)
     }
@@ -82,7 +81,6 @@ pub struct Step {
 }
 
 impl Step {
-    /// The view settings for the step's answer and solution.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &AnswerView> {
         let answer = self.prediction.iter().map(|prediction| &prediction.outcome);
         answer.chain(self.task.iter().map(|task| &task.outcome))
@@ -118,9 +116,8 @@ pub struct Look {
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct AnswerView {
-    /// The subjects to highlight, such as events or messages.
     pub focus: Vec<String>,
-    /// The node state pictures to show. `None` keeps the step's.
+    /// `None` keeps the step's node state pictures.
     pub state: Option<Vec<String>>,
     /// The time from which to search for the subjects.
     pub from: Option<Ns>,
@@ -213,7 +210,6 @@ pub struct Task {
     pub solution: Vec<Entry>,
     /// Feedback for failed attempts. The first match is shown.
     pub misses: Vec<Miss>,
-    /// Feedback for a reader who acted too late.
     pub late: Option<String>,
     pub outcome: AnswerView,
 }

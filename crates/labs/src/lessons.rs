@@ -21,11 +21,9 @@ pub struct Lesson {
     /// The identifier used in links.
     pub name: String,
     pub title: String,
-    /// Extra search terms.
     pub keywords: Vec<String>,
     /// A presenter's note on the detail to point out.
     pub point: String,
-    /// A question for the class.
     pub ask: String,
     pub answer: String,
     /// Never set: each stop is framed by its focus.
@@ -37,7 +35,6 @@ pub struct Lesson {
     scenario: toml::Table,
 }
 
-/// A moment at which a lesson pauses.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stop {
@@ -48,10 +45,8 @@ pub struct Stop {
     /// The start of the time range to show.
     #[serde(deserialize_with = "written")]
     pub from: Ns,
-    /// The subjects to highlight, such as events or messages.
     #[serde(rename = "focus")]
     pub subjects: Vec<String>,
-    /// The node state pictures to show.
     pub state: Option<Vec<String>>,
     /// The caption's claim, which must hold at this stop.
     pub that: Predicate,
@@ -80,7 +75,6 @@ impl Lesson {
         self.scenario.get("protocol").and_then(toml::Value::as_str).unwrap_or_default()
     }
 
-    /// Builds and validates the lesson's scenario.
     pub fn scenario(&self, registry: &[ProtocolEntry]) -> Result<Scenario, String> {
         scenario::of_protocol(&self.scenario, registry)
             .map(|(scenario, _)| scenario)
@@ -88,7 +82,6 @@ impl Lesson {
     }
 }
 
-/// Every lesson, in the order in which they are offered.
 pub fn lessons() -> &'static [Lesson] {
     static LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
     LESSONS.get_or_init(|| {

@@ -78,8 +78,6 @@ pub use world::moment_of;
 #[doc(hidden)]
 pub use self::compat::{Asks, Checked, Explained, Outcome};
 
-/// The version of the lab format that this release reads.
 pub const FORMAT: u32 = 1;
 
-/// A commented starter lab.
 pub const TEMPLATE: &str = include_str!("template.md");

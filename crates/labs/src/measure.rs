@@ -55,7 +55,6 @@ pub enum Measure {
     Quantity(Box<Quantity>),
 }
 
-/// The names of the measures that read a trace.
 const TRACED: [&str; 12] = [
     "answered",
     "stale",
@@ -168,7 +167,6 @@ impl Measure {
         Some(self.quantity(scenario)?.among(scenario, None, registry))
     }
 
-    /// Returns the value up to `now`, with its unit.
     pub(crate) fn number(&self, session: &dyn Session, now: Key) -> Result<Number, String> {
         let scenario = session.scenario();
         let earlier = Some(now.at).filter(|&now| now < scenario.until);

@@ -28,7 +28,6 @@ impl Judge<'_> {
         self.missing_parts(predicate, now).into_iter().map(words).collect()
     }
 
-    /// The parts of a predicate that keep it from holding.
     pub(crate) fn missing_parts<'p>(&self, predicate: &'p Predicate, now: Key) -> Vec<Fact<'p>> {
         let parts = self.parts_unlike(Fact { predicate, holds: false, now, time: None });
         let (changes, goals): (Vec<_>, Vec<_>) = parts.into_iter().partition(|&part| is_change(part));
@@ -87,7 +86,6 @@ impl Judge<'_> {
     }
 }
 
-/// Whether a missing part is something that the reader should do.
 fn is_change(part: Fact<'_>) -> bool {
     !part.holds && matches!(part.predicate, Predicate::Done(_))
 }

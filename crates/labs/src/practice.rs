@@ -21,7 +21,6 @@ pub enum ExerciseKind {
 impl ExerciseKind {
     pub const ALL: [Self; 5] = [Self::Lamport, Self::Vector, Self::Concurrent, Self::Cut, Self::Linearizable];
 
-    /// The name used in files and commands.
     pub fn name(self) -> &'static str {
         ["lamport", "vector", "concurrent", "cut", "linearizable"][self as usize]
     }
@@ -77,7 +76,6 @@ impl Practice {
         self.kind
     }
 
-    /// The number of messages, or of operations.
     pub fn size(self) -> u32 {
         self.size
     }

@@ -63,7 +63,6 @@ pub enum Predicate {
     Added(Bound),
 }
 
-/// See [`Predicate::At`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moment {
@@ -88,11 +87,9 @@ impl Bound {
     }
 }
 
-/// See [`Predicate::Role`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Role {
-    /// The protocol's name for the role.
     pub is: String,
     /// `None` matches any node.
     #[serde(default, deserialize_with = "maybe_written")]
@@ -113,7 +110,6 @@ pub enum Runs {
     Down,
 }
 
-/// See [`Predicate::Condition`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Condition {
@@ -122,7 +118,6 @@ pub struct Condition {
     pub is: Runs,
 }
 
-/// See [`Predicate::Field`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Field {
@@ -133,7 +128,6 @@ pub struct Field {
     pub contains: Option<String>,
 }
 
-/// See [`Predicate::Log`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Log {
@@ -144,16 +138,13 @@ pub struct Log {
     /// The exact text of an entry that the log must contain.
     pub contains: Option<String>,
     pub length: Option<u64>,
-    /// A node whose log must be identical.
     #[serde(default, deserialize_with = "maybe_written")]
     pub same_as: Option<NodeId>,
 }
 
-/// See [`Predicate::Sent`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Sent {
-    /// The protocol's name for the message type.
     pub kind: Option<String>,
     /// A substring of the message's label.
     pub label: Option<String>,
@@ -179,19 +170,15 @@ pub enum FateWord {
     Delivered,
     /// Lost at random or dropped by the script.
     Dropped,
-    /// Stopped by a cut of its link.
     Cut,
-    /// Arrived at a node that was down.
     ToCrashed,
 }
 
-/// See [`Predicate::Operation`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Operation {
     /// The exact request text, such as `put x 1`.
     pub is: Option<String>,
-    /// A substring of the request text.
     pub contains: Option<String>,
     #[serde(default, deserialize_with = "maybe_written")]
     pub client: Option<NodeId>,
@@ -204,14 +191,12 @@ pub struct Operation {
     pub at_most: Option<u32>,
 }
 
-/// See [`Predicate::Judged`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Judged {
     /// The consistency model, named as in `lightcone check`.
     #[serde(deserialize_with = "written", serialize_with = "write_name")]
     pub model: Model,
-    /// `false` asserts that the history violates the model.
     #[serde(default = "default_true")]
     pub is: bool,
 }
@@ -269,7 +254,6 @@ pub(crate) fn bounds(ends: Ends, about: Option<f64>, tolerance: Option<f64>) -> 
 pub struct HappensBefore {
     pub first: Place,
     pub then: Place,
-    /// `false` asserts that `first` does not happen before `then`.
     #[serde(default = "default_true")]
     pub is: bool,
 }
@@ -289,7 +273,6 @@ pub struct Lamport {
 pub struct ConsistentCut {
     /// Each node's last event in the cut. Nodes that are not listed have no events in it.
     pub last: Vec<Place>,
-    /// `false` asserts that the cut is inconsistent.
     #[serde(default = "default_true")]
     pub is: bool,
 }
@@ -298,13 +281,11 @@ fn default_true() -> bool {
     true
 }
 
-/// See [`Predicate::Done`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Done {
     /// The action's name in scripts: `crash`, `partition`, `drop`, …
     pub what: String,
-    /// Only entries that involve this node.
     #[serde(default, deserialize_with = "maybe_written")]
     pub node: Option<NodeId>,
     pub at_least: Option<u32>,

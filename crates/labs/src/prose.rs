@@ -11,13 +11,9 @@ use crate::error::TextError;
 #[serde(rename_all = "kebab-case")]
 pub enum Block {
     Paragraph(Vec<Inline>),
-    List {
-        ordered: bool,
-        items: Vec<Vec<Block>>,
-    },
+    List { ordered: bool, items: Vec<Vec<Block>> },
     Quote(Vec<Block>),
     Code(String),
-    /// A heading within a step.
     Heading(Vec<Inline>),
 }
 
@@ -28,10 +24,7 @@ pub enum Inline {
     Code(String),
     Emphasis(Vec<Inline>),
     Strong(Vec<Inline>),
-    Link {
-        to: Target,
-        content: Vec<Inline>,
-    },
+    Link { to: Target, content: Vec<Inline> },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -85,7 +78,6 @@ enum OpenElement {
     Link(Target, Vec<Inline>),
 }
 
-/// Builds prose from the events of a Markdown parser.
 pub(crate) struct Builder {
     open: Vec<OpenElement>,
 }
@@ -186,7 +178,6 @@ impl Builder {
     }
 }
 
-/// The text without markup.
 pub(crate) fn plain(content: &[Inline]) -> String {
     let text = |inline: &Inline| match inline {
         Inline::Text(text) | Inline::Code(text) => text.clone(),
@@ -195,7 +186,6 @@ pub(crate) fn plain(content: &[Inline]) -> String {
     content.iter().map(text).collect()
 }
 
-/// Returns the plain text of each paragraph or list item.
 pub fn paragraphs(prose: &[Block]) -> Vec<String> {
     let of = |block: &Block| match block {
         Block::Paragraph(content) | Block::Heading(content) => vec![plain(content)],
@@ -206,7 +196,6 @@ pub fn paragraphs(prose: &[Block]) -> Vec<String> {
     prose.iter().flat_map(of).collect()
 }
 
-/// The subjects of each `focus:` link in a block.
 pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {
     fn within(inline: &Inline) -> Vec<&[String]> {
         match inline {
@@ -250,7 +239,6 @@ pub fn summed_up(prose: &[Block]) -> String {
     first[..end].to_owned()
 }
 
-/// The text of the first link to a moment or event in the first paragraph.
 fn moment(prose: &[Block]) -> Option<String> {
     let Some(Block::Paragraph(content)) = prose.first() else { return None };
     content.iter().find_map(|part| match part {

@@ -62,7 +62,6 @@ impl Quantity {
         Ok(Quantity { query, changes, seeds, registry: OnceLock::new() })
     }
 
-    /// Stores the registry, and validates the query against the scenario.
     pub(crate) fn bind(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<(), String> {
         self.registry.get_or_init(|| registry.to_vec());
         self.query.check(&changed(scenario, &self.changes, registry)?)
@@ -110,7 +109,6 @@ fn found(scenario: &Scenario, query: &Query, registry: &[ProtocolEntry]) -> Quer
     })
 }
 
-/// Measures a scenario's run, or returns the cached result.
 pub(crate) fn remembered(
     scenario: &Scenario,
     query: &Query,

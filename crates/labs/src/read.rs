@@ -51,13 +51,11 @@ pub fn read(file: &str, text: &str, registry: &[ProtocolEntry]) -> Result<Lab, B
 struct Reader<'a> {
     file: &'a str,
     registry: &'a [ProtocolEntry],
-    /// The protocol in the lab's front matter. `entry` is the current step's protocol.
+    /// The protocol named in the lab's front matter. The current step's protocol, `entry`, may differ.
     head: &'a ProtocolEntry,
     entry: &'a ProtocolEntry,
     lab: Lab,
-    /// The current step's scenario.
     scenario: Scenario,
-    /// The invariants that a predicate may name.
     monitors: Vec<&'static str>,
 }
 
@@ -368,7 +366,6 @@ impl<'a> Reader<'a> {
 const NO_STEPS: &str = "a lab has at least one step, which begins with a `## heading`";
 
 impl Step {
-    /// Whether the text that follows belongs to [`Step::after`].
     fn is_past_prose(&self) -> bool {
         self.prediction.is_some() || self.task.is_some() || !self.tables.is_empty()
     }
@@ -397,7 +394,6 @@ impl Step {
     }
 }
 
-/// Collects the text up to the tag `end`.
 fn inside<'a>(events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>, end: TagEnd) -> String {
     let mut text = String::new();
     for (event, _) in events {

@@ -25,7 +25,6 @@ impl<'a> Runs<'a> {
         Runs { registry, kept: RefCell::default() }
     }
 
-    /// Returns a scenario's finished run, computing it on a cache miss.
     pub fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
         let mut kept = self.kept.borrow_mut();
         let session = match kept.iter().position(|(known, _)| known == scenario) {

@@ -8,7 +8,6 @@ use serde_json::{Map, Value};
 
 use crate::error::{TextError, instead};
 
-/// Looks up the table's `protocol`, and applies the table to its default scenario.
 pub(crate) fn of_protocol<'a>(
     table: &toml::Table,
     registry: &'a [ProtocolEntry],
@@ -52,7 +51,6 @@ pub(crate) fn changed(
     validated(value, entry)
 }
 
-/// Parses a scenario and checks that the protocol can start it.
 pub(crate) fn validated(value: Value, entry: &ProtocolEntry) -> Result<Scenario, TextError> {
     let scenario = fitted(value, entry).map_err(TextError::new)?;
     (entry.start)(scenario.clone()).map_err(|bad| TextError::new(bad.to_string()))?;

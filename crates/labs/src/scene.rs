@@ -28,7 +28,6 @@ const ALL: &str = "all";
 /// The time allowed for a script entry to show its effect.
 const EFFECT: Ns = Ns::ms(300);
 
-/// A step's diagram at one beat.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Scene {
@@ -350,13 +349,11 @@ fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {
     find(run, &within(vec![subject.to_owned()], span)).is_ok()
 }
 
-/// Keeps the subjects that occur in `span`, without duplicates.
 fn all_found(run: &dyn Session, subjects: &[String], span: (Ns, Ns)) -> Vec<String> {
     let once = subjects.iter().enumerate().filter(|&(place, subject)| !subjects[..place].contains(subject));
     once.map(|(_, subject)| subject).filter(|subject| is_found(run, subject, span)).cloned().collect()
 }
 
-/// Returns focus subjects for the selection and the messages that caused it.
 fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     let event = match select {
         Selection::Event(id) => Some(id),
@@ -365,7 +362,6 @@ fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     event.into_iter().flat_map(|id| with_causes(run.trace(), id, from)).chain([select.to_string()]).collect()
 }
 
-/// Replaces the subject `shows` with the predicates' evidence.
 fn resolved(subjects: &[String], run: &dyn Session, shows: &[Predicate], span: (Ns, Ns)) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
     let needed = shows.iter().filter(|_| subjects.iter().any(|subject| subject == SHOWS));

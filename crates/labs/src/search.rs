@@ -18,7 +18,6 @@ pub fn find_labs(words: &str) -> Vec<&'static Summary> {
     found
 }
 
-/// Returns the lessons that match all words.
 pub fn find_lessons(words: &str) -> Vec<&'static Lesson> {
     let is_found = |lesson: &&Lesson| {
         has_all(words, [&lesson.title, &lesson.point].into_iter().chain(&lesson.keywords).map(String::as_str))
@@ -56,7 +55,6 @@ fn has_all<'a>(words: &str, texts: impl IntoIterator<Item = &'a str>) -> bool {
     words.split_whitespace().all(|word| text.contains(&plain(word)))
 }
 
-/// Normalizes text for search: "At-most-once" becomes "at most once".
 fn plain(text: &str) -> String {
     text.to_lowercase().replace('-', " ")
 }

@@ -26,7 +26,8 @@ impl Prediction {
     }
 }
 
-/// The default of `ordered`: whether three or more choices have rising or falling numbers, or one refers to "the above".
+/// The default for `ordered`. True if three or more choices form a rising or falling numeric scale, or one refers to
+/// "the above".
 pub(crate) fn look_ordered(choices: &[Choice]) -> bool {
     let first_number = |choice: &Choice| {
         let mut words = choice.text.split([' ', ':', ',', '=', '%']);

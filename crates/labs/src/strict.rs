@@ -16,7 +16,6 @@ use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 /// The maximum number of flaws listed per picture.
 const NAMED_FLAWS: usize = 3;
 
-/// A step's scenes, each with its name for error messages.
 type NamedScenes = Vec<(&'static str, Scene)>;
 
 impl Scenes<'_> {
@@ -119,7 +118,6 @@ impl Scenes<'_> {
         ))
     }
 
-    /// Reports a challenge whose playhead starts after its solution's first entry.
     fn opens_late(&self, place: usize) -> Option<String> {
         let task = self.lab.steps[place].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
         let first = task.solution.iter().map(|entry| entry.at).min()?;
@@ -161,7 +159,6 @@ fn why_not_found(run: &dyn Session, focus: &Focus) -> Option<String> {
     })
 }
 
-/// A name in `state` that is neither a picture nor a field of any node at any moment.
 fn unknown_state(scene: &Scene) -> Option<String> {
     let wanted = scene.view.state.as_ref().filter(|wanted| !wanted.is_empty())?;
     let names = state_names(&*scene.run);

@@ -12,19 +12,16 @@ pub struct Summary {
     pub chapter: String,
     /// The position in the chapter. Labs without one come last, ordered by id.
     pub place: Option<u32>,
-    /// The lab's main point, in a paragraph.
     pub claim: String,
     /// An introductory sentence that does not give the answer away.
     #[serde(default)]
     pub opening: Option<String>,
-    /// Extra search terms.
     #[serde(default)]
     pub keywords: Vec<String>,
     pub protocol: String,
     pub steps: Vec<Outline>,
 }
 
-/// A step of a [`Summary`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
     pub title: String,

@@ -57,7 +57,6 @@ pub enum CellQuery {
 }
 
 impl Table {
-    /// Builds a table from its block, with the step's scenario as the base.
     pub(crate) fn new(
         block: TableBlock,
         (base, entry): (&Scenario, &ProtocolEntry),
@@ -134,7 +133,6 @@ impl Table {
     }
 }
 
-/// Builds the cases for one cell.
 fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<Vec<Case>, TextError> {
     let scenario = changed(row, &column.scenario, entry)?;
     match (&column.when, &column.measure, &column.cases[..]) {

@@ -7,7 +7,6 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::read::run;
 
-/// Runs a scenario and returns an event's key, if the event occurs.
 pub fn moment_of(scenario: &Scenario, event: EventId, registry: &[ProtocolEntry]) -> Option<Key> {
     let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
     run(entry, scenario).ok()?.trace().event(event).map(|event| event.key)

@@ -77,14 +77,12 @@ fn numbered(label: &str, contents: Vec<Content>) -> Vec<Beat> {
 }
 
 impl Beat {
-    /// Returns a slide without a diagram.
     pub fn words(heading: &str, text: &str) -> Beat {
         let label = if heading.is_empty() { text } else { heading }.to_owned();
         let content = Content::Words { heading: heading.to_owned(), text: text.to_owned() };
         Beat { label, press: 0, presses: 1, content }
     }
 
-    /// Returns the beats of a range of a lab's steps.
     pub fn of_lab(id: &str, lab: &Rc<Lab>, steps: Range<usize>) -> Vec<Beat> {
         let first_step = steps.start;
         let shown = lab.steps.iter().enumerate().take(steps.end).skip(first_step);
@@ -137,12 +135,10 @@ impl Beat {
 }
 
 impl LabBeat {
-    /// Returns the step that this beat is a part of.
     pub fn source(&self) -> &Step {
         &self.lab.steps[self.step]
     }
 
-    /// Whether this is the first beat of its step.
     pub fn opens_step(&self) -> bool {
         self.source().beats().first() == Some(&self.part)
     }

@@ -94,7 +94,6 @@ fn moment(stop: &Stop) -> Key {
     stop.document.playhead.unwrap_or(Key::START)
 }
 
-/// The last event before a moment, in words.
 fn happened(run: &dyn Session, now: Key) -> Option<String> {
     let explained = run.explain(run.trace().last_event(now)?)?;
     let why = explained.notes.first().map_or("", String::as_str);
@@ -192,7 +191,6 @@ fn log_table(run: &dyn Session, now: Key) -> Vec<Vec<String>> {
     rows
 }
 
-/// A table's headings and computed cells, by rows.
 fn rows(table: &Table, answers: &[Result<String, String>]) -> Result<Vec<Vec<String>>, String> {
     let mut rows = vec![[std::slice::from_ref(&table.corner), &table.columns].concat()];
     for (row, answers) in table.rows.iter().zip(answers.chunks(table.columns.len())) {
@@ -258,7 +256,6 @@ impl Page {
     }
 }
 
-/// A table as a picture, unless it has no rows. The first column is twice as wide as the others.
 fn table_svg(rows: &[Vec<String>]) -> Option<String> {
     const SIZE: f64 = 14.0;
     let unit = ROOM.width / (rows.first()?.len() + 1) as f64;

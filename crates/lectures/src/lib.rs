@@ -32,7 +32,6 @@ pub use read::{BadLecture, is_lecture};
 pub use scene::scene_document;
 pub use story::{Stop, Story};
 
-/// The version of the format that this release reads and writes.
 pub const FORMAT: u32 = 1;
 
 pub const MAX_BYTES: usize = 1 << 20;
@@ -63,7 +62,6 @@ pub enum Item {
         /// May be empty.
         title: String,
     },
-    /// A sketch, as its text.
     Sketch(String),
 }
 
@@ -80,7 +78,6 @@ impl Lecture {
 }
 
 impl Item {
-    /// All steps of a lab.
     pub fn lab(lab: &'static Summary) -> Item {
         Item::Lab { lab, steps: 0..lab.steps.len() }
     }
@@ -99,7 +96,6 @@ impl Item {
         sketch.map(|sketch| sketch.warnings).unwrap_or_default()
     }
 
-    /// The item's keyword in a lecture file.
     pub fn keyword(&self) -> &'static str {
         match self {
             Item::Title(_) => "title",
@@ -132,7 +128,6 @@ impl Item {
         }
     }
 
-    /// The estimated time in class.
     fn seconds(&self) -> usize {
         match self {
             Item::Title(_) => 0,
@@ -168,7 +163,6 @@ impl fmt::Display for Lecture {
     }
 }
 
-/// The words of a text, with one space between them and no control characters.
 fn one_line(text: &str) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")

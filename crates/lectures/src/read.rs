@@ -39,7 +39,6 @@ impl Lecture {
         Lecture::read_with_lines(text).map(|(lecture, _)| lecture)
     }
 
-    /// Parses a lecture, and also returns each item's line number.
     pub fn read_with_lines(text: &str) -> Result<(Lecture, Vec<usize>), BadLecture> {
         if text.len() > MAX_BYTES {
             return Err(BadLecture { line: 1, text: "a lecture can have at most 1 MiB".to_owned() });
@@ -86,7 +85,6 @@ impl Lecture {
     }
 }
 
-/// The beginning of a text, for an error message.
 pub(crate) fn excerpt(text: &str) -> String {
     text.chars().take(60).collect()
 }
@@ -99,7 +97,6 @@ fn indent(line: &str) -> usize {
     line.chars().take_while(|c| c.is_whitespace()).count()
 }
 
-/// Splits off a line's first word, dropping any colon after it.
 pub(crate) fn first_word(line: &str) -> (&str, &str) {
     let line = line.trim();
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -142,7 +139,6 @@ fn item(keyword: &str, rest: &str) -> Result<Item, String> {
     }
 }
 
-/// Names the most similar known word, if there is one.
 fn suggestion<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let given = excerpt(given);
     let likeness = known.into_iter().map(|name| (strsim::normalized_damerau_levenshtein(&given, name), name));

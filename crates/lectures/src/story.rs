@@ -17,18 +17,15 @@ use crate::read::excerpt;
 const MAX_HIGHLIGHTS: usize = 8;
 const MAX_EVENTS: u64 = 200_000;
 
-/// A run and its stops.
 pub struct Story {
     pub run: Box<dyn Session>,
     /// One per clicker press. Never empty.
     pub stops: Vec<Stop>,
-    /// Notes for the presenter.
     pub notes: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Stop {
-    /// The scenario, playhead and view to show.
     pub document: Document,
     /// Captions for the class. Only lessons have them.
     pub says: Vec<String>,
@@ -79,7 +76,6 @@ fn simulate(scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Box<dyn S
     Ok(run)
 }
 
-/// The document at a moment, with the future hidden.
 fn stop(document: &Document, at: Key) -> Stop {
     let document = Document { playhead: Some(at), sealed: None, quiz: true, ..document.clone() };
     Stop { document, says: Vec::new() }

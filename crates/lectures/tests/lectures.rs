@@ -1,11 +1,8 @@
-//! Lectures as people type, present and hand them out.
-
 use lightcone_labs::{Step, find, read};
 use lightcone_lectures::handout::{self, Page};
 use lightcone_lectures::{Item, Lecture, course, is_lecture};
 use lightcone_protocols::all;
 
-/// The example of the manual.
 fn example() -> &'static str {
     let manual = include_str!("../../../docs/lectures.md");
     manual.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")

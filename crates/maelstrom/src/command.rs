@@ -34,10 +34,7 @@ pub enum Next {
         open: Option<PathBuf>,
     },
     /// Serve the saved runs over HTTP.
-    Serve {
-        store: PathBuf,
-        port: u16,
-    },
+    Serve { store: PathBuf, port: u16 },
 }
 
 /// An exit code and an error message.

@@ -178,9 +178,7 @@ pub enum Role {
     /// `lin-kv`, `seq-kv`, `lww-kv` or `lin-tso`.
     Service,
     /// A client, which talks only to `node`.
-    Client {
-        node: PartyId,
-    },
+    Client { node: PartyId },
 }
 
 /// One line of `history.edn`.

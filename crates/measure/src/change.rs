@@ -56,7 +56,6 @@ pub fn merge(base: &mut Value, changes: Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Finds a list item by its index or its `name`.
 fn item(items: &[Value], part: &str) -> Option<usize> {
     let numbered = part.parse().ok().filter(|&place: &usize| place < items.len());
     numbered.or_else(|| items.iter().position(|item| item["name"] == part))

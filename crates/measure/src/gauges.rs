@@ -1,5 +1,3 @@
-//! Sums up the gauges of one query, window by window.
-
 use std::collections::BTreeMap;
 
 use lightcone_sim::ids::NodeId;

@@ -1,5 +1,3 @@
-//! The runs that a chart needs.
-
 use lightcone_diagram::chart::{Plot, number};
 use lightcone_sim::measured::Measured;
 use lightcone_sim::registry::ProtocolEntry;

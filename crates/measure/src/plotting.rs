@@ -241,7 +241,6 @@ fn absent(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
     Sample { window: like.window, value: is_zero.then_some(0.0), example: None, undecided: 0, begun: 0 }
 }
 
-/// Returns each run's sample for window `place`.
 fn samples(
     plan: &Plan,
     source: &Source<'_>,
@@ -323,7 +322,7 @@ fn cumulative((run, series): (usize, &Series)) -> Vec<Point> {
         if y >= next {
             let point =
                 Point { x: ms(value), y: Some(y), cause: Some(cause(run, example)), ..Point::default() };
-            // Many calls of one duration are a step, not a slope.
+            // Draw a vertical step where many calls have the same duration.
             points.extend((y - before > 2.0).then_some(Point { y: Some(before), ..point }));
             points.push(point);
             next = y + ((100.0 - y) / 5.0).min(1.0);

@@ -27,7 +27,6 @@ pub struct Sample {
     pub window: (Ns, Ns),
     /// `None` if no calls matched. Infinity stands for `Ns::NEVER`.
     pub value: Option<f64>,
-    /// A request that is representative of the value.
     pub example: Option<Example>,
     /// The number of unfinished calls that could still change the value.
     pub undecided: u64,

@@ -14,8 +14,8 @@ use crate::recorder::{Sample, Series};
 use crate::windows::Windows;
 
 const OK: &str = "ok";
-/// A chart leaves a window empty if more than one in `UNDECIDED` of its calls is undecided. Only the quick calls have
-/// ended, so an overload would otherwise seem to ease at the end of each run.
+/// A chart leaves a window empty if more than one in `UNDECIDED` of its calls is undecided. Otherwise only the fast
+/// calls would count, and an overload would seem to ease at the end of each run.
 const UNDECIDED: u64 = 20;
 
 /// A call at a client, or a request at a server.

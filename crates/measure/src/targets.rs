@@ -1,4 +1,4 @@
-//! Notices that a sweep changes which servers a scenario's faults hit. A scenario holds ids, and a tier that grows shifts them.
+//! Warns if a sweep changes which servers the faults hit. Faults refer to node ids, which shift when a tier grows.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;

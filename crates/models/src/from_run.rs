@@ -12,7 +12,6 @@ use lightcone_sim::time::Ns;
 
 use crate::{Model, Query, all};
 
-/// The options for exploring a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunQuestion {
     /// The time in the run to start from, or `None` to start from boot.
@@ -27,7 +26,6 @@ pub struct RunQuestion {
 }
 
 impl RunQuestion {
-    /// Describes the checked properties, given all of the protocol's `properties`.
     pub fn watched_among(&self, properties: &[&str]) -> Vec<String> {
         match &self.watched {
             Watched::All => properties.iter().map(|&name| name.to_owned()).collect(),
@@ -58,7 +56,6 @@ pub struct Capabilities {
     pub grows: bool,
 }
 
-/// The protocols whose scenarios can be searched.
 fn searchable() -> impl Iterator<Item = (&'static Model, &'static ScenarioSearch)> {
     all().iter().filter_map(|model| Some((model, model.of_runs.as_ref()?)))
 }
@@ -106,7 +103,6 @@ pub fn few(scenario: &Scenario) -> Scenario {
     few
 }
 
-/// Builds a search of a scenario, or returns a one-sentence error.
 pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
     query(scenario, question, false)
 }
@@ -170,7 +166,6 @@ fn setup(
     }
 }
 
-/// Adds the start time and the reductions to the displayed list of assumptions.
 fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
     if let Some(at) = question.at {
         assumed.insert(0, format!("from {} ms of this run on", at.0 / 1_000_000));
@@ -184,7 +179,6 @@ fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
     assumed
 }
 
-/// Rejects unsupported combinations of options.
 fn may_ask(question: &RunQuestion) -> Result<(), String> {
     may_reduce(question)?;
     if question.watched.is_only(LINEARIZABLE) && question.at.is_some() {

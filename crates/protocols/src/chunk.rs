@@ -46,7 +46,6 @@ pub fn is_here(scenario: &Scenario) -> bool {
     missing(scenario).is_none()
 }
 
-/// Fetches the code that runs a scenario, unless it has been loaded.
 pub async fn fetch(scenario: &Scenario) -> Result<(), NotFetched> {
     load(missing(scenario)).await
 }

@@ -23,7 +23,6 @@ pub(crate) mod of_consensus {
     pub use lightcone_kit::{one_log, quorum, synod};
     pub use lightcone_transactions::groups;
 
-    /// Log records for protocols built on a replicated log.
     pub mod record {
         pub use lightcone_kit::replicated::Record;
     }

@@ -68,7 +68,6 @@ pub fn models() -> Vec<Model> {
     of_all_chapters!(models)
 }
 
-/// Returns every protocol, in display order.
 pub fn all() -> &'static [ProtocolEntry] {
     static ALL: LazyLock<Vec<ProtocolEntry>> =
         LazyLock::new(|| listed().into_iter().map(chunk::first_view).collect());

@@ -41,7 +41,6 @@ pub(crate) struct FramePainter<'painter> {
     density: f32,
     /// Width and height of all frames, in pixels.
     size: (u32, u32),
-    /// The last frame's SVG.
     svg: String,
     /// A cache, since most shapes appear in many frames.
     places: Places,
@@ -104,7 +103,6 @@ impl<'painter> FramePainter<'painter> {
         Some(merged(areas))
     }
 
-    /// A shape's cached bounding box, if it is visible.
     fn place(&self, shape: &Shape<'_>) -> Option<IntRect> {
         *self.places.get(shape.group)?.get(shape.line)?
     }
@@ -305,7 +303,6 @@ fn merged(mut areas: Vec<IntRect>) -> Vec<IntRect> {
 mod tests {
     use super::*;
 
-    /// A frame with two circles, a playhead and the veil over the future.
     fn picture(now: u32, order: [&str; 2]) -> String {
         let [first, second] = order.map(|colour| {
             let x = if colour == "red" { 20 + now } else { 60 };

@@ -25,7 +25,6 @@ const DPI: f32 = 96.0;
 
 #[derive(Debug)]
 pub enum PaintError {
-    /// The SVG could not be parsed.
     Svg(resvg::usvg::Error),
     /// The image exceeds the size limit. Holds its width and height in pixels.
     Large(f32, f32),

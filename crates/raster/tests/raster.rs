@@ -1,9 +1,6 @@
-//! Tests PNG, PDF and GIF output.
-
 use gif::{ColorOutput, DecodeOptions};
 use lightcone_raster::Painter;
 
-/// An SVG with a square at `x`, and a word.
 fn picture(x: u32) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"120\" height=\"40\"><rect width=\"120\" height=\"40\" fill=\"#fff\"/>\

@@ -65,7 +65,8 @@ pub mod scenario;
 pub mod session;
 pub mod trace;
 
-// Name these modules without their folder: `lightcone_sim::ids`. The longer paths work, but our code does not use them.
+// Import these modules by their short paths, such as `lightcone_sim::ids`. The longer paths work, but our code does not
+// use them.
 pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
 pub use causality::{cone, stamp, vectors};
 pub use exploration::{current, explored, single_step};

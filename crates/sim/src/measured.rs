@@ -18,7 +18,6 @@ use crate::validate::BadScenario;
 #[derive(Clone, Copy)]
 pub struct Blueprint(pub(crate) &'static Factory);
 
-/// A client's call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call {
     pub id: OpId,
@@ -43,7 +42,6 @@ pub trait Observer {
     fn crashed(&mut self, _node: NodeId, _now: Ns, _lost: &[Served]) {}
 }
 
-/// A run that is only measured.
 pub struct Measured {
     run: Run,
     calls: Calls,
@@ -126,7 +124,6 @@ impl Measured {
         })
     }
 
-    /// The protocol's [`OPERATOR_OPS`](crate::protocol::Protocol::OPERATOR_OPS).
     pub fn operator_ops(&self) -> &'static [&'static str] {
         match &self.run {
             Run::Untraced(run) => run.machine.operator_ops(),
@@ -139,7 +136,6 @@ impl Measured {
         &self.calls.classes
     }
 
-    /// The calls that have not returned.
     pub fn open(&self) -> impl Iterator<Item = Call> + '_ {
         self.calls.open.values().copied()
     }
@@ -182,12 +178,10 @@ impl Calls {
     }
 }
 
-/// The source of an operation.
 #[derive(Clone, Copy)]
 pub(crate) enum OpOrigin<'a> {
     /// An index into the workload's operations.
     Workload(usize),
-    /// The text of a scripted operation.
     Script(&'a str),
 }
 

@@ -51,7 +51,6 @@ impl ReuseBug {
         [ReuseBug::TooLate, ReuseBug::FromTheEntry, ReuseBug::FatesStay, ReuseBug::MonitorsAfresh];
 }
 
-/// Sorts keys by their position in the script if `Flaw::TiesByInsertion` is planted.
 pub(crate) fn by_list(flaw: Option<Flaw>, mut keys: Vec<Key>, scenario: &Scenario) -> Vec<Key> {
     if flaw == Some(Flaw::TiesByInsertion) {
         let place = |key: &Key| scenario.script.iter().position(|entry| entry.id.0 == key.id()[0]);

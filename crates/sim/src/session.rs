@@ -81,12 +81,10 @@ pub trait Session {
         &[]
     }
 
-    /// The duration of a logged event that starts a span.
     fn lasted(&self, _event: EventId) -> Option<Ns> {
         None
     }
 
-    /// A logged event's span metadata, if it has any.
     fn span(&self, _event: EventId) -> Option<SpanView<'_>> {
         None
     }
@@ -96,7 +94,6 @@ pub trait Session {
         Vec::new()
     }
 
-    /// Describes a message for display.
     fn message(&self, id: MsgId) -> Option<MsgView>;
 
     /// The numeric fields of a message that can be forged, by name.
@@ -139,7 +136,7 @@ pub trait Session {
     }
 }
 
-/// A line across all lanes that parts the events into past and future.
+/// A line across all lanes that divides the events into past and future.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CutLine {
     /// The time at which the line crosses each lane, in node order. Never the time of an event on that lane.
@@ -155,7 +152,6 @@ pub struct CutLine {
 #[non_exhaustive]
 pub struct SpanView<'a> {
     pub lasted: Option<Ns>,
-    /// The event of the parent span.
     pub parent: Option<EventId>,
     pub failed: bool,
     /// One `key=value` per line.
@@ -212,7 +208,6 @@ pub enum PendingItem {
     Timer(TimerId),
 }
 
-/// An event's description for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EventExplanation {
     /// A few words: `got vote? 2 from D`.

@@ -28,7 +28,6 @@ impl Dice {
     }
 }
 
-/// The causal order of two histories, by set inclusion.
 fn relation(one: &History, other: &History) -> Relation {
     Relation::of(one.is_subset(other), other.is_subset(one))
 }
@@ -236,7 +235,6 @@ impl Replica {
     }
 }
 
-/// The writes that no other one has in its past.
 fn newest(writes: Vec<Write>) -> Vec<Write> {
     let overwritten =
         |write: &Write| writes.iter().any(|other| other.0 != write.0 && other.1.contains(&write.0));

@@ -1,3 +1,3 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Names from earlier releases, kept for compatibility. Lightcone's own code does not use them.
 
 pub use crate::EditedText as Drawn;

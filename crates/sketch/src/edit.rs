@@ -54,7 +54,6 @@ pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText
     })
 }
 
-/// Adds a node, named with the next free letter.
 pub fn add_node(text: &str) -> Result<EditedText, String> {
     change(text, |sketch| {
         let last = sketch.nodes.last().and_then(|name| name.parse().ok()).filter(char::is_ascii_uppercase);
@@ -110,7 +109,6 @@ fn pen(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String>
     Ok(Vec::new())
 }
 
-/// Whether a stroke runs along a message, or is a tap on one of its ends.
 fn is_message_at(item: &Item, stroke: (Point, Point)) -> bool {
     matches!(*item, Item::Message { from, to, .. } if [(from, to), (from, from), (to, to)].contains(&stroke))
 }

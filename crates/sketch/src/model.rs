@@ -33,7 +33,6 @@ impl Time {
         Time((at.0 / Time::TENTH).min(u64::from(Time::MAX.0)) as u32)
     }
 
-    /// Converts to simulation time.
     pub fn ns(self) -> Ns {
         Ns(u64::from(self.0) * Time::TENTH)
     }
@@ -145,7 +144,6 @@ impl fmt::Display for Remark {
 
 impl std::error::Error for Remark {}
 
-/// One of the sequence diagrams in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Diagram {
@@ -191,12 +189,10 @@ impl Sketch {
         Ok((sketch, timeline))
     }
 
-    /// The latest time of any item.
     pub fn end(&self) -> Time {
         self.end
     }
 
-    /// The source line of the first item at `point`.
     pub fn line_at(&self, point: Point) -> Option<usize> {
         self.items.iter().find(|(_, item)| item.points().contains(&point)).map(|(line, _)| *line)
     }
@@ -210,13 +206,11 @@ impl Sketch {
         Ok(())
     }
 
-    /// Finds a node's lane by name, ignoring case.
     pub(crate) fn lane(&self, name: &str) -> Option<usize> {
         let name = short_name(name).to_lowercase();
         self.nodes.iter().position(|known| known.to_lowercase() == name)
     }
 
-    /// Adds a node and returns its lane.
     pub(crate) fn add_node(&mut self, name: &str) -> Result<usize, String> {
         if self.nodes.len() == MAX_NODES {
             return Err(format!("a sketch has at most {MAX_NODES} nodes"));
@@ -225,7 +219,6 @@ impl Sketch {
         Ok(self.nodes.len() - 1)
     }
 
-    /// Makes a name unique by prefixing a number if needed.
     pub(crate) fn free_name(&self, name: &str) -> String {
         let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("({number}) {name}")));
         short_name(&names.find(|name| self.lane(name).is_none()).unwrap_or_default())
@@ -267,12 +260,10 @@ impl Sketch {
     }
 }
 
-/// A text on one line, with single spaces, and not too long.
 pub(crate) fn label(text: &str) -> String {
     shortened(text, MAX_LABEL)
 }
 
-/// Shortens input for quoting in an error or warning.
 pub(crate) fn excerpt(text: &str) -> String {
     shortened(text, 40)
 }

@@ -26,7 +26,6 @@ const FORMS: &str = "Write a message as `A -> B: hello`, an event as `A: label`,
 
 type Parsed<T> = Result<T, String>;
 
-/// The lines that are neither empty nor comments, with their numbers.
 fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let is_comment = |line: &str| ["#", "//", "```"].iter().any(|mark| line.starts_with(mark));
     (1..).zip(text.lines().map(str::trim)).filter(move |(_, line)| !line.is_empty() && !is_comment(line))
@@ -63,18 +62,15 @@ pub(crate) fn begins_sketch(text: &str) -> bool {
     false
 }
 
-/// Whether the text starts with the version line, or starts like a sketch and parses without errors.
 pub(crate) fn is_sketch_throughout(text: &str) -> bool {
     let has_version = statements(text).next().is_some_and(|(_, line)| line == format!("sketch {VERSION}"));
     has_version || (begins_sketch(text) && read(text).is_ok())
 }
 
-/// The keyword that a line begins with.
 pub(crate) fn keyword(line: &str) -> Option<&'static str> {
     Reader { rest: line.trim(), ..Reader::default() }.keyword()
 }
 
-/// Whether a character can be part of a name without quotes.
 pub(crate) fn is_in_name(c: char) -> bool {
     // Accents, viramas, tone marks and joiners are not alphanumeric, so allow the Unicode ranges that contain them.
     let is_mark = matches!(c, '\u{300}'..='\u{1dff}' | '\u{200c}' | '\u{200d}' | '\u{3099}' | '\u{309a}');
@@ -95,7 +91,7 @@ struct Reader<'a> {
     /// The unparsed rest of the line, without leading spaces.
     rest: &'a str,
     has_version: bool,
-    /// Whether a line has listed the nodes. Any other name is then a typing error.
+    /// Whether a `nodes` line has been read. After that, an unlisted name is rejected as a typo.
     has_nodes: bool,
     /// Whether spaces also separate names in a comma-separated list.
     spaces_part_names: bool,

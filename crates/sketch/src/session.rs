@@ -84,7 +84,6 @@ impl Playback {
         Ok(Playback { scenario, sketch, timeline, order, lanes, ids, cut_lines, builder })
     }
 
-    /// Adds the event at a point to the trace.
     fn happen(&mut self, at: Point) {
         let (event, node) = (&self.timeline.events[&at], at.node());
         if let Some(is_up) = event.is_up {

@@ -25,7 +25,6 @@ impl Event {
     }
 }
 
-/// The events of a sketch, and the fates of its messages.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Timeline {
     pub events: BTreeMap<Point, Event>,
@@ -89,7 +88,6 @@ impl Timeline {
         Ok(())
     }
 
-    /// Returns the event at a point, creating it if needed. Fails if the node is down.
     fn step(&mut self, sketch: &Sketch, at: Point) -> Result<&mut Event, String> {
         if !self.is_up(at) {
             let name = &sketch.nodes[at.lane];

@@ -52,7 +52,6 @@ impl Sketch {
         }
     }
 
-    /// A node's name, in quotes if it needs them.
     fn name(&self, lane: usize) -> String {
         let name = &self.nodes[lane];
         let is_plain =

@@ -26,7 +26,6 @@ pub struct Judged {
     pub ms: f64,
 }
 
-/// Generates the named history, with the data type and models to check.
 pub fn case(name: &str) -> Result<(History, Question), String> {
     let transactions = |data| (lists::history(Load { data, ..Load::default() }), Question::all(data));
     let texts = |operations, keys| {

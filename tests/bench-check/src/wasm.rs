@@ -2,21 +2,18 @@
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Runs the named case. Returns the result as JSON, or an error message.
 #[wasm_bindgen]
 pub fn check(case: &str) -> String {
     let judged = crate::case(case).and_then(|case| crate::check(&case, clock()));
     judged.map_or_else(|error| error, |judged| serde_json::to_string(&judged).unwrap_or_default())
 }
 
-/// Checks a history file. Returns the result as JSON, or an error message.
 #[wasm_bindgen]
 pub fn check_file(file: &[u8]) -> String {
     let judged = crate::check_file(file, clock());
     judged.map_or_else(|error| error, |judged| serde_json::to_string(&judged).unwrap_or_default())
 }
 
-/// Returns a millisecond clock based on `performance.now`.
 fn clock() -> impl Fn() -> f64 {
     let performance = js_sys::Reflect::get(&js_sys::global(), &"performance".into()).unwrap_or_default();
     let now =

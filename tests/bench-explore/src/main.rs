@@ -12,7 +12,6 @@ use std::process::{Command, ExitCode};
 
 use measured::Measured;
 
-/// Repetitions per measurement. The median is used.
 const ROUNDS: usize = 3;
 
 fn main() -> ExitCode {

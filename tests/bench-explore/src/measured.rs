@@ -23,21 +23,18 @@ pub const CASES: &[&str] = &[
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Measured {
-    /// Distinct states.
     pub states: u64,
     pub cpu_seconds: f64,
     /// The process's peak resident memory.
     pub bytes: u64,
 }
 
-/// A system to explore with either checker.
 pub struct Case<P: Protocol> {
     pub protocol: P,
     pub nodes: Nodes,
     pub network: Network,
     pub ops: Vec<Vec<P::Op>>,
     pub timers: bool,
-    /// The maximum search depth.
     pub depth: Option<u32>,
 }
 

@@ -152,7 +152,6 @@ impl<P: Explored> Model for System<P> {
     }
 }
 
-/// Counts the distinct states that Stateright visits, on one thread.
 pub fn states<P: Explored>(case: Case<P>) -> u64 {
     System(case).checker().threads(1).spawn_bfs().join().unique_state_count() as u64
 }

@@ -195,7 +195,6 @@ impl<P: Explored> Actor for Node<P> {
     }
 }
 
-/// Counts the distinct states that Stateright visits, on one thread.
 pub fn states<P: Explored>(case: Case<P>) -> u64 {
     if case.network == Network::Set {
         return crate::their_set::states(case);

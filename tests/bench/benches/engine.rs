@@ -8,7 +8,6 @@ use lightcone_bench::{Figures, measure, timed};
 
 /// Lengths of the runs, in events.
 const LENGTHS: [u64; 3] = [1_000, 100_000, 1_000_000];
-/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 #[allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]

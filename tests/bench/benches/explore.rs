@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use lightcone_bench::explore::{Gone, SYSTEMS, explore};
 
-/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 #[allow(clippy::disallowed_types, reason = "a benchmark reads a real clock")]

@@ -26,7 +26,6 @@ fn variants(entry: &ProtocolEntry) -> Vec<String> {
     refusal.split('`').skip(3).step_by(2).filter(|name| correct != *name).map(str::to_owned).collect()
 }
 
-/// Whether a blind run with this seed breaks a promise.
 fn blind_run_fails(entry: &ProtocolEntry, usual: &Scenario, seed: u64) -> bool {
     let mut rolls = 0;
     let mut roll = |bound| {

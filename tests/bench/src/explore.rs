@@ -14,7 +14,6 @@ pub const SYSTEMS: [&str; 3] = ["two-phase, 7 rms", "paxos, 2 clients, depth 9",
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Gone {
-    /// Distinct states.
     pub states: u64,
     pub ms: f64,
 }

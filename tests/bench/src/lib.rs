@@ -109,7 +109,6 @@ pub struct Figures {
     pub hash: String,
     /// The time to step the playhead forward by one event, updating all nodes' states.
     pub step_us: f64,
-    /// The time to step the playhead back by one event.
     pub back_us: f64,
     /// The time to seek to a random event.
     pub seek_us: f64,
@@ -193,7 +192,6 @@ impl<'a> Mover<'a> {
         Mover { run, cursor: Cursor::new(run), spent: [0.0; 3] }
     }
 
-    /// Seeks, then steps forward and back.
     fn turn(&mut self, turn: usize, now: &impl Fn() -> f64) {
         let trace = self.run.trace();
         let order = trace.order();

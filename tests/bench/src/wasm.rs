@@ -2,7 +2,6 @@
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// [`crate::measure`], as JSON.
 #[wasm_bindgen]
 pub fn measure(lengths: Vec<u32>) -> String {
     let lengths: Vec<u64> = lengths.into_iter().map(u64::from).collect();
@@ -12,7 +11,6 @@ pub fn measure(lengths: Vec<u32>) -> String {
     }
 }
 
-/// [`crate::explore::explore`], as JSON.
 #[wasm_bindgen]
 pub fn explore(system: &str) -> String {
     match crate::explore::explore(system, clock()) {
@@ -21,7 +19,6 @@ pub fn explore(system: &str) -> String {
     }
 }
 
-/// Returns a millisecond clock based on `performance.now`.
 fn clock() -> impl Fn() -> f64 {
     let performance = js_sys::Reflect::get(&js_sys::global(), &"performance".into()).unwrap_or_default();
     let now =

@@ -25,7 +25,6 @@ use lightcone_tests::random::Random;
 
 pub const GOLDEN: &str = include_str!("../golden.txt");
 
-/// The number of random scenarios per protocol.
 const RANDOM: u64 = 10;
 /// The number of scenarios per protocol with all engine models enabled.
 const EVERYTHING: u64 = 2;
@@ -174,7 +173,6 @@ pub fn latencies(run: &dyn Session) -> Vec<(String, String)> {
     run.trace().messages().take(LATENCIES).map(latency).collect()
 }
 
-/// Computes the golden file's lines as (name, result) pairs.
 pub fn computed() -> Result<Vec<(String, String)>, String> {
     let mut lines = Vec::new();
     for case in cases()? {

@@ -24,7 +24,6 @@ fn nodes(scenario: &Scenario) -> Vec<NodeId> {
     scenario.node_set().iter().collect()
 }
 
-/// Enables message corruption and random faults, each with probability 1/2.
 pub fn add_settings(rng: &mut SplitMix64, scenario: &mut Scenario) {
     if one_in(rng, 2) {
         scenario.network.corrupt_ppm = below(rng, 150_000) as u32;
@@ -104,7 +103,6 @@ fn byzantine(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Ve
     deeds
 }
 
-/// Edits the script at random: adds a Byzantine intervention, or removes or moves any entry.
 pub fn edit(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Scenario {
     let mut edited = scenario.clone();
     let count = edited.script.len() as u64;

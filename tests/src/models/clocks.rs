@@ -16,7 +16,6 @@ fn maybe<T>(below: Below<'_>, value: impl FnOnce(Below<'_>) -> T) -> Option<T> {
     (below(2) == 0).then(|| value(below))
 }
 
-/// Gives about a third of the nodes an inaccurate initial clock.
 pub fn add_settings(scenario: &mut Scenario, below: Below<'_>) {
     for node in scenario.node_set().iter() {
         if below(3) == 0 {
@@ -32,7 +31,6 @@ pub fn add_settings(scenario: &mut Scenario, below: Below<'_>) {
     }
 }
 
-/// Returns script entries that change a random node's clock or suspend its machine.
 pub fn intervention(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let node = nodes[below(nodes.len() as u64) as usize];
@@ -40,7 +38,6 @@ pub fn intervention(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> 
     let later = Ns((at.0 + 1 + below(400_000_000)).min(scenario.until.0));
     match below(4) {
         0 => vec![(at, Action::Pause { node, vm: true }), (later, Action::Resume { node })],
-        // Sometimes leave the machine suspended.
         1 if below(4) == 0 => vec![(at, Action::Pause { node, vm: true })],
         _ => vec![(at, set(node, below))],
     }

@@ -56,7 +56,6 @@ pub fn settings(scenario: &mut Scenario, below: Below<'_>) {
     }
 }
 
-/// Returns script entries that slow a random node, temporarily or for good.
 pub fn entries(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let node = nodes[below(nodes.len() as u64) as usize];

@@ -28,7 +28,6 @@ pub fn cut(from: u64, groups: [&[NodeId]; 2], until: u64) -> (Ns, Action) {
     (Ns::ms(from), Action::Partition { groups, until: Some(Ns::ms(until)), one_way: false })
 }
 
-/// Returns the results of all calls, client by client, with "nothing yet" for pending ones.
 pub fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "nothing yet".to_owned())).collect()
 }

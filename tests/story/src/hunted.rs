@@ -12,7 +12,6 @@ pub fn hunt_of(entry: &ProtocolEntry, scenario: Scenario, params: &[&str]) -> Hu
     Hunt::new(entry, scenario, FixedParts { params, ..FixedParts::default() }).unwrap()
 }
 
-/// The first run of a hunt that breaks this promise.
 pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
     let outcome = hunt.only(guarantee).search(20_000, 1, &mut |_| true);
     println!("{guarantee}: {} runs", outcome.tally.runs);

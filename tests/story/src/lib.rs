@@ -34,7 +34,6 @@ pub fn example<P: Protocol>(title: &str) -> Scenario {
     found.unwrap_or_else(|| panic!("no example is called `{title}`")).1
 }
 
-/// A completed run.
 pub struct Story(Box<dyn Session>);
 
 pub fn play<P: Registered>(scenario: Scenario) -> Story {
@@ -56,7 +55,6 @@ impl Story {
         &*self.0
     }
 
-    /// Returns the names of the violated monitors, without consecutive duplicates.
     pub fn broken(&self) -> Vec<&'static str> {
         let mut names: Vec<_> = self.0.trace().violations().iter().map(|found| found.monitor).collect();
         names.dedup();
@@ -72,7 +70,6 @@ impl Story {
         self.0.trace().ops().map(|op| self.0.op(op.id).and_then(|(_, answer)| answer)).collect()
     }
 
-    /// Returns the values of all fields called `name` in a node's view at time `at`.
     pub fn field(&self, node: NodeId, at: Ns, name: &str) -> Vec<String> {
         let view = self.0.node(node, Key::end_of(at)).and_then(|node| node.view);
         let fields = view.into_iter().flat_map(|view| view.fields);
@@ -106,7 +103,6 @@ impl Story {
         self.0.trace().status(node, Key::end_of(at)).map(|status| status.role)
     }
 
-    /// The labels of all messages of one kind, by sender.
     pub fn labels_of(&self, kind: &str) -> Vec<(NodeId, String)> {
         let said = self.0.trace().messages().filter_map(|(id, _)| Some((id.node, self.0.message(id)?)));
         said.filter(|(_, msg)| msg.kind == kind).map(|(node, msg)| (node, msg.label)).collect()
@@ -138,7 +134,6 @@ pub fn with_script(mut scenario: Scenario, script: impl IntoIterator<Item = (Ns,
     scenario
 }
 
-/// A seeded random number generator.
 pub struct Dice {
     chance: Chance,
     rolls: u32,
@@ -149,7 +144,6 @@ impl Dice {
         Dice { chance: Chance::new(seed), rolls: 0 }
     }
 
-    /// Returns a number in `-most..=most`.
     pub fn around_zero(&mut self, most: u64) -> i64 {
         self.roll(2 * most + 1) as i64 - most as i64
     }
@@ -159,13 +153,11 @@ impl Dice {
         self.chance.pick(NodeId::client(99), self.rolls, 0, bound)
     }
 
-    /// Returns a duration between `min` and `max` milliseconds, at nanosecond resolution.
     fn ms(&mut self, min: u64, max: u64) -> Ns {
         Ns(min * 1_000_000 + self.roll((max - min) * 1_000_000))
     }
 }
 
-/// Returns the number of random runs for a test: `LONG_SEEDS` if set, otherwise `usual`.
 pub fn seeds(usual: u64) -> u64 {
     std::env::var("LONG_SEEDS").ok().and_then(|text| text.parse().ok()).unwrap_or(usual)
 }

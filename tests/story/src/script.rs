@@ -94,7 +94,6 @@ impl Script {
     }
 }
 
-/// Returns the results of all calls, client by client, with `–` for pending ones.
 pub fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "–".to_owned())).collect()
 }

@@ -75,7 +75,6 @@ impl<P: Registered> Stage<P> {
         self.at(at, Action::Crash { node }).at(at + Ns::ms(1), Action::Recover { node })
     }
 
-    /// Returns the id and send time of the first `kind` message on a link, sent no earlier than `after`.
     pub fn message(&self, kind: &str, (from, to): (NodeId, NodeId), after: Ns) -> (MsgId, Ns) {
         let story = play::<P>(self.scenario.clone());
         let session = story.session();
@@ -88,7 +87,6 @@ impl<P: Registered> Stage<P> {
         (id, message.sent.0)
     }
 
-    /// Finds a message as `message` does, and delays its delivery until `arrives`.
     pub fn late(&mut self, kind: &str, link: (NodeId, NodeId), after: Ns, arrives: Ns) -> &mut Stage<P> {
         let (message, sent) = self.message(kind, link, after);
         self.at(sent + Ns::ms(4), Action::Hold { message }).at(arrives, Action::Deliver { message })

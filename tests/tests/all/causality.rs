@@ -16,7 +16,6 @@ const RUNS: u64 = 300;
 /// The maximum number of events per run to compare pairwise.
 const MOST: usize = 220;
 
-/// A random run with random faults: crashes, pauses, cuts, copies, clocks that are set.
 fn random_run(entry: &ProtocolEntry, seed: u64) -> Box<dyn Session> {
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 2..=6);
@@ -52,7 +51,6 @@ impl<'a> Graph<'a> {
     }
 }
 
-/// Returns an event's direct predecessors: the node's previous event, and the sending of the message that it handled.
 fn edges(trace: &Trace, event: EventId) -> Vec<EventId> {
     let before = (event.index > 1).then(|| EventId { index: event.index - 1, ..event });
     let sent = match trace.event(event).map(|record| record.cause) {

@@ -175,7 +175,6 @@ fn a_suspended_machine_loses_the_time_for_which_it_stood() {
     assert!(suspensions > 15, "{suspensions}");
 }
 
-/// A slowdown never wakes a suspended machine, whatever its source.
 #[test]
 fn a_suspended_machine_that_is_slow_stays_suspended() {
     let (_, mut scenario) = gossip(fault(RandomFaultKind::Slow, Ns::ms(5)));

@@ -15,7 +15,6 @@ use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;
 
-/// A random scenario with random faults, its options drawn from the seed as well.
 fn random(protocol: &str, seed: u64, set: impl Fn(&mut Scenario)) -> (Random, Scenario) {
     let entry = find(protocol).expect("the protocol is registered");
     let mut random = Random::new(seed);
@@ -43,7 +42,6 @@ struct Census {
     twice: u64,
 }
 
-/// Runs a scenario and checks the sequence of deposits on each connection.
 fn look(scenario: &Scenario, census: &mut Census) {
     let mut run = Run::<Stream>::start(scenario.clone()).expect("random scenarios are valid");
     assert_eq!(run.run_until(scenario.until, 1_000_000), Progress::Done);

@@ -32,7 +32,6 @@ fn roots(source: &str) -> Vec<String> {
     names
 }
 
-/// The imports in a file or folder of the repository whose root is forbidden, each with its file.
 fn find(place: impl AsRef<Path>, is_forbidden: &dyn Fn(&str) -> bool) -> Vec<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(place).canonicalize().unwrap();
     if path.is_dir() {

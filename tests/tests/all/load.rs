@@ -1,5 +1,3 @@
-//! Random arrivals, random keys, and changes of the load.
-
 use lightcone_protocols::find;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -9,7 +7,6 @@ use lightcone_sim::time::Ns;
 use lightcone_tests::law::{assert_kept, assert_resumes, law_of};
 use lightcone_tests::run::run;
 
-/// One Raft server and two clients, which together call `op` 400 times per second.
 fn scenario(op: &str) -> Scenario {
     let mut scenario = (find("raft").unwrap().scenario)(Some(1));
     scenario.script.clear();
@@ -28,7 +25,6 @@ fn calls(run: &dyn Session) -> Vec<(Ns, String)> {
     calls
 }
 
-/// Asserts that a Poisson count is within four standard deviations of `expected`.
 #[track_caller]
 fn is_about(count: usize, expected: f64) {
     assert!((count as f64 - expected).abs() <= 4.0 * expected.sqrt(), "{count}, and not about {expected}");

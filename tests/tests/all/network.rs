@@ -44,7 +44,6 @@ impl Census {
     }
 }
 
-/// Adds, moves or removes a slowdown, or makes another random edit.
 fn edited(
     scenario: &Scenario,
     run: &dyn Session,

@@ -23,7 +23,6 @@ fn run(scenario: &Scenario, flaw: Option<Flaw>) -> Run<Raft> {
     run
 }
 
-/// Returns the first seed whose edit breaks the light-cone law.
 fn caught(flaw: Option<Flaw>, mut tries: Range<u64>) -> Option<u64> {
     let entry = lightcone_protocols::find("raft").expect("raft is registered");
     let is_broken = |seed: u64| {

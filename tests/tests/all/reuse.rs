@@ -107,7 +107,6 @@ fn different_at(one: &dyn Session, other: &dyn Session, event: EventId, now: Key
     (ops(one) != ops(other)).then(|| "what operations were told".to_owned())
 }
 
-/// Statistics on how much of the runs was reused.
 #[derive(Default)]
 struct Taken {
     edits: u64,
@@ -144,7 +143,6 @@ fn scenario(entry: &ProtocolEntry, seed: u64, random: &mut Random) -> Scenario {
     scenario
 }
 
-/// Edits a random run three times in a row, and compares each resumed run with a fresh one.
 fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
     let mut random = Random::new(seed);
     let mut scenario = scenario(entry, seed, &mut random);
@@ -186,7 +184,6 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
         }
         let cone = |new: &dyn Session| Cone::of_edit((&scenario, run.trace()), (&edited, new.trace()));
         assert_eq!(cone(&*fresh), cone(&*again));
-        // The next edit resumes from this resumed run.
         (scenario, run) = (edited, again);
     }
 }
@@ -223,7 +220,6 @@ fn heavy_what_is_taken_over_is_what_would_be_computed() {
     }
 }
 
-/// Returns the first seed below `edits` that exposes the planted reuse bug.
 fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
     let entry = find("raft").expect("raft is registered");
     let is_caught = |&seed: &u64| {

@@ -1,5 +1,3 @@
-//! Tests with a thousand nodes: runs are accepted and terminate, and a resumed run equals a fresh one.
-
 use lightcone_protocols::find;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -37,7 +35,6 @@ fn a_rumour_spreads_among_a_thousand_and_a_partition_stops_it() {
     let nodes = |run: &dyn Session| scenario.node_set().iter().filter(|&node| heard(run, node)).count();
     assert!(nodes(&*whole) > nodes(&*cut) && nodes(&*cut) > 1, "{} {}", nodes(&*whole), nodes(&*cut));
 
-    // A run resumed after an edit must equal a fresh run.
     let mut edited = scenario.clone();
     edited.push(Ns::ms(2_900), Action::Crash { node: last });
     let resumed = (entry.resume)(&*cut, &edited).expect("a valid edit");

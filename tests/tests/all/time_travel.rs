@@ -14,10 +14,8 @@ use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, whole};
 
-/// All nodes as they were at a moment of a run.
 type Moment<P> = (Key, Vec<Local<P>>);
 
-/// A scenario with faults of all kinds, slow disks and crashes inside a step among them.
 fn scenario<P: Registered>(seed: u64) -> Scenario {
     let (entry, mut random) = (lightcone_protocols::find(P::NAME).unwrap(), Random::new(seed));
     let mut scenario = random.scenario(entry, 3..=5);

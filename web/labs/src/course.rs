@@ -30,7 +30,6 @@ pub fn summary_of(id: &str) -> Option<&'static Summary> {
 }
 
 thread_local! {
-    /// The labs that have been fetched.
     static HERE: RefCell<BTreeMap<Rc<str>, Known>> = const { RefCell::new(BTreeMap::new()) };
 }
 
@@ -89,7 +88,6 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     ((*fetched).clone(), again)
 }
 
-/// Fetches a lab of the course, unless it is cached.
 pub async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
     if let Some(known) = loaded(id) {
         return Ok(known);

@@ -10,7 +10,6 @@ use crate::{class, lectures};
 /// The session storage key of the origin page's URL fragment.
 const KEPT: &str = "lightcone.labs.origin";
 
-/// Records a route as the origin page, unless it is a lab.
 pub fn remember(place: &Place) {
     match place {
         Place::Home => keep::set(KEPT, "#"),
@@ -22,7 +21,6 @@ pub fn remember(place: &Place) {
     }
 }
 
-/// Renders the link back to the origin page.
 pub fn link() -> Html {
     let href = keep::get(KEPT).unwrap_or_else(|| "#".to_owned());
     let name = match href.trim_start_matches('#') {

@@ -111,7 +111,6 @@ pub fn today() -> u32 {
 }
 
 impl Done {
-    /// Whether a step was seen and asks for nothing more.
     pub fn is_finished(&self, step: usize) -> bool {
         self.seen.contains(&step) && self.open_at(step).is_none()
     }
@@ -121,7 +120,6 @@ impl Done {
         self.open.iter().find(|open| open.0 == step).map(|open| open.1)
     }
 
-    /// `steps` is the lab's number of steps.
     pub fn unfinished(&self, steps: usize) -> impl Iterator<Item = usize> {
         (0..steps).filter(|&step| !self.is_finished(step))
     }
@@ -131,7 +129,6 @@ impl Done {
         self.answered.contains(&step) && !self.is_due(step, today)
     }
 
-    /// Whether the step's question is due for review.
     pub fn is_due(&self, step: usize, today: u32) -> bool {
         self.again.get(&step).is_some_and(|&day| day <= today)
     }
@@ -251,7 +248,6 @@ impl Progress {
         if self.is_empty() { store.remove_item(KEPT) } else { store.set_item(KEPT, &text) }.is_ok()
     }
 
-    /// Merges in other progress, keeping the completed work of both.
     fn merge(&mut self, other: &Progress) {
         for (id, done) in &other.labs {
             self.done(id).merge(done);

@@ -18,12 +18,10 @@ use crate::progress_file;
 
 /// The session storage key of the open lab file, for restoring it after a reload.
 const KEPT: &str = "lightcone.labs.opened";
-/// The size limit of a lab file.
 const MAX_BYTES: f64 = 1_048_576.0;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refused {
-    /// The lab's text is invalid.
     Bad(BadLab),
     /// The lab could not be fetched or read.
     Missing(String),
@@ -102,7 +100,6 @@ pub fn lab_of_address() -> Option<String> {
     Url::new(&href).ok()?.search_params().get("lab").filter(|path| !path.is_empty())
 }
 
-/// Fetches a lab from the page's own host.
 pub fn fetch(path: String, open: Callback<Opening>) {
     spawn_local(async move {
         let missing = |why: String| Refused::Missing(format!("The lab {path} could not be opened: {why}."));

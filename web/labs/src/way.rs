@@ -15,7 +15,6 @@ pub enum Onward {
     Through,
 }
 
-/// Whether the reader has visited all of a lab's steps, and completed their questions and tasks.
 pub fn is_through(lab: &Summary, done: &Done) -> bool {
     done.unfinished(lab.steps.len()).next().is_none()
 }
@@ -54,7 +53,6 @@ pub fn onward(progress: &Progress) -> Onward {
     first.map_or(Onward::Through, if progress.is_empty() { Onward::Start } else { Onward::Next })
 }
 
-/// Returns the lab and step of each question that is due for review.
 pub fn due(progress: &Progress, today: u32) -> Vec<(&'static Summary, usize)> {
     let of = |lab: &'static Summary| {
         let steps: Vec<usize> =

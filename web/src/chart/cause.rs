@@ -52,7 +52,6 @@ async fn stretch(scenario: &Scenario, cause: Cause) -> Option<Scenario> {
     Some(stretch).filter(|stretch| stretch.events() > MOST_TRACED)?.recording().ok()
 }
 
-/// The document that shows a cause in the run of this scenario.
 pub fn cause_document(scenario: &Scenario, cause: &Cause) -> Document {
     let mut document = Document::from(scenario.clone());
     document.playhead = Some(Key::end_of(cause.to));

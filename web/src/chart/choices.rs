@@ -66,7 +66,6 @@ impl Knob {
     }
 }
 
-/// Lists a scenario's sweepable values: its load, its size, and the protocol's parameters.
 pub fn knobs(scenario: &Scenario) -> Vec<Knob> {
     let mut all = Vec::new();
     let mut add = |key: &str, label: &str, value, is_time| {

@@ -71,7 +71,6 @@ impl Editor<'_> {
         }
     }
 
-    /// Renders the fields for a sweep's parameter, range and number of seeds.
     pub fn sweep(&self) -> Html {
         if self.form() != "sweep" {
             return html! { <div hidden=true /> };

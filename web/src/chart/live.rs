@@ -33,10 +33,9 @@ pub struct LiveChartProps {
     pub scenario: Rc<Scenario>,
     /// Receives a chosen point's scenario, and the cause's position in it.
     pub oncause: Callback<(Scenario, Cause)>,
-    /// Size of the smallest text.
+    /// The size of the smallest text.
     #[prop_or(MIN_TEXT_PX)]
     pub text_px: f64,
-    /// The playhead, for a chart over time.
     #[prop_or_default]
     pub playhead: Option<Playhead>,
 }

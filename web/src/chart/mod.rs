@@ -23,21 +23,19 @@ use crate::store::work::Work;
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/chart.css"));
 
 lazy::chunk! {
-    /// One chart of a scenario.
     pub static CHART: chart(LiveChartProps) = |props| html! { <LiveChart ..props.clone() /> };
 }
 
 lazy::chunk! {
-    /// The charts below the diagram.
     static STRIP: charts(StripProps) = |props| html! { <Strip ..props.clone() /> };
 }
 
-/// The short names of the default charts.
 pub fn usual() -> Vec<Value> {
     vec!["goodput".into(), "latency".into()]
 }
 
-/// Returns the charts that a document asks for, if any. `services` has default charts, unless a lab or lesson `has_own`.
+/// Returns the charts that a document asks for, if any. The `services` protocol gets default charts, unless a lab or
+/// lesson shows its own (`has_own`).
 pub fn wanted(work: &Work, look: &Look, has_own: bool) -> Option<Vec<Value>> {
     let by_default = || (!has_own && work.scenario.protocol == "services").then(usual);
     look.charts.clone().or_else(by_default).filter(|charts| !charts.is_empty())

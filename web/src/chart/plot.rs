@@ -27,12 +27,10 @@ pub struct Playhead {
 #[derive(Clone, Properties, PartialEq)]
 pub struct PlotViewProps {
     pub plot: Rc<Plot>,
-    /// Receives the cause of a chosen point.
     pub oncause: Callback<Cause>,
-    /// Size of the smallest text.
+    /// The size of the smallest text.
     #[prop_or(MIN_TEXT_PX)]
     pub text_px: f64,
-    /// The playhead, for a chart over time.
     #[prop_or_default]
     pub playhead: Option<Playhead>,
     /// A note below the axis. It concerns the end of the run, so it is hidden along with the future.
@@ -122,7 +120,6 @@ fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f
     )
 }
 
-/// The playhead, and a ring around the chosen point.
 fn marks(drawn: &Drawn, now: Option<f64>, spot: Option<Spot>) -> Html {
     let (left, top, right, bottom) = drawn.area;
     let line = now

@@ -22,7 +22,6 @@ use crate::store::look::LookAction;
 use crate::store::work::Work;
 use crate::{style, warnings};
 
-/// The maximum number of charts shown.
 const MOST: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
@@ -30,7 +29,7 @@ pub struct StripProps {
     pub work: Handle<Work>,
     /// Each chart's definition or short name.
     pub charts: Vec<Value>,
-    /// Size of the smallest text.
+    /// The size of the smallest text.
     pub text_px: f64,
 }
 

@@ -28,9 +28,7 @@ use crate::words;
 /// The parts that only one of two compared runs has, for highlighting.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lit {
-    /// The run's name.
     pub name: AttrValue,
-    /// The lane stretches that only this run has.
     pub stretches: Rc<Vec<Stretch>>,
 }
 
@@ -41,7 +39,7 @@ pub struct BesideProps {
     /// The active branch.
     pub work: Handle<Work>,
     pub look: Handle<Look>,
-    /// Size of the smallest text.
+    /// The size of the smallest text.
     pub text_px: f64,
     pub narrow: bool,
     pub dark: bool,

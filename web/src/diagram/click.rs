@@ -26,11 +26,9 @@ pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
 }
 
 pub enum Click {
-    /// Sets or clears the selection.
     Pick(Option<Pick>),
     /// Opens a node's menu. Holds the clicked time if the click was on the node's lane.
     Menu(NodeId, Option<Ns>),
-    /// Opens a message's menu.
     Message(MsgId),
     Go(Key),
     Nothing,

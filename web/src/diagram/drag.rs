@@ -47,7 +47,6 @@ impl Drag {
         self.pull.filter(|pull| pull.handle != Handle::Now && self.has_moved())
     }
 
-    /// Renders a preview of the drag's effect.
     pub fn preview(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
         let proposal = self.pull().and_then(|pull| propose(&pull, layout, session, scenario, now));
         match proposal.map(|proposal| proposal.ghost) {
@@ -63,7 +62,6 @@ impl Drag {
         }
     }
 
-    /// Renders a description of the drag's effect, hidden if there is none.
     pub fn words(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
         let proposal = self.pull().and_then(|pull| propose(&pull, layout, session, scenario, now));
         let words = proposal.map(|proposal| proposal.words).unwrap_or_default();
@@ -132,7 +130,6 @@ impl Ground {
     }
 }
 
-/// Handles dragging in the diagram inside `node`.
 #[hook]
 pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
     let pull = use_state_eq(|| None::<Pull>);
@@ -199,7 +196,6 @@ pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
     Drag { pull: *pull, moved, onpointerdown, onpointermove, onpointerup, oncancel }
 }
 
-/// Cancels the drag on Escape.
 #[hook]
 fn use_escape(pull: &UseStateHandle<Option<Pull>>) {
     let set = pull.setter();

@@ -121,7 +121,6 @@ pub fn handle(
     fine.then_some(held)
 }
 
-/// Returns the effect of dropping now, if any.
 pub fn propose(
     pull: &Pull,
     layout: &Layout,

@@ -12,7 +12,6 @@ use crate::parts::button::Button;
 use crate::parts::pop::Sheet;
 use crate::words;
 
-/// A form for the load's factor, duration and ramp-up time.
 #[component]
 pub fn LoadMenu(props: &Crash) -> Html {
     let Crash { actions, work, .. } = props;

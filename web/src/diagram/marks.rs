@@ -51,7 +51,6 @@ pub struct SpokenProps {
     pub flow: Flow,
     /// The size of the lane heads along the time axis, in px.
     pub gutter: f64,
-    /// A sentence that describes the selection.
     pub words: AttrValue,
     /// The selection's position in the diagram's body.
     pub at: Option<(f64, f64)>,
@@ -195,7 +194,6 @@ fn Marks(props: &MarksProps) -> Html {
     html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {onstep} /> }
 }
 
-/// Returns the selection's menu, positioned at its mark.
 pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<Pop> {
     let place = layout.mark_at(trace, selected(pick)).and_then(|(x, y)| {
         let body = document().query_selector("svg.body").ok().flatten()?.get_bounding_client_rect();

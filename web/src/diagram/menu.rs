@@ -141,7 +141,6 @@ pub struct Crash {
     pub lanes: Vec<NodeId>,
 }
 
-/// Asks which server to crash, or to recover.
 pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
     let session = work.run.session();
     let one = |&node: &NodeId| {
@@ -254,7 +253,6 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
     }
 }
 
-/// Renders buttons that set a node's clock offset and drift.
 fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
     let session = run.session();
     let offset = |ms: i64| {
@@ -278,7 +276,6 @@ fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Opt
     }
 }
 
-/// Renders the controls that rename, move and hide a lane.
 fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {
     let onchange = {
         let actions = actions.clone();

@@ -33,7 +33,6 @@ pub struct MinimapProps {
     pub dark: bool,
 }
 
-/// Whether the diagram is long enough to need a minimap.
 pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
     let least = if is_single_log { LOG_EVENTS } else { WORTH.1 };
     let along = if plan.0.view().flow == Flow::LeftToRight { width } else { height };
@@ -96,7 +95,6 @@ fn Minimap(props: &MinimapProps) -> Html {
     }
 }
 
-/// Tracks the time range in the viewport.
 #[hook]
 fn use_sight(plan: &Plan, scroll: &NodeRef) -> (Ns, Ns) {
     let sight = use_state_eq(|| (Ns::ZERO, Ns::ZERO));

@@ -114,7 +114,6 @@ fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html 
     }
 }
 
-/// Returns (id, display name) for every other node.
 fn recipients(session: &dyn Session, node: NodeId) -> Vec<(AttrValue, AttrValue)> {
     let named =
         |other: NodeId| (other.to_string().into(), session.scenario().named_of_all(other.to_string()).into());

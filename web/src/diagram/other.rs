@@ -49,7 +49,6 @@ pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
     other
 }
 
-/// The differences between two runs, compared by pointer.
 #[derive(Clone, Debug)]
 pub struct Compared(pub Rc<Differences>);
 

@@ -44,7 +44,6 @@ pub struct OverProps {
     pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
-    /// Whether the window is a phone's.
     pub narrow: bool,
     /// The selection in the active branch.
     pub pick: Option<Pick>,
@@ -59,7 +58,6 @@ lazy::chunk! {
     pub static OVER: over(OverProps) = |props| html! { <Over ..props.clone() /> };
 }
 
-/// A layout of two runs, compared by identity.
 #[derive(Clone)]
 struct Both(Rc<Overlay>);
 

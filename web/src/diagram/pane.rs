@@ -53,7 +53,6 @@ pub struct PaneProps {
     /// Size of the smallest text.
     pub text_px: f64,
     pub pick: Option<Pick>,
-    /// Whether the window is a phone's.
     pub narrow: bool,
     pub options_open: bool,
     pub dark: bool,
@@ -84,7 +83,6 @@ pub struct LanesOf {
     pub groups: Vec<Vec<NodeId>>,
 }
 
-/// The diagram and its toolbar.
 #[component]
 pub fn Pane(props: &PaneProps) -> Html {
     let actions = use_actions();

@@ -20,7 +20,6 @@ use crate::store::work::{Work, WorkAction};
 /// The most simulated time that one playback frame skips in a break of the axis.
 const LEAP: Ns = Ns::ms(250);
 
-/// A layout, compared by identity.
 #[derive(Clone)]
 pub struct Plan(pub Rc<Layout>);
 

@@ -37,7 +37,6 @@ pub struct Code {
     pub framed: fn(&dyn Session, &View, Space) -> Layout,
     /// The marks of a focus, if the run has them.
     pub find: fn(&dyn Session, &Focus) -> Option<Marks>,
-    /// Renders the nodes' state pictures.
     pub tail: fn(TailProps) -> Html,
 }
 

@@ -13,8 +13,8 @@ use crate::diagram::plan::Plan;
 use crate::diagram::zoom::use_zoom;
 use crate::hooks::latest::use_latest;
 use crate::hooks::layout::use_layout_effect;
-use crate::store::Store;
 use crate::hooks::measure::use_size;
+use crate::store::Store;
 use crate::store::look::Look;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
@@ -256,7 +256,6 @@ pub fn room(element: &Element, flow: Flow, gutter: f64) -> f64 {
         - gutter
 }
 
-/// The time range in the viewport.
 pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
     let from = offset(element, layout.view().flow);
     let to = from + room(element, layout.view().flow, layout.pinned());

@@ -25,7 +25,6 @@ pub struct SpanMenuProps {
     pub scenario: Rc<Scenario>,
 }
 
-/// A menu with editable start and end times, and the faults that can be applied between them.
 #[component]
 pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     let actions = use_actions();

@@ -20,7 +20,6 @@ pub struct TailProps {
     pub now: Key,
 }
 
-/// Renders the state pictures of the visible lanes.
 #[component]
 pub fn Tail(props: &TailProps) -> Html {
     let node = use_node_ref();

@@ -48,13 +48,11 @@ fn op(text: &str, trace: &Trace) -> Option<OpId> {
     trace.ops().map(|op| op.id).find(|id| id.to_string() == text)
 }
 
-/// Whether a DOM event's target is in the pinned lane heads.
 pub fn is_in_heads(target: Option<EventTarget>) -> bool {
     let element = target.and_then(|target| target.dyn_into::<Element>().ok());
     element.is_some_and(|element| element.closest("svg.heads").is_ok_and(|heads| heads.is_some()))
 }
 
-/// Returns the mark that contains a DOM event's target.
 pub fn under(target: Option<EventTarget>, trace: &Trace) -> Option<Target> {
     let element = target?.dyn_into::<Element>().ok()?;
     let marked = element.closest(&format!("[{ATTRIBUTE}]")).ok().flatten()?;

@@ -76,7 +76,6 @@ pub fn text_px((width, height): (f64, f64)) -> f64 {
     (width / 71.0).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
 }
 
-/// Whether the frame is narrow and tall enough for time to run downward.
 pub fn is_narrow((width, height): (f64, f64)) -> bool {
     width < 760.0 && height > width * 1.2
 }

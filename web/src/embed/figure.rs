@@ -9,7 +9,6 @@ use crate::store::work::Work;
 
 /// The size of the smallest text, in px, as in the figures of labs.
 const TEXT_PX: f64 = 14.0;
-/// The least distance between lanes, in px.
 const LANE_GAP_PX: f64 = 40.0;
 /// The greatest width, in px. Paper would shrink the text of a wider picture too much.
 const MAX_WIDTH_PX: f64 = 960.0;

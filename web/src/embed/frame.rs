@@ -25,7 +25,6 @@ use crate::style;
 
 const SHEET: &str = include_str!(concat!(env!("OUT_DIR"), "/embed.css"));
 
-/// Content that is loaded and ready to show.
 pub struct Opened {
     pub content: Content,
     /// The sequence number of the load.
@@ -38,7 +37,6 @@ pub struct Opened {
     pub id: Option<Value>,
 }
 
-/// Receives a request and its message id.
 type Listening = Callback<(Ask, Option<Value>)>;
 
 /// The slot in which the mounted `Stage` registers its request callback.

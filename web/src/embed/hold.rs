@@ -13,7 +13,6 @@ use crate::embed::host::HostChannel;
 use crate::embed::message::Notice;
 use crate::embed::options::Keys;
 
-/// The minimum horizontal distance of a swipe.
 const SWIPE_PX: f64 = 40.0;
 
 /// Tracks whether the frame has the focus. A click or tap focuses it, but a swipe does not.

@@ -8,7 +8,6 @@ use serde_json::{Map, Value, json};
 use crate::embed::options::{Keys, Theme, colour, named};
 
 pub const VERSION: u32 = 1;
-/// The fields that are read from an incoming message.
 pub const FIELDS: [&str; 8] = [MARK, "type", "id", "step", "src", "use", "theme", "ground"];
 /// The longest text that a field may hold, in characters.
 pub const LONGEST: usize = 200_000;
@@ -34,9 +33,7 @@ pub enum Request {
     Pause,
     State,
     Figure,
-    /// Sets which keys the frame handles.
     Keys(Keys),
-    /// Sets the theme, with an optional background colour.
     Theme(Theme, Option<String>),
 }
 
@@ -47,7 +44,6 @@ pub struct Letter {
     pub id: Option<Value>,
     /// The message's `type` field, or empty.
     pub of: String,
-    /// The request, or why it is invalid.
     pub request: Result<Request, String>,
 }
 
@@ -134,7 +130,6 @@ pub enum Notice {
 }
 
 impl Notice {
-    /// Serialises the notice, as a reply to the request `id` if given.
     pub fn message(&self, id: Option<&Value>) -> Value {
         let mut message = json!(self);
         message[MARK] = Value::from(VERSION);

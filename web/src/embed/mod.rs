@@ -30,7 +30,6 @@ lazy::chunk! {
     };
 }
 
-/// Whether the address requests the embedded page.
 pub fn is_requested() -> bool {
     let is_it = |word: &str| word.trim_start_matches('?').starts_with("embed");
     window().location().search().is_ok_and(|search| search.split('&').any(is_it))

@@ -4,7 +4,6 @@ use crate::store::look::ViewKind;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {
-    /// Follows the system's colour scheme.
     #[default]
     Auto,
     Light,
@@ -37,12 +36,10 @@ impl Theme {
 /// The keys that the frame handles rather than forwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Keys {
-    /// All of the embed's shortcuts.
     #[default]
     Usual,
     /// Only the key for full screen. Decks need the others.
     FullScreen,
-    /// All keys go to the host page.
     None,
 }
 
@@ -81,9 +78,7 @@ pub struct Options {
     /// Overrides the view named in the link.
     pub view: Option<ViewKind>,
     pub keys: Keys,
-    /// Whether to show the caption below the diagram.
     pub caption: bool,
-    /// Whether to show the buttons below the diagram.
     pub controls: bool,
     /// The origins to accept messages from. `None` accepts the parent window at any origin.
     pub origins: Option<Vec<String>>,

@@ -217,7 +217,6 @@ fn wanted_height(width: f64, lanes: usize) -> u32 {
     ((lanes as f64 * 3.7 + 9.0) * text).round() as u32
 }
 
-/// Reports the preferred height to the embedding window.
 #[hook]
 fn use_wanting(host: &HostChannel, width: f64, height: u32) {
     use_effect_with((host.clone(), width.round() as u32, height), |(host, width, height)| {

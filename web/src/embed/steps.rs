@@ -19,7 +19,6 @@ pub struct Steps {
 }
 
 impl Steps {
-    /// Collects the steps from `first` to `end`.
     pub fn of(session: &dyn Session, first: Key, end: Ns) -> Steps {
         let trace = session.trace();
         let next = |&now: &Key| trace.step(now).filter(|next| next.at <= end);

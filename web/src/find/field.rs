@@ -16,10 +16,8 @@ use crate::store::pick::Pick;
 use crate::store::search::{Search, SearchAction};
 use crate::store::work::Work;
 
-/// The search field's tooltip.
 const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
-/// Renders the search field with its results and buttons.
 pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
         let look = actions.look.clone();

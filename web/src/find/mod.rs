@@ -32,7 +32,6 @@ pub use self::field::field;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/find.css"));
 
-/// The components in this chunk.
 #[derive(Clone, PartialEq)]
 pub enum Find {
     /// The match count, or the error in the query.
@@ -63,7 +62,6 @@ impl Find {
 }
 
 lazy::chunk! {
-    /// Search and the critical path.
     pub static FIND: find(Find) = |find| {
         style::adopt(CSS);
         style::adopt(lightcone_diagram::lit::CSS);
@@ -90,7 +88,6 @@ pub fn light(actions: &Actions, run: &Run, request: EventId) {
     }
 }
 
-/// Whether a critical path leads through an event.
 pub fn has_path(session: &dyn Session, event: EventId) -> bool {
     lightcone_diagram::critical::critical_path(session, event).is_some()
 }

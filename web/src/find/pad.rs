@@ -11,7 +11,6 @@ use crate::parts::pop::Sheet;
 use crate::store::look::LookAction;
 use crate::store::search::SearchAction;
 
-/// Ready-made patterns.
 const SHAPES: [(&str, &str); 3] =
     [("Request and response", "a>b,b>a"), ("Broadcast", "a>b,a>c"), ("Gather", "b>a,c>a")];
 /// The height of a lane in px, as in `find.css`.
@@ -20,7 +19,6 @@ const HOW: &str = "Click a lane to add an event. Drag from lane to lane to add a
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PadProps {
-    /// The text of the search field.
     pub query: AttrValue,
 }
 
@@ -79,12 +77,10 @@ pub fn Pad(props: &PadProps) -> Html {
     }
 }
 
-/// The pattern in a query; empty if there is none.
 fn motif_in(query: &str) -> Motif {
     query.split(' ').find_map(|term| term.strip_prefix(PATTERN_KEY)?.parse().ok()).unwrap_or_default()
 }
 
-/// Replaces the pattern in a query, keeping its other terms.
 fn with_motif(query: &str, motif: &Motif) -> String {
     let others: Vec<&str> = query.split(' ').filter(|term| !term.starts_with(PATTERN_KEY)).collect();
     let own = if motif.0.is_empty() { String::new() } else { format!("{PATTERN_KEY}{motif}") };
@@ -173,7 +169,6 @@ fn lane(
     }
 }
 
-/// An event as a dot, or a message as an arrow, in its column.
 fn mark(item: Item, place: usize, count: usize) -> Html {
     let left = format!("{}%", (place * 100 + 50) / count.max(5));
     let (from, to) = (item.from * ROW + ROW / 2, item.to * ROW + ROW / 2);

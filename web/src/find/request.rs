@@ -59,7 +59,6 @@ pub fn Request(props: &RequestProps) -> Html {
     }
 }
 
-/// Summarises a request's duration, and its largest contributor.
 fn summary(session: &dyn Session, path: &CriticalPath, shares: &[Share]) -> String {
     let name = |event: EventId| words::name(session.scenario(), event.node);
     let what = session.words(path.request).map_or_else(|| words::event(session, path.request), str::to_owned);

@@ -8,7 +8,6 @@ use yew::prelude::*;
 use crate::hooks::store::Handle;
 use crate::store::work::{Work, WorkAction};
 
-/// Schedules slices of computation until the run is complete.
 #[hook]
 pub fn use_computing(work: &Handle<Work>) {
     let dispatcher = work.store();

@@ -23,7 +23,6 @@ pub enum Command {
     Blank,
     /// Toggles presentation mode.
     Present,
-    /// Toggles the laser pointer.
     Laser,
     /// Opens the presenter window.
     Notes,
@@ -44,15 +43,12 @@ pub enum Command {
     Help,
     PickNext,
     PickBefore,
-    /// Pick an event on the lane above.
     PickUp,
-    /// Pick an event on the lane below.
     PickDown,
     /// Selects the latest event at the playhead.
     PickHere,
     PickEffect,
     PickCause,
-    /// Opens the selection's menu.
     Menu,
     Jump,
     NextLeader,
@@ -80,10 +76,8 @@ pub enum Command {
     /// Switches compared branches between overlaid and side by side.
     Over,
     Partition,
-    /// Crash a node, or recover it.
     Crash,
     See(ViewKind),
-    /// Toggles large text.
     Large,
     Share,
     /// Shows or hides the side panels.

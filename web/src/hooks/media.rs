@@ -11,7 +11,6 @@ pub fn matches(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|list| list.matches())
 }
 
-/// Tracks whether a media query matches.
 #[hook]
 pub fn use_media(query: &'static str) -> bool {
     let holds = use_state_eq(|| matches(query));
@@ -24,7 +23,6 @@ pub fn use_media(query: &'static str) -> bool {
     *holds
 }
 
-/// Whether the page has dark colours, by the reader's choice or else by that of their system.
 #[hook]
 pub fn use_dark(shade: Shade) -> bool {
     let is_system_dark = use_media(DARK);
@@ -39,9 +37,8 @@ pub fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
     (PRESENTER_TEXT_PX * scale.max(1.0)).round()
 }
 
-/// The largest width at which the sandbox has the layout for phones.
+/// The largest width at which the sandbox uses the phone layout.
 pub const NARROW_PX: f64 = 760.0;
-/// A narrow window, such as a phone's.
 pub const NARROW: &str = "(max-width: 760px)";
 pub const DARK: &str = "(prefers-color-scheme: dark)";
 pub const STILL: &str = "(prefers-reduced-motion: reduce)";

@@ -17,7 +17,6 @@ use crate::memory::Watch;
 const SLICE: f64 = 16.0;
 /// The number of bytes parsed between chances to yield.
 const PORTION: usize = 1 << 16;
-/// The time between progress reports.
 const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
 /// A background task that is aborted on drop.
@@ -57,7 +56,6 @@ pub enum How {
     Trace(Kind),
 }
 
-/// Updates from files that are being read.
 #[derive(Clone, Debug)]
 pub enum ReadStatus {
     /// The share read so far, in percent.

@@ -17,7 +17,6 @@ fn class(group: &str) -> &'static str {
     }
 }
 
-/// Renders the names of the matched capture groups in their colours.
 pub fn legend(lines: &[Line]) -> Html {
     let mut names: Vec<&str> = Vec::new();
     for (name, _) in lines.iter().flat_map(|line| &line.groups) {
@@ -29,7 +28,6 @@ pub fn legend(lines: &[Line]) -> Html {
     html! { <ul class="log-legend" aria-label="Groups of the expression">{ for names.into_iter().map(name) }</ul> }
 }
 
-/// Renders the lines, marking line number `sought`.
 pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
     let line = |line: &Line| {
         let (kind, word) = match &line.kind {
@@ -50,7 +48,6 @@ pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
     html! { <ol class="log-lines">{ for lines.iter().map(line) }</ol> }
 }
 
-/// Splits a line into highlighted capture groups and the text between them.
 fn parts(line: &Line) -> Vec<Html> {
     let (mut parts, mut from) = (Vec::new(), 0);
     let end = (0..=line.text.len().min(MOST)).rev().find(|&end| line.text.is_char_boundary(end)).unwrap_or(0);

@@ -113,7 +113,6 @@ pub fn Log(props: &LogProps) -> Html {
     }
 }
 
-/// Renders the dropdown of expressions for common log formats.
 fn forms(event: &UseStateHandle<String>) -> Html {
     let own: (AttrValue, AttrValue) = ("".into(), "my own expression".into());
     let known = preview::KNOWN.into_iter().map(|(name, event)| (event.into(), name.into()));
@@ -138,7 +137,6 @@ fn choices(executions: &[Recorded]) -> impl Iterator<Item = (AttrValue, AttrValu
     })
 }
 
-/// Renders the dropdown that picks a second execution to compare with.
 fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Option<usize>>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
@@ -155,7 +153,6 @@ fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Opti
     html! { <PickList label="Compare with" {choices} {value} {onpick} name="second" /> }
 }
 
-/// Renders the dropdown that picks the execution to open, if there are several.
 fn choice(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
@@ -172,7 +169,6 @@ fn ordering() -> Html {
     html! { <p key="ordering" class="row"><progress aria-label="Putting it in order" />{ "Putting it in order…" }</p> }
 }
 
-/// Shows the progress or result of reading the whole log.
 fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
     match status {
         ReadStatus::Reading(100) => ordering(),
@@ -203,7 +199,6 @@ fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
     }
 }
 
-/// Renders a parse error, with buttons that go to the offending lines.
 pub fn refused(bad: &BadTrace, onshow: &Callback<u32>) -> Html {
     html! {
         <p key="refused" class="row wrong" data-refused="">
@@ -226,7 +221,6 @@ struct ShownProps {
     onshow: Callback<u32>,
 }
 
-/// The preview of the log's lines and their matches.
 #[component]
 fn Shown(props: &ShownProps) -> Html {
     let node = use_node_ref();
@@ -258,7 +252,6 @@ fn Shown(props: &ShownProps) -> Html {
     }
 }
 
-/// A display name for a group of files.
 pub fn name(files: &[web_sys::File]) -> String {
     let first = files.first().map(|file| file.name()).unwrap_or_default();
     match files.len() {

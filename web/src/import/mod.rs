@@ -35,7 +35,6 @@ use crate::style;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/import.css"));
 
-/// The error for comparing a log with a file that is not one.
 const NO_LOG: &str = "This file is no log, so it cannot be compared with one. Nothing else has changed.";
 
 #[derive(Clone, Properties, PartialEq)]

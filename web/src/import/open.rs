@@ -31,7 +31,6 @@ pub struct Wanted {
     pub second: Option<usize>,
 }
 
-/// An execution's name from the log, or else a numbered default.
 pub fn name_of(execution: &Recorded, place: usize) -> String {
     execution.name.clone().unwrap_or_else(|| format!("execution {}", place + 1))
 }

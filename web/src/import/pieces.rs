@@ -83,7 +83,6 @@ impl Pieces {
         }
     }
 
-    /// Takes the next bytes from the buffer, decompressing them if needed.
     fn unpacked(&mut self) -> Result<Vec<u8>, String> {
         let Some(unpacker) = &mut self.unpacker else { return Ok(std::mem::take(&mut self.bytes)) };
         let piece: Vec<u8> = self.bytes.drain(..PACKED_PIECE.min(self.bytes.len())).collect();
@@ -110,7 +109,6 @@ impl Pieces {
         Ok(text)
     }
 
-    /// Updates `ends_line`, and passes the text through.
     fn noted(&mut self, text: String) -> String {
         self.ends_line = text.chars().next_back().map_or(self.ends_line, |last| last == '\n');
         text

@@ -11,11 +11,9 @@ use serde_json::{Map, Value};
 
 use crate::lab::code;
 
-/// The view option for the selection.
 const PICK: &str = "pick";
 /// The view option for autoplay: `true`, or the moment to stop at.
 const PLAYS: &str = "plays";
-/// The view option that lists the visible panels.
 const PANELS: &str = "panels";
 
 /// Builds a step's opening document. `kept` is the reader's document to continue with, if any. `hides` hides the
@@ -151,7 +149,6 @@ pub fn searching(document: &Document, question: &str) -> Document {
     document
 }
 
-/// Returns a paused copy of the document with the future visible.
 pub fn revealed(document: &Document) -> Document {
     let mut document = Document { quiz: false, sealed: None, ..document.clone() };
     document.view.remove(PLAYS);

@@ -12,7 +12,6 @@ use crate::parts::file_field::FileField;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
-/// The buttons that begin a branch, or show the run before the last edit beside this one.
 pub fn begin(actions: &Actions, can_undo: bool) -> Html {
     let before = Button::new(
         Sign::Eye,

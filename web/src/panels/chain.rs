@@ -22,7 +22,6 @@ pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
     }
 }
 
-/// Renders the chain of causes, initially collapsed.
 pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: EventId) -> Html {
     let trace = session.trace();
     let causes: Vec<EventId> =

@@ -16,7 +16,6 @@ use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::words;
 
-/// Counts the invariants that have been violated by `now`.
 pub fn broken(session: &dyn Session, now: Key) -> usize {
     let names = session.monitors();
     names.into_iter().filter(|name| first_violation(session, name, now).is_some()).count()

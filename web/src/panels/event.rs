@@ -305,7 +305,6 @@ fn effects(
     }
 }
 
-/// Remarks pinned to an event.
 #[hook]
 fn use_notes(actions: &Actions, run: &Run, scenario: &Scenario, id: EventId) -> Html {
     let at = run.session().trace().event(id).map_or(Ns::ZERO, |event| event.at());

@@ -10,12 +10,10 @@ use yew::prelude::*;
 
 use crate::hooks::reveal::reveal;
 
-/// The stylesheet of both panels.
 pub const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/explore.css"));
 
 /// The duration of one slice of a search, which bounds input latency.
 pub const SLICE_MS: f64 = 16.0;
-/// The time between progress reports.
 pub const PROGRESS_INTERVAL_MS: f64 = 150.0;
 /// A result is scrolled into view only if it starts within this many px below the window.
 const NEAR: f64 = 160.0;
@@ -54,7 +52,7 @@ pub struct Ticket {
 }
 
 impl Ticket {
-    /// Lets the page draw and handle input. `None`: the search was abandoned meanwhile.
+    /// Yields to the browser. Returns `None` if the search was abandoned meanwhile.
     pub async fn pause(&self) -> Option<()> {
         TimeoutFuture::new(0).await;
         (self.job.borrow().number == self.number).then_some(())

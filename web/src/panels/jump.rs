@@ -89,14 +89,12 @@ fn Jump(props: &JumpProps) -> Html {
     }
 }
 
-/// Closes the menu, and goes to and selects an event.
 fn land(actions: &Actions, (event, key): (EventId, Key)) {
     actions.pop.set(None);
     actions.go(key);
     actions.pick.set(Some(Pick::Event(event)));
 }
 
-/// Goes to the next landmark of this kind, or reports that there is none.
 pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
     let found = if work.quiz { None } else { work.run.session().trace().next_landmark(work.now, what) };
     match found {

@@ -224,7 +224,6 @@ impl ActsProps {
 
 const DELAYS: [Ns; 4] = [Ns::ms(20), Ns::ms(100), Ns::ms(500), Ns::s(2)];
 
-/// Renders the delay, hold and duplicate buttons for an in-flight message.
 pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
     more_message_at(actions, id, held, None)
 }

@@ -17,7 +17,6 @@ use crate::words;
 /// A log entry of up to this many bytes fits any card. Only longer ones are clipped, which is slow to paint.
 const SHORT_ENTRY: usize = 16;
 
-/// Every node's state, in the order of the lanes.
 pub fn nodes(work: &Work, lanes: &[NodeId]) -> Html {
     let session = work.run.session();
     let before = session.trace().step_back(work.now);

@@ -78,7 +78,7 @@ fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
 /// A link in one direction: sender and receiver.
 type Link = (NodeId, NodeId);
 
-/// The links that are cut at a moment, each once and in order.
+/// The links that are cut at `now`, in order and without duplicates.
 fn cut_links(session: &dyn Session, now: Key) -> Vec<Link> {
     let (now, nodes) = (now.instant(), session.trace().nodes());
     let mut links = Vec::new();
@@ -93,7 +93,6 @@ fn cut_links(session: &dyn Session, now: Key) -> Vec<Link> {
     links
 }
 
-/// The links that a partition into these groups would cut.
 fn links_between(groups: &[Vec<NodeId>], one_way: bool) -> Vec<Link> {
     let mut links = Vec::new();
     for (place, group) in groups.iter().enumerate() {
@@ -139,7 +138,6 @@ fn present(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
     Some(scenario.node_set().iter().map(|node| (node, group(node))).collect())
 }
 
-/// Describes the current cuts.
 fn in_force(links: &[Link], scenario: &Scenario) -> String {
     if links.is_empty() {
         return "Now every link works.".to_owned();
@@ -181,7 +179,6 @@ fn outlook(groups: &[Vec<NodeId>], one_way: bool, links: &[Link], scenario: &Sce
     (sentence, true)
 }
 
-/// The groups that have members.
 fn groups(grouping: &Grouping) -> Vec<Vec<NodeId>> {
     let members = |group: usize| {
         grouping.iter().filter(move |(_, its)| **its == group).map(|(&node, _)| node).collect::<Vec<_>>()
@@ -304,7 +301,6 @@ fn group_row(name: &str, status: Option<Status>, chosen: usize, onpick: &Callbac
     }
 }
 
-/// Renders the form that cuts or heals one directed link.
 #[hook]
 fn use_one_link(actions: &Actions, scenario: &Scenario, first: Option<NodeId>) -> Html {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();

@@ -75,7 +75,6 @@ pub fn voided(promises: &Promises, scenario: &Scenario) -> Vec<String> {
     groups.into_iter().map(sentence).chain(unhealed).collect()
 }
 
-/// A server that the script crashes and does not start again.
 fn stays_down(scenario: &Scenario) -> Option<NodeId> {
     scenario.script.iter().find_map(|entry| {
         let node = match entry.action {

@@ -21,7 +21,6 @@ use crate::words;
 const FEW: u16 = 12;
 /// The number of samples along the time axis.
 const MOMENTS: usize = 160;
-/// The role given to a crashed server.
 const DOWN: &str = "down";
 
 pub fn is_large(scenario: &Scenario) -> bool {

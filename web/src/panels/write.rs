@@ -24,7 +24,6 @@ const STROKE: Ns = Ns::ms(100);
 /// The simulated time that passes when a replica reconnects, enough for the replicas to sync.
 const MEETING: Ns = Ns::s(1);
 
-/// Whether the scenario runs a text CRDT.
 pub fn is_text(scenario: &Scenario) -> bool {
     let kind = scenario.params.get("type").and_then(|kind| kind.as_str());
     scenario.protocol == "crdt" && matches!(kind, Some("rga" | "logoot" | "fugue"))

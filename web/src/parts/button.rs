@@ -37,7 +37,6 @@ impl Button {
         }))
     }
 
-    /// Shows this text beside the icon.
     pub fn text(mut self, text: impl Into<AttrValue>) -> Button {
         self.0.text = Some(text.into());
         self
@@ -65,13 +64,11 @@ impl Button {
         self
     }
 
-    /// Sets `aria-pressed`, for toggles.
     pub fn pressed(mut self, pressed: bool) -> Button {
         self.0.pressed = Some(pressed);
         self
     }
 
-    /// Sets `aria-expanded`, for buttons that open something.
     pub fn expanded(mut self, expanded: bool) -> Button {
         self.0.expanded = Some(expanded);
         self

@@ -74,7 +74,6 @@ fn use_value(node: &NodeRef, props: &PickListProps) {
     });
 }
 
-/// A group's label and its choices.
 type Group<'a> = (Option<&'a AttrValue>, &'a [(AttrValue, AttrValue)]);
 
 fn grouped(props: &PickListProps) -> Vec<Group<'_>> {

@@ -16,7 +16,7 @@ use crate::{dom, embed};
 
 #[derive(Properties, PartialEq)]
 pub struct RetryProps {
-    /// Tries the download again. Without it, only the reload is ever offered.
+    /// Retries the download. If `None`, only a reload is offered.
     #[prop_or_default]
     pub again: Option<Callback<MouseEvent>>,
 }
@@ -58,7 +58,6 @@ pub fn Retry(props: &RetryProps) -> Html {
     }
 }
 
-/// Says that the site was updated, and what a reload does to the run.
 fn updated() -> &'static str {
     if embed::is_requested() {
         // An embed stores nothing across reloads.

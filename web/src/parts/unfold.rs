@@ -9,7 +9,7 @@ use crate::dom;
 /// The maximum number of polls, 50 ms apart.
 const PATIENCE: u32 = 200;
 
-/// Opens the panel with this name, and presses the button with the selector `then` in it.
+/// Opens the named panel. If `then` is given, also clicks the button that matches this selector.
 pub fn unfold(panel: &'static str, then: Option<&'static str>) {
     spawn_local(async move {
         // Let the page render the triggering action first.
@@ -34,7 +34,6 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
     });
 }
 
-/// Polls until the condition holds, giving up after `PATIENCE` tries.
 async fn wait_until(is_here: impl Fn() -> bool) {
     for _ in 0..PATIENCE {
         if is_here() {
@@ -44,7 +43,6 @@ async fn wait_until(is_here: impl Fn() -> bool) {
     }
 }
 
-/// Opens the panel *Explore*, and sets it to begin at the playhead.
 pub fn explore_here(actions: &Actions) {
     actions.pop.set(None);
     unfold("explore", Some(".explore-here"));

@@ -46,7 +46,6 @@ pub struct Channel {
 }
 
 impl Channel {
-    /// Opens the channel with this number and calls `on_message` for each message.
     pub fn open<T: DeserializeOwned>(number: u64, on_message: impl Fn(T) + 'static) -> Channel {
         let channel = BroadcastChannel::new(&format!("lightcone.notes.{number}")).ok();
         let listener = channel.as_ref().map(|channel| {

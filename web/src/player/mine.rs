@@ -9,7 +9,6 @@ use crate::{dom, keep};
 
 /// The address of the reader's lecture, after the `ROUTE` prefix.
 pub const MINE: &str = "mine";
-/// The local storage key of the lecture's text.
 pub const KEY: &str = "lightcone.lecture";
 
 /// Returns the stored lecture's text, which all tabs share.
@@ -28,11 +27,9 @@ pub fn store(text: &str) -> Result<(), &'static str> {
 
 #[derive(Properties, PartialEq)]
 pub struct AddProps {
-    /// A button's label and its item, for each button.
     pub offers: Vec<(&'static str, Item)>,
 }
 
-/// Buttons that append an item, and then a link to the lecture.
 #[component]
 pub fn Add(props: &AddProps) -> Html {
     let outcome = use_state_eq(|| None);

@@ -117,7 +117,6 @@ impl Player {
         }
     }
 
-    /// Goes one beat forward or back, unless the list ends there.
     pub fn advance(&self, is_forward: bool) {
         let next = self.position.get().checked_add_signed(if is_forward { 1 } else { -1 });
         if let Some(next) = next.filter(|&next| next < self.beats.len()) {

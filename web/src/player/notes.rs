@@ -117,7 +117,6 @@ fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: b
     });
 }
 
-/// Forwards playback shortcuts to the main page.
 #[hook]
 fn use_orders(order: &Callback<Order>) {
     let order = order.clone();

@@ -31,7 +31,6 @@ pub struct StageProps {
     pub work: Handle<Work>,
     pub lecture: Lecture,
     pub caption: Caption,
-    /// The name of the open lesson.
     pub lesson: Option<String>,
 }
 
@@ -77,7 +76,6 @@ fn Stage(props: &StageProps) -> Html {
     }
 }
 
-/// Renders the blackout and laser pointer overlays.
 pub fn over_all(lecture: Lecture) -> Html {
     html! {
         <>
@@ -105,7 +103,6 @@ struct LaserProps {
     on: bool,
 }
 
-/// A red dot where the pointer is.
 #[component]
 fn Laser(props: &LaserProps) -> Html {
     let dot = use_node_ref();

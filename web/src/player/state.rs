@@ -4,9 +4,7 @@
 pub struct Lecture {
     /// Whether only the diagram and its caption are shown.
     pub on: bool,
-    /// Whether the screen is dark.
     pub black: bool,
-    /// Whether the pointer is a red dot.
     pub laser: bool,
     /// The channel number of the presenter window, once that has been opened.
     pub window: Option<u64>,

@@ -21,7 +21,6 @@ use crate::words;
 #[derive(Properties, PartialEq)]
 pub struct FooterProps {
     pub chrome: Chrome,
-    /// The name of the open lesson.
     pub lesson: Option<String>,
 }
 

@@ -241,7 +241,6 @@ impl Actions {
         Some((work, look))
     }
 
-    /// Opens the scene of a step or a beat.
     pub fn open_scene(&self, document: &Document) {
         let scenes = self.scenes.get();
         self.scenes.set(Scenes { count: scenes.count + 1, ..(*scenes).clone() });

@@ -101,7 +101,7 @@ impl Paper<'_> {
         Some(Point { time, lane: usize::from(self.layout.lane_at(across)?.number()) })
     }
 
-    /// The stroke of a tap; `None`: the tap selects a mark, or moves the playhead.
+    /// Returns the stroke that a tap draws, or `None` if the tap selects a mark or moves the playhead.
     fn tap(&self, tool: Tool, place: (f64, f64)) -> Option<(Point, Point)> {
         let point = self.point(place);
         let away = |point| Some((self.turned(self.place(point)?).1 - self.turned(place).1).abs());
@@ -143,7 +143,6 @@ impl Paper<'_> {
         Point { time: next.unwrap_or(at.time), ..at }
     }
 
-    /// Scrolls a point into view.
     fn reveal(&self, point: Point) -> Option<()> {
         let (scroller, (x, y)) = (self.body.closest(".scroll").ok()??, self.place(point)?);
         let (bounds, (left, top)) =

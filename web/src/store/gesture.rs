@@ -70,7 +70,7 @@ pub fn cut_off(scenario: &Scenario, node: NodeId, until: Option<Ns>) -> Action {
     Action::Partition { groups: vec![vec![node], others.collect()], until, one_way: false }
 }
 
-/// The playhead just after all that happens at an instant, and before what has a higher rank there.
+/// Returns the playhead position after all events at `instant`, but before those of a higher rank at the same time.
 pub fn after(instant: Instant) -> Key {
     let last = NodeId::client(u16::MAX);
     Key::fate(instant, last, MsgId { node: last, seq: u32::MAX, copy: u32::MAX })

@@ -21,7 +21,6 @@ pub enum ViewKind {
     Cluster,
     /// The servers' logs side by side.
     Logs,
-    /// One row per event.
     Table,
 }
 
@@ -127,7 +126,6 @@ pub enum LookAction {
     Stamps(Stamps),
     /// The pictures of state at the lanes' ends, by name.
     State(Vec<String>),
-    /// Whether routine messages fold.
     Fold(bool),
     /// Hides (`true`) or shows a kind of message.
     Kind(String, bool),
@@ -140,7 +138,6 @@ pub enum LookAction {
     /// Expands the folded group that contains this event.
     Unfold(EventId),
     Order(Vec<NodeId>),
-    /// Zooms by a factor.
     Zoom(f64),
     /// Zooms one step in (`true`) or out. Steps are larger when zoomed far out.
     Nearer(bool),
@@ -158,7 +155,6 @@ pub enum LookAction {
     Charts(Vec<Value>),
     /// Sets the focus, and resets the zoom.
     Focus(Option<Focus>),
-    /// Toggles `other_panels`.
     OtherPanels,
     EndLesson,
     /// Discards the link's initial selection, because the reader has made their own.

@@ -70,7 +70,6 @@ impl Pick {
         }
     }
 
-    /// Whether the event has happened, or the message has been sent, by `now`.
     pub fn happened(self, trace: &Trace, now: Key) -> bool {
         match self {
             Pick::Event(id) => trace.event(id).is_some_and(|event| event.key <= now),

@@ -10,7 +10,6 @@ use crate::keep;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shade {
-    /// Follows the system's colour scheme.
     #[default]
     Auto,
     Light,
@@ -21,7 +20,6 @@ pub enum Shade {
 #[serde(default)]
 pub struct Preferences {
     pub shade: Shade,
-    /// Whether to use large text.
     pub large: bool,
     /// Simulated seconds per real second.
     pub speed: f64,
@@ -72,9 +70,7 @@ pub enum PreferencesAction {
     Faster(bool),
     /// Folds or unfolds the named panel.
     Fold(String),
-    /// Toggles `aside`.
     Aside,
-    /// Toggles `tools`.
     Tools,
     Over(bool),
     /// Toggles `over`.

@@ -158,7 +158,6 @@ impl Run {
         self
     }
 
-    /// Suspends or resumes computation.
     #[must_use]
     pub fn stopped(mut self, is_stopped: bool) -> Run {
         self.is_stopped = is_stopped;
@@ -176,17 +175,14 @@ impl Run {
         self.seen.1 < now && self.extent() != self.seen
     }
 
-    /// Whether both handles share one session.
     pub fn is_of(&self, other: &Run) -> bool {
         Rc::ptr_eq(&self.session, &other.session)
     }
 
-    /// Whether the run has reached its target time.
     pub fn is_done(&self) -> bool {
         self.progress == Progress::Done
     }
 
-    /// Whether computation is still in progress.
     pub fn is_going_on(&self) -> bool {
         !self.is_done() && !self.is_stopped && !self.is_full
     }

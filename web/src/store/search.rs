@@ -18,7 +18,7 @@ pub struct Search {
     pub request: Option<EventId>,
 }
 
-/// The matching events in order, compared by pointer.
+/// The matching events in order.
 #[derive(Clone, Debug)]
 pub struct Found(pub Rc<Vec<EventId>>);
 

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use lightcone_check::runs::RunHistory;
 use lightcone_check::{Model, Verdict};
 
-/// A history, compared by identity.
 #[derive(Clone, Debug)]
 pub struct SharedHistory(pub Rc<RunHistory>);
 
@@ -15,7 +14,6 @@ impl PartialEq for SharedHistory {
     }
 }
 
-/// A selected verdict, with the history and model that were checked.
 #[derive(Clone, Debug)]
 pub struct Chosen {
     pub observed: SharedHistory,

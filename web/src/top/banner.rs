@@ -8,7 +8,6 @@ use crate::parts::button::Button;
 use crate::parts::retry::Retry;
 use crate::store::work::{Work, WorkAction};
 
-/// Renders the banners for errors, loading, the previous edited document, and quiz mode.
 pub fn banners(actions: &Actions, work: &Work) -> Html {
     let (trouble, left, quiz) = (work.trouble.as_ref(), work.left, work.quiz);
     html! {
@@ -48,7 +47,6 @@ fn with_code(text: &str) -> Html {
     text.split('`').enumerate().map(part).collect()
 }
 
-/// Returns a callback that retries opening the document whose download failed.
 fn again(actions: &Actions, work: &Work) -> Option<Callback<MouseEvent>> {
     let missed = work.missed.clone()?;
     Some(actions.open.reform(move |_| (*missed).clone()))

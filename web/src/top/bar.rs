@@ -33,7 +33,6 @@ pub struct BarProps {
     pub can_redo: bool,
     pub chrome: Chrome,
     pub pop: Option<Pop>,
-    /// The name of the open lesson.
     pub lesson: Option<String>,
 }
 
@@ -134,7 +133,6 @@ fn title(scenario: &Scenario) -> AttrValue {
     AttrValue::from(title.unwrap_or(if is_sketch(scenario) { "Sketch" } else { "A recorded run" }).to_owned())
 }
 
-/// Renders the dropdown of the protocol's examples and the lessons.
 fn list_of(
     actions: &Actions,
     examples: Vec<(&'static str, Scenario)>,
@@ -166,7 +164,6 @@ fn list_of(
     }
 }
 
-/// Returns a callback that restarts the run with a random seed.
 pub fn dice(actions: &Actions, scenario: &Rc<Scenario>) -> Callback<MouseEvent> {
     let (actions, scenario) = (actions.clone(), scenario.clone());
     Callback::from(move |_| {

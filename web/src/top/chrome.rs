@@ -37,11 +37,9 @@ const VERBS: &str = "verbs";
 pub struct Chrome {
     /// The visible panels. `None` means all.
     pub only: Option<Vec<&'static str>>,
-    /// Whether the diagram's toolbar is visible.
     pub has_tools: bool,
     /// Whether the toolbar is forced on, such as during a search.
     pub needs_tools: bool,
-    /// Whether the buttons that change the run are visible.
     pub has_verbs: bool,
     /// Whether the transport is the only bar, as in a lab.
     pub is_slim: bool,

@@ -99,7 +99,6 @@ pub fn options(shown: &Options) -> Html {
 
 type Choices = Vec<(AttrValue, AttrValue)>;
 
-/// Returns the value, choices and callback of the logical clock dropdown.
 fn clocks(look: &Store<Look>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
     const ALL: [(Stamps, &str); 5] = [
         (Stamps::None, "none"),

@@ -42,7 +42,6 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
     }
 }
 
-/// Describes the violation at the latest event, if any.
 fn broken(session: &dyn Session, now: Key) -> Option<String> {
     let last = session.trace().last_event(now)?;
     let violation = session.trace().violations().iter().find(|violation| violation.event == last)?;

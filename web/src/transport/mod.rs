@@ -125,9 +125,7 @@ fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html 
 /// The status of the invariants at the playhead.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HealthData {
-    /// The number of monitored invariants.
     pub watched: usize,
-    /// The number of violated invariants.
     pub broken: usize,
     /// The first violation: (monitor name, description, event, key).
     pub first: Option<(&'static str, String, EventId, Key)>,

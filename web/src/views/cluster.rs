@@ -130,7 +130,6 @@ fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
     }
 }
 
-/// Renders the keyboard focus ring around a node.
 fn ring(layers: &[LayerData], node: NodeId) -> Option<Html> {
     let key = node.to_string();
     let shape = layers.iter().flat_map(|layer| layer.shapes.iter()).find(|shape| shape.key == key)?;

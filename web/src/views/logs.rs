@@ -45,7 +45,6 @@ struct Window {
     /// The number of entries before the first visible one.
     before: u64,
     count: u64,
-    /// The length of the longest log.
     longest: u64,
     /// The width of an entry in px.
     cell: f64,

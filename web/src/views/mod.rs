@@ -33,7 +33,6 @@ pub struct ViewProps {
 }
 
 impl ViewProps {
-    /// The servers that are not hidden, in order.
     fn servers(&self) -> Vec<NodeId> {
         let hidden = &self.look.view.hidden_nodes;
         self.lanes.iter().copied().filter(|node| !node.is_client() && !hidden.contains(node)).collect()

@@ -232,7 +232,6 @@ fn use_in_sight(
     });
 }
 
-/// Centres a row in the viewport, unless it is already visible.
 fn bring_into_sight(element: &Element, row: usize, height: f64) {
     let (top, room) = (f64::from(element.scroll_top()), f64::from(element.client_height()));
     // The sticky header takes up one row of the viewport.

@@ -91,7 +91,8 @@ fn pressed(entry: &Entry) -> Gesture {
     (entry.at, intervention)
 }
 
-/// A solution as drags of arrowheads and along lanes. A fault that the solution never ends lasts beyond the run.
+/// Converts a solution to drags of arrowheads and lane spans. A fault that the solution never ends lasts beyond the
+/// run.
 fn dragged(given: &Scenario, task: &Task) -> Vec<Gesture> {
     let run = Run::whole(&solved(given, &task.solution).scenario).expect("it runs");
     let beyond = given.until + Ns::ms(1);

@@ -17,7 +17,6 @@ pub const ONCE: &str = "no message is taken twice";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Received {
-    /// The number of times that the server has booted.
     pub starts: u32,
     /// The delivered messages, keyed by their unique text.
     pub messages: Map<EcoString, Arrival>,
@@ -34,7 +33,6 @@ pub struct Arrival {
     pub life: u32,
 }
 
-/// Counts a boot. With `forgets`, also discards the delivered messages.
 pub fn start<P: Protocol<Stable = Received>>(forgets: bool, ctx: &mut Ctx<'_, P>) {
     ctx.persist(|disk| {
         disk.starts += 1;
@@ -66,7 +64,6 @@ pub fn view(view: View, disk: &Received) -> View {
     disk.messages.keys().fold(view, |view, text| view.durable("message", text))
 }
 
-/// Draws the delivered messages, then the announced ones. Returns `None` if there are neither.
 pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Option<Picture> {
     let items = disk.messages.keys().map(Item::new).chain(announced).collect_vec();
     (!items.is_empty()).then(|| Picture::set("messages", items))

@@ -38,7 +38,6 @@ params! {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Requests a clock reading for the given round.
     Ask(u32),
     /// The round and the sender's clock reading.
     Clock(u32, LocalNs),
@@ -315,8 +314,7 @@ impl State {
 /// clock jumps during a round or drifts by more than ρ.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
-    /// The current round. `corrected` holds each of its corrections: the event, the error against true time in ns, and
-    /// the round trip.
+    /// The current round. `corrected` holds its corrections as `(event, error against true time in ns, round trip)`.
     round: u32,
     began: Ns,
     corrected: Vec<(EventId, i64, Ns)>,

@@ -41,9 +41,7 @@ pub struct Line {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client asks a node to post this text.
     Type(String),
-    /// The author broadcasts a line.
     Wrote(Line),
 }
 
@@ -99,7 +97,6 @@ impl Protocol for Chat {
         let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
-                // By default, a client uses the node with its own number.
                 let phone = usize::from(me.number()) % ctx.server_count();
                 ctx.send(at.unwrap_or(NodeId::server(phone as u16)), Msg::Type(op));
                 ctx.reply(id, "typed");
@@ -151,7 +148,7 @@ impl Protocol for Chat {
     }
 
     fn promises(&self) -> Promises {
-        // Friends read messages as they come, so an answer can overtake its question.
+        // Lines are shown in order of arrival, so an answer can overtake its question.
         Promises::invariants(None)
     }
 }

@@ -285,7 +285,6 @@ impl Cristian {
         }
     }
 
-    /// Sets the clock from the best reply, if any, and schedules the next synchronisation.
     fn set(&self, state: &mut State, ctx: &mut Ctx<'_, Cristian>) {
         let me = ctx.me();
         if let Some(best) = state.best.take() {

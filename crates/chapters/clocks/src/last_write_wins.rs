@@ -59,12 +59,9 @@ type Stamped = (Stamp, String);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     Ask(OpId, Op),
-    /// Acknowledges a write, with its timestamp.
     Ok(OpId, Stamp),
     Value(OpId, Option<String>),
-    /// Replicates one write.
     Write(String, Stamped),
-    /// Gossips all of the sender's registers.
     All(Map<String, Stamped>),
 }
 
@@ -253,7 +250,6 @@ impl LastWriteWins {
     }
 }
 
-/// Stores the write if its timestamp is later than the current value's.
 fn keep(key: &str, stamped: &Stamped, dropped: &mut u32, ctx: &mut Ctx<'_, LastWriteWins>) {
     let me = ctx.me();
     let (stamp, value) = stamped;

@@ -20,7 +20,6 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
-/// The node that measures.
 const RESOLVER: NodeId = NodeId::server(0);
 /// The client's request timeout.
 const PATIENCE: Ns = Ns::s(1);
@@ -38,7 +37,6 @@ params! {
     }
 }
 
-/// The clock used to measure a duration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Measure {
@@ -71,7 +69,6 @@ pub enum Ret {
     Took(LocalNs),
     /// The measured duration was negative.
     Failed,
-    /// The request timed out.
     Silence,
 }
 
@@ -245,7 +242,6 @@ impl Stopwatch {
     }
 }
 
-/// Checks that no measured duration is negative.
 #[derive(Clone, Debug, Default)]
 struct NoNegativeDuration(Map<NodeId, u32>);
 

@@ -43,7 +43,6 @@ params! {
     }
 }
 
-/// A request to commit the named transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Commit(pub String);
 
@@ -241,7 +240,8 @@ impl Protocol for TrueTime {
 
     fn promises(&self) -> Promises {
         let under = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
-        // A monitor sees a step when its write is done. By then the interval that the step has read is out of date.
+        // A monitor sees a step only once its disk write completes. With a slow disk, the step's interval is stale by
+        // then.
         Promises::invariants(under).invariant("honest bound", under.without(&[Hazard::SlowDisk]))
     }
 }

@@ -52,7 +52,6 @@ params! {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Coin {
-    /// A random 0 or 1.
     #[default]
     Flip,
     /// The last value reported by another process.
@@ -87,7 +86,6 @@ pub struct Process {
     /// Buffered messages for later phases. Sorted, so that the state does not depend on arrival order.
     pub early: Vec<(Msg, NodeId)>,
     pub decision: Option<u8>,
-    /// Whether the process has stopped taking part.
     pub is_out: bool,
 }
 
@@ -342,7 +340,6 @@ const AGREEMENT: &str = "agreement";
 const VALIDITY: &str = "validity";
 
 impl BenOr {
-    /// Describes the violation if the process decided a value that was not an input.
     fn invalid(&self, node: NodeId, process: &Process) -> Option<String> {
         let decision = process.decision?;
         let is_input = (0..self.servers).any(|place| self.input(NodeId::server(place)) == decision);

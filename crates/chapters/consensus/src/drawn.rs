@@ -4,10 +4,8 @@ use lightcone_kit::quorum::majority;
 use lightcone_kit::replicated::{Index, Machine};
 use lightcone_sim::pictures::{Item, Picture};
 
-/// The maximum number of items to draw for a set.
 pub(crate) const ITEMS_SHOWN: usize = 20;
 
-/// Draws the first `ITEMS_SHOWN` keys of a state machine, with their values.
 pub(crate) fn store(machine: &Machine) -> Picture {
     let items = machine.values().take(ITEMS_SHOWN).map(|(key, value)| Item::new(format!("{key}={value}")));
     Picture::set("store", items)

@@ -108,11 +108,8 @@ pub enum State {
 pub enum Msg {
     /// Asks a server for its stored projection.
     Which,
-    /// The reply to `Which`.
     Kept(Projection),
-    /// Asks a server to store a projection.
     Write(Projection),
-    /// A client asks for the chain.
     Ask(OpId),
     /// The chain, if this server is in one.
     Chain(OpId, Option<Projection>),
@@ -122,7 +119,6 @@ pub enum Msg {
 pub enum Timer {
     /// Ends a server's polling interval.
     Look,
-    /// A client gives up.
     Patience(OpId),
 }
 
@@ -163,7 +159,6 @@ impl Humming {
         ctx.set_timer(Timer::Look, self.params.every, Ns(self.params.every.0 * 3 / 2));
     }
 
-    /// Writes a projection to all of its members that lack it.
     fn write(&self, new: &Projection, answers: &Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
         keep(new, ctx);
         for member in new.chain.iter().filter(|member| **member != ctx.me()).copied().collect_vec() {
@@ -350,7 +345,6 @@ impl Protocol for Humming {
 /// At most one projection is in force at all of its members.
 const ONE_CHAIN: &str = "one chain";
 
-/// Some schedule makes a new chain.
 const CHANGED: &str = "another projection is in force";
 
 impl Explored for Humming {

@@ -64,7 +64,6 @@ pub enum Msg {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The client's request timeout.
     Patience,
     /// Retransmits this operation's request to the servers that have not replied.
     Again(OpId),
@@ -284,7 +283,6 @@ impl Registers for Abd {
     }
 }
 
-/// Stores the value if its tag is greater than the current one.
 fn keep(key: &EcoString, tagged: &Tagged, ctx: &mut Ctx<'_, Abd>) {
     if ctx.stable().registers.get(key).is_none_or(|(tag, _)| *tag < tagged.0) {
         ctx.persist(|disk| {
@@ -356,7 +354,6 @@ fn finish(running: &mut Map<OpId, Running>, answer: Answer<Tag>, ctx: &mut Ctx<'
     ctx.send(answer.id.client, Msg::Answer(answer));
 }
 
-/// Retransmits to the servers that have not replied, up to `TRIES` times.
 fn again(running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
     let me = ctx.me();
     let Some(one) = running.get_mut(&id) else { return };

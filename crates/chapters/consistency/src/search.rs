@@ -64,7 +64,6 @@ pub struct Search {
     params: Params,
 }
 
-/// The policy when a shard misses the deadline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Harvest {
@@ -137,13 +136,11 @@ pub enum Msg {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     Deadline(OpId),
-    /// The client's request timeout.
     Patience,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Holds the searches in progress.
     Aggregator(Map<OpId, PartialResult>),
     Shard,
     Client(Client),
@@ -330,7 +327,6 @@ impl Protocol for Search {
     }
 }
 
-/// Counts the shard's titles that match the query.
 fn hits(shard: NodeId, shards: usize, query: &Query) -> u32 {
     let mine = DOCUMENTS.iter().skip(usize::from(shard.number()) - 1).step_by(shards);
     mine.filter(|title| title.contains(&query.0)).count() as u32

@@ -37,7 +37,6 @@ params! {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client's request, sent directly or forwarded by a server.
     Ask(OpId, Op),
     /// Sent directly to the client, even if the request was forwarded.
     Answer(Answer<u64>),
@@ -45,7 +44,6 @@ pub enum Msg {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The server with the registers. All its state is on disk.
     Copy,
     Other,
     Client(Client<u64>),

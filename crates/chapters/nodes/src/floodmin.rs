@@ -84,7 +84,7 @@ impl Protocol for FloodMin {
         }
     }
 
-    /// Four processes in lockstep. Only A knows the smallest value, and it crashes partway through its first broadcast.
+    /// Only A knows the smallest value, and it crashes partway through its first broadcast.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::ms(400), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.network.timing = Timing::Synchronous { round: Params::default().round };

@@ -83,7 +83,6 @@ const COMMANDER: NodeId = NodeId::server(0);
 
 const BEGIN: Ns = Ns::ms(100);
 
-/// Returns the majority order, or retreat on a tie.
 fn majority(values: impl Iterator<Item = Order>) -> Order {
     let balance: i32 = values.map(|value| if value == Order::Attack { 1 } else { -1 }).sum();
     if balance > 0 { Order::Attack } else { Order::Retreat }

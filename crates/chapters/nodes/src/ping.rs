@@ -37,9 +37,7 @@ pub struct Probe {
     pub again: u32,
     /// The number of echoes that arrived after the echo of a later ping.
     pub overtaken: u32,
-    /// The highest ping number echoed so far.
     last: u32,
-    /// The unanswered pings.
     open: TreeSet<u32>,
     /// A histogram of round-trip times.
     trips: TreeMap<LocalNs, u32>,
@@ -87,7 +85,6 @@ fn span(local: LocalNs) -> String {
     format!("{}{}", if local < 0 { "−" } else { "" }, Ns(local.unsigned_abs()))
 }
 
-/// Rounds to the nearest millisecond. Times below 1 ms are left unchanged.
 fn rounded(trip: LocalNs) -> LocalNs {
     const MS: LocalNs = 1_000_000;
     if trip < MS { trip } else { trip.saturating_add(MS / 2) / MS * MS }
@@ -205,7 +202,6 @@ impl Protocol for Ping {
         let Some(measured) = measured.filter(|measured| !measured.is_empty()) else { return Vec::new() };
         let (mut echoes, mut p50, mut p99) = (Vec::new(), Vec::new(), Vec::new());
         for (node, probe) in measured {
-            // Show node names only if there are several peers.
             let node = &if measured.len() > 1 { node.to_string() } else { String::new() };
             echoes.push(Item::new(format!("{} of {}", probe.came, probe.sent)).version(node));
             for (count, what) in [(probe.again, "twice"), (probe.overtaken, "overtaken")] {

@@ -126,7 +126,6 @@ impl Process {
 }
 
 impl Processes {
-    /// Runs a process until it has to wait.
     fn run(&self, process: &mut Process, ctx: &mut Ctx<'_, Processes>) {
         let me = ctx.me();
         let program = self.programs.get(usize::from(me.number())).filter(|_| !me.is_client());

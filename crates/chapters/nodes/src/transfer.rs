@@ -52,7 +52,6 @@ params! {
 pub enum Guard {
     None,
     Checksum,
-    /// A code that can only be computed with the secret.
     Signature,
 }
 
@@ -66,15 +65,8 @@ pub struct Order {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    Order {
-        order: Order,
-        token: i64,
-    },
-    Paid {
-        serial: u32,
-        token: i64,
-    },
-    /// Bank to client: the order's token is invalid.
+    Order { order: Order, token: i64 },
+    Paid { serial: u32, token: i64 },
     Refused,
 }
 
@@ -107,13 +99,11 @@ impl FromStr for Pay {
 }
 
 const MOST: u32 = 1_000_000;
-/// The checksum's modulus.
 const CHECKSUM: i64 = 1_000;
 /// The signing key. In the model, only the clients and the bank know it.
 const SECRET: u64 = 0x5851_f42d_4c95_7f2d;
 
 impl Guard {
-    /// Computes the token for a message between `client` and the bank.
     fn token(self, client: NodeId, numbers: &[u32]) -> i64 {
         match self {
             Guard::None => 0,

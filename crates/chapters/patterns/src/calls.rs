@@ -72,7 +72,6 @@ impl<V: Verb> fmt::Display for Op<V> {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
-    /// A client stops waiting for this call.
     GiveUp(OpId),
     Own(T),
 }
@@ -130,7 +129,6 @@ impl<C> Calls<C> {
         }
     }
 
-    /// Completes a call, unless it is already complete.
     pub fn end<T, P>(&mut self, id: OpId, answer: &str, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Timer = Timer<T>, Ret = String>,
@@ -143,7 +141,6 @@ impl<C> Calls<C> {
 }
 
 impl Calls {
-    /// Begins a call, and sends its request to server A.
     pub fn ask<T, P>(&mut self, id: OpId, request: P::Msg, timeout: Ns, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Timer = Timer<T>>,

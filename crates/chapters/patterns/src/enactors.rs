@@ -77,7 +77,6 @@ pub enum Msg {
     Answer(OpId, String),
     Look,
     Plans(Record),
-    /// Makes this plan the active one.
     Apply(u32),
     Applied(u32),
     Rejected(u32),

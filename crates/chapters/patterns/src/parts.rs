@@ -12,7 +12,6 @@ pub const A: NodeId = NodeId::server(0);
 pub const B: NodeId = NodeId::server(1);
 pub const C: NodeId = NodeId::server(2);
 
-/// The retransmission timeout.
 pub const RESEND: Ns = Ns::ms(200);
 
 /// A three-second scenario in which two clients call `ops`, with Poisson arrivals at `rate` per second.
@@ -32,7 +31,6 @@ pub fn within(name: &str, value: u32, limits: RangeInclusive<u32>) -> Result<(),
     Err(format!("{name} is {value}; it must be from {} to {}", limits.start(), limits.end()))
 }
 
-/// Checks the number of servers. `roles` is appended to the error message.
 pub fn servers(nodes: Nodes, limits: RangeInclusive<u32>, roles: &str) -> Result<(), String> {
     let checked = within("the number of servers", nodes.servers.into(), limits);
     checked.map_err(|why| format!("{why}: {roles}"))
@@ -53,7 +51,7 @@ pub fn calls(clients: &[&[&str]]) -> Vec<Vec<String>> {
     clients.iter().map(|calls| calls.iter().map(|&call| call.to_owned()).collect()).collect()
 }
 
-/// A node's disk, unless a monitor has left the node out to see whether a violation needs it.
+/// Returns `None` if a monitor has left the node out, to test whether a violation depends on it.
 pub fn disk_of<'a, P: Protocol>(world: &World<'a, P>, node: NodeId) -> Option<&'a P::Stable> {
     world.nodes.iter().find(|(other, _)| *other == node).map(|(_, local)| &local.stable)
 }

@@ -69,7 +69,6 @@ impl Verb for Action {
 pub struct Cluster {
     wanted: i64,
     running: i64,
-    /// Incremented on every change.
     version: u64,
 }
 

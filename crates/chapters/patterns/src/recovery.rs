@@ -65,7 +65,6 @@ pub struct Disk {
     open: VecDeque<OpId>,
     /// The number of recorded steps of the current order.
     recorded: usize,
-    /// Whether the separate recovery path is cancelling the current order.
     is_undoing: bool,
     /// The finished or refused orders, and whether each was completed.
     closed: TreeMap<OpId, bool>,
@@ -95,7 +94,6 @@ impl Recovery {
         after(RESEND, (), ctx);
     }
 
-    /// Resumes after the work that precedes a step.
     fn work(&self, ctx: &mut Ctx<'_, Self>) {
         if self.params.work == Ns::ZERO || ctx.stable().open.is_empty() {
             Self::resume(ctx);
@@ -163,7 +161,6 @@ impl Recovery {
 }
 
 impl Disk {
-    /// At the service: lists an order's applied steps, with repeats.
     fn effects_of(&self, order: Option<OpId>) -> Vec<&'static str> {
         let counts = order.and_then(|order| self.effects.get(&order)).copied().unwrap_or_default();
         STEPS.into_iter().zip(counts).flat_map(|(step, count)| vec![step; count.into()]).collect()

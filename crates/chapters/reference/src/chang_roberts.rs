@@ -175,7 +175,6 @@ impl Protocol for ChangRoberts {
     }
 }
 
-/// Describes a violation of `CORRECTNESS`, if any.
 fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option<String> {
     let (leader, state) = nodes.clone().find(|(_, state)| state.state == Standing::Won)?;
     if !state.initiator {

@@ -1,4 +1,4 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Aliases from earlier releases, kept for compatibility. Lightcone itself does not use them.
 
 pub mod echo {
     pub use crate::echo::ProgramCounter as At;

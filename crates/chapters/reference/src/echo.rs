@@ -36,7 +36,6 @@ pub enum ProgramCounter {
     Idle,
 }
 
-/// A process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     pub at: ProgramCounter,
@@ -199,7 +198,6 @@ impl Protocol for Echo {
     }
 }
 
-/// Describes a violation of `PARENT_CHILD`, if any.
 fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option<String> {
     nodes.clone().find_map(|(parent, state)| {
         let children = nodes.clone().filter(|(node, _)| state.children >> node.number() & 1 == 1);

@@ -49,7 +49,6 @@ pub enum Msg {
     /// A request, with its timestamp.
     Req(u64),
     Ack,
-    /// Releases the critical section.
     Rel,
 }
 

@@ -88,7 +88,6 @@ fn bits(set: u32) -> impl Iterator<Item = u16> {
     (0..32).filter(move |place| set >> place & 1 == 1)
 }
 
-/// Inserts `item` into a sorted list, unless it is already present.
 fn insert<T: Ord>(list: &mut Vec<T>, item: T) {
     if let Err(place) = list.binary_search(&item) {
         list.insert(place, item);
@@ -140,11 +139,9 @@ impl RmState {
 pub const CONSISTENCY: &str = "consistency";
 
 trait HasManagers: Protocol {
-    /// Returns `None` if the node is not a resource manager.
     fn manager(state: &Self::State) -> Option<RmState>;
 }
 
-/// The explorer's milestone for a resource manager's decision.
 fn decided<P: HasManagers>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let manager = local.state.as_ref().and_then(P::manager);
     manager.and_then(|state| state.milestone(me)).into_iter().collect_vec()

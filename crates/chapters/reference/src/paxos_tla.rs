@@ -36,7 +36,7 @@ params! {
     }
 }
 
-/// A ballot and the value voted for.
+/// (ballot, value)
 pub type Vote = (u16, u8);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -47,7 +47,6 @@ pub enum State {
         /// The last vote (`maxVBal`, `maxVal`).
         vote: Option<Vote>,
     },
-    /// The proposer of one ballot.
     Proposer {
         has_begun: bool,
         /// The acceptors that have promised, with their last votes.
@@ -361,7 +360,6 @@ impl Monitor<PaxosTla> for Agreement {
     }
 }
 
-/// Returns a proposer's value if a quorum has accepted it.
 fn chosen(protocol: &PaxosTla, state: &State) -> Option<u8> {
     match state {
         State::Proposer { proposed, accepted, .. } if accepted.len() >= protocol.quorum() => *proposed,

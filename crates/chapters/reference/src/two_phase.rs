@@ -26,7 +26,6 @@ pub struct TwoPhase;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The transaction manager.
     Tm {
         /// The decision (`tmState`), or `Working` while undecided.
         state: RmState,

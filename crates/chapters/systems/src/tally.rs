@@ -31,7 +31,6 @@ impl Tally {
         })
     }
 
-    /// Writes that survive although they were never acknowledged.
     pub fn unacknowledged_found(self) -> u32 {
         self.survivors + self.lost - self.acknowledged
     }
@@ -66,7 +65,6 @@ impl Ledger {
         self.0.insert(value.clone(), true);
     }
 
-    /// Compares the ledger with a final read.
     pub fn tally(&self, is_found: impl Fn(&EcoString) -> bool) -> Tally {
         Tally::of(self.0.iter().map(|(value, is_acknowledged)| (*is_acknowledged, is_found(value))))
     }

@@ -7,12 +7,10 @@ use lightcone_kit::txn::items::{Key, Value};
 use lightcone_kit::txn::outcome::shown;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 
-/// A committed value: `x=1`.
 pub(crate) fn committed(key: &Key, value: impl Display) -> Item {
     Item::new(format!("{key}={value}"))
 }
 
-/// A write that is not committed yet.
 pub(crate) fn pending(key: &Key, value: Option<&Value>) -> Item {
     committed(key, shown(value)).standing(Standing::Tentative)
 }
@@ -21,7 +19,6 @@ pub(crate) fn items(items: &TreeMap<Key, Value>) -> Picture {
     Picture::set("items", items.iter().map(|(key, value)| committed(key, value)))
 }
 
-/// Returns a picture of the set, or `None` if it is empty.
 pub(crate) fn if_any(name: &'static str, items: impl Iterator<Item = Item>) -> Option<Picture> {
     let mut items = items.peekable();
     items.peek().is_some().then(|| Picture::set(name, items))

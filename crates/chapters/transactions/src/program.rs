@@ -19,7 +19,6 @@ pub struct Program {
     pub writes: Map<Key, Option<Value>>,
 }
 
-/// The next action that the protocol must perform for a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
     /// Read these items, and pass the values to [`Program::answer`].

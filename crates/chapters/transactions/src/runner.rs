@@ -21,7 +21,6 @@ use crate::program::{Next, Program};
 pub struct Runner<Q> {
     pub me: NodeId,
     pub calls: Calls<Op>,
-    /// The running transaction, if any.
     pub program: Option<Program>,
     pub phase: Phase,
     /// The current transaction's number, from 1.
@@ -108,9 +107,7 @@ where
     fn time(&mut self, timer: Timer, span: Option<Ns>);
     /// Called when a transaction begins. Must persist a new transaction number and return it.
     fn begins(&mut self) -> u32;
-    /// Called to start a read.
     fn reads(&mut self, items: Items);
-    /// Called to start the commit.
     fn commits(&mut self);
     /// Called when the transaction aborts, to release anything that it holds.
     fn gives_up(&mut self);
@@ -122,7 +119,6 @@ where
         self.start_next();
     }
 
-    /// Begins the next transaction, if none is under way.
     fn start_next(&mut self) {
         if self.parts().runner.calls.start_next().is_some() {
             self.begin(Program::default());
@@ -137,7 +133,6 @@ where
         self.run();
     }
 
-    /// Runs the program up to its next read, wait, commit or abort, and starts that action.
     fn run(&mut self) {
         let Parts { runner, ctx, .. } = self.parts();
         let (Some(call), Some(program)) = (runner.calls.current(), &mut runner.program) else { return };
@@ -171,7 +166,6 @@ where
         self.parts().runner.asking.round.begin([]);
     }
 
-    /// Sends the unanswered requests and starts the retry timer.
     fn ask_again(&mut self) {
         let Parts { protocol, runner, ctx } = self.parts();
         if !runner.asking.round.is_over() {
@@ -238,13 +232,11 @@ where
         self.begin(program);
     }
 
-    /// Aborts the transaction and replies to the caller.
     fn give_up(&mut self, why: AbortReason) {
         self.gives_up();
         self.end(&TxnOutcome::Aborted(why));
     }
 
-    /// Replies to the caller and starts the next queued transaction.
     fn end(&mut self, outcome: &TxnOutcome) {
         self.forget();
         self.ended(outcome);

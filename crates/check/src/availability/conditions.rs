@@ -6,7 +6,6 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
-/// The state of a server between two changes.
 #[derive(Clone, Copy)]
 struct Server {
     is_up: bool,
@@ -23,7 +22,6 @@ pub(super) struct Connectivity {
     pub(super) could_talk: bool,
 }
 
-/// The crashes and link cuts of a run.
 pub(super) struct Conditions<'a> {
     trace: &'a Trace,
     servers: Vec<NodeId>,
@@ -67,7 +65,6 @@ impl<'a> Conditions<'a> {
         Some(stood)
     }
 
-    /// Computes the state of every server in a span between two changes.
     fn during(&self, span: usize) -> Vec<Server> {
         let at = span.checked_sub(1).map_or(Ns::ZERO, |before| self.changes[before]);
         let is_up = |downs: &Vec<(Ns, bool)>| {
@@ -100,7 +97,6 @@ impl<'a> Conditions<'a> {
     }
 }
 
-/// Returns the times at which a server went down (`false`) or came up (`true`).
 fn downs(trace: &Trace, server: NodeId) -> Vec<(Ns, bool)> {
     let events = trace.lane(server).map_or(&[][..], |lane| &lane.events);
     let change = |kind| match kind {

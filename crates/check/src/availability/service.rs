@@ -16,7 +16,6 @@ pub enum Answer {
     Refused,
 }
 
-/// An operation as its client saw it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Call {
     /// An index into the operations of the run's history.

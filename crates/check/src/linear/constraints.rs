@@ -23,7 +23,6 @@ const STEP: usize = 256;
 /// The maximum number of inference rounds. The rest is left to the search.
 const ROUNDS: u32 = 100;
 
-/// The reason why one call precedes another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
     /// The first call ended before the second began, in real time or within one process.
@@ -46,9 +45,7 @@ pub(super) struct Link {
     pub why: Reason,
 }
 
-/// The result of deriving ordering constraints.
 pub(super) enum Constraints {
-    /// No constraints were derived.
     Nothing,
     /// A cycle of constraints, and all calls that it follows from.
     Circle(Vec<Link>, Vec<u32>),
@@ -110,7 +107,6 @@ fn makers(
     makers
 }
 
-/// Derives ordering constraints between the calls.
 pub(super) fn constraints(
     steps: &dyn Steps,
     calls: &[Call],
@@ -297,7 +293,6 @@ impl Deduction {
         if sorted == count { Ok(()) } else { Err(self.circle(&left)) }
     }
 
-    /// Finds a cycle among the nodes that the topological sort left over.
     fn circle(&self, left: &[usize]) -> Vec<Step> {
         // Every unsorted node has an unsorted predecessor, so walking backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);

@@ -103,7 +103,6 @@ fn price(spent: u64, whole: Budget) -> Budget {
     Budget { steps: (spent.saturating_mul(4)).saturating_add(200_000).min(whole.steps), ..whole }
 }
 
-/// Returns the position of the first response after which no valid order exists.
 pub(super) fn first_end(
     steps: &mut dyn Steps,
     calls: &[Call],
@@ -124,7 +123,6 @@ pub(super) struct Smallest {
     pub circle: Vec<Link>,
 }
 
-/// Shrinks an invalid history by weakening calls as long as no valid order exists.
 pub(super) fn smallest(
     steps: &mut dyn Steps,
     calls: &[Call],

@@ -16,7 +16,6 @@ type Chains = BTreeMap<usize, Vec<usize>>;
 struct Queue {
     /// The enqueues whose value is dequeued.
     ins: Chains,
-    /// The dequeues.
     outs: Chains,
     /// The enqueues whose value is not known to be dequeued.
     stays: Vec<usize>,
@@ -24,7 +23,6 @@ struct Queue {
     is_open: bool,
 }
 
-/// All queues, by object.
 #[derive(Default)]
 pub(super) struct Fifo {
     queues: BTreeMap<u32, Queue>,
@@ -55,7 +53,6 @@ impl Fifo {
         fifo
     }
 
-    /// Records that a dequeue with an unknown result may have removed a value from `object`.
     pub fn leave_open(&mut self, object: u32) {
         self.queues.entry(object).or_default().is_open = true;
     }

@@ -48,7 +48,6 @@ pub fn judges(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::Sequential)
 }
 
-/// Checks a history for linearizability, sequential consistency or both, as `question` requests.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let mut report = Report::default();
     for &model in &question.models {
@@ -163,7 +162,6 @@ fn hold_within<S: Sequential>(
     })
 }
 
-/// The combined result of one or more searches.
 enum Judgement {
     Holds(Vec<Point>),
     /// No valid order exists. Holds the offending object (`None`: all objects together) and, if known, the position of

@@ -23,7 +23,7 @@ struct StateDemand {
     makers: u32,
 }
 
-/// The indices of the `Spot`s that a call needs and produces, or `NONE`.
+/// The indices in `Needs::spots` of the states that a call needs and produces, or `NONE`.
 #[derive(Clone, Copy)]
 struct CallEffect {
     needs: u32,
@@ -36,10 +36,10 @@ struct CallEffect {
 
 /// An object's current value, and the values that later calls need.
 struct ObjectState {
-    /// The index of the current state's `Spot`. `NONE` if some call's resulting state is not known in advance, as with
-    /// an append.
+    /// The index of the current state in `Needs::spots`. `NONE` if some call's resulting state is not known in advance,
+    /// as with an append.
     now: u32,
-    /// The needed states, each with the index of its `Spot`. Used only if `now` is `NONE`.
+    /// The needed states, each with its index in `Needs::spots`. Used only if `now` is `NONE`.
     wanted: Vec<(u32, u32)>,
     /// Whether the object changes only by growing or by being overwritten.
     grows: bool,
@@ -58,7 +58,7 @@ pub(super) struct Needs {
     touches: Vec<CallEffect>,
     /// The object of each call.
     owners: Vec<u32>,
-    /// For each `Spot` of a growing object, the writes whose value can grow into that state.
+    /// For each entry of `spots` that belongs to a growing object, the writes whose value can grow into that state.
     sources: Vec<Vec<usize>>,
 }
 
@@ -249,7 +249,6 @@ impl Needs {
         self.objects[object as usize].now = spot;
     }
 
-    /// Returns the states of a growing object that are still needed.
     fn needed(&self, object: u32) -> impl Iterator<Item = &(u32, u32)> {
         let wanted = self.objects[object as usize].wanted.iter();
         wanted.filter(|&&(_, spot)| self.spots[spot as usize].needed > 0)

@@ -24,7 +24,6 @@ use crate::judge::Budget;
 pub(super) const NEVER: u32 = u32::MAX;
 const NONE: u32 = u32::MAX;
 
-/// An operation, as the search sees it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Call {
     /// The index of the operation in the history.
@@ -164,7 +163,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Enables pruning by the ordering constraints in `must` and by `Needs::find_sources`.
+    /// Enables pruning by `constraints` and by `Needs::find_sources`.
     pub fn with(mut self, constraints: Constraints) -> Search<'a> {
         self.needs.find_sources(self.steps);
         if let Constraints::Order(first) = constraints {
@@ -318,7 +317,6 @@ impl<'a> Search<'a> {
         self.last.is_some_and(|(object, before)| self.step(object, before, call) == Some(next))
     }
 
-    /// Returns the object's state after a call, or `None` if the call is invalid in `state`.
     fn step(&mut self, object: u32, state: u32, call: u32) -> Option<u32> {
         let next = match state {
             UNSEEN => match self.steps.fact(call) {

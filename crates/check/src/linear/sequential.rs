@@ -8,7 +8,7 @@ use serde_json::Value;
 ///
 /// ```
 /// use lightcone_check::linear::{Answer, Sequential, hold};
-/// use lightcone_check::{Budget, History, Model, Operation, Outcome};
+/// use lightcone_check::{Budget, History, Model, Operation, OpStatus};
 /// use serde_json::Value;
 ///
 /// /// A machine at the baker's: each `take` gets the next number.
@@ -44,7 +44,7 @@ use serde_json::Value;
 ///     key: None,
 ///     asked: Value::Null,
 ///     told: 1.into(),
-///     outcome: Outcome::Ok,
+///     outcome: OpStatus::Ok,
 ///     began,
 ///     ended: Some(began + 1),
 /// };
@@ -79,8 +79,8 @@ pub trait Sequential {
         Hint::default()
     }
 
-    /// Returns whether calls with [`Leaves::More`] can lead from one state to another, as appends extend a string. Only
-    /// speeds up the search, and changes no verdict.
+    /// Returns whether calls with [`StateAfter::More`] can lead from one state to another, as appends extend a string.
+    /// Only speeds up the search, and changes no verdict.
     fn leads(&self, _from: &Self::State, _to: &Self::State) -> bool {
         true
     }
@@ -121,7 +121,6 @@ pub enum StateAfter<S> {
     In(S),
     /// Dequeues from a FIFO queue. The element is given as for `In`, or is `None` if unknown.
     Out(Option<S>),
-    /// Leaves the state unchanged.
     Same,
     /// Sets the state to this value.
     This(S),

@@ -13,7 +13,6 @@ use crate::verdict::{Edge, Evidence, Relation};
 /// The maximum number of operations listed in one sentence.
 const NAMED: usize = 8;
 
-/// Builds the evidence for a minimal set of contradictory calls.
 pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, model: Model) -> Evidence {
     let place = |at: u32| calls[at as usize].operation;
     let operations: Vec<u32> = smallest.left.iter().map(|&at| place(at)).collect();
@@ -51,12 +50,10 @@ struct Story<'a> {
     is_real: bool,
 }
 
-/// Returns whether an operation is a successful read of a register or string.
 fn is_read(operation: &Operation) -> bool {
     matches!(&*operation.f, "read" | "get") && operation.outcome == OpStatus::Ok && !operation.told.is_array()
 }
 
-/// Returns the value that an operation writes if it takes effect.
 fn written(operation: &Operation) -> Option<&Value> {
     match &*operation.f {
         "write" | "put" => Some(&operation.asked),
@@ -83,7 +80,6 @@ fn object(operation: &Operation) -> String {
 }
 
 impl Story<'_> {
-    /// Formats a value for a sentence, truncated to 40 characters.
     fn shown(&self, value: &Value) -> String {
         let text = self.notation.show(value);
         match text.char_indices().nth(40) {
@@ -116,7 +112,6 @@ impl Story<'_> {
         self.history.operations.iter().filter(wrote)
     }
 
-    /// Returns whether the read's key was ever appended to. If so, the value need not come from a single write.
     fn was_appended_to(&self, read: &Operation) -> bool {
         self.history.operations.iter().any(|one| one.f == "append" && one.key == read.key)
     }
@@ -245,7 +240,6 @@ impl Story<'_> {
         })
     }
 
-    /// Describes a mutex with more than one holder.
     fn holders(&self) -> Option<Phenomenon> {
         let last = self.witnesses.last()?;
         if self.witnesses.iter().any(|one| one.f != "acquire" || one.key != last.key) {
@@ -286,7 +280,6 @@ impl Story<'_> {
         text + "."
     }
 
-    /// Explains why `from` must precede `to`.
     fn edge(
         &self,
         from: &Operation,
@@ -317,7 +310,6 @@ impl Story<'_> {
         }
     }
 
-    /// Describes an operation and its result in a clause.
     fn sentence(&self, operation: &Operation) -> String {
         let (client, object) = (self.history.client(operation), object(operation));
         let argument = || self.shown(&operation.asked);

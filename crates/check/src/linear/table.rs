@@ -16,7 +16,6 @@ pub(super) fn hash_of(item: &(impl Hash + ?Sized)) -> u64 {
     FixedState::with_seed(SEED).hash_one(item)
 }
 
-/// Stores each distinct item once, numbered in insertion order.
 pub(super) struct Interner<T> {
     items: Vec<T>,
     table: HashTable<u32>,
@@ -59,13 +58,11 @@ pub(super) trait Steps {
     /// Returns the state after a call, or `None` if the call is invalid in `state`.
     fn step(&mut self, state: u32, call: u32) -> Option<u32>;
     fn fact(&self, call: u32) -> Fact;
-    /// Returns whether calls with `Leaves::More` can lead from one state to another.
+    /// Returns whether calls with `StateAfter::More` can lead from one state to another.
     fn leads(&self, from: u32, to: u32) -> bool;
-    /// Returns the approximate memory use.
     fn bytes(&self) -> u64;
 }
 
-/// The states, calls and transitions encountered so far.
 pub(super) struct Table<'a, S: Sequential> {
     object: &'a S,
     states: Interner<S::State>,

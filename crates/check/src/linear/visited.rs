@@ -68,7 +68,6 @@ impl Visited {
         (true, looked)
     }
 
-    /// Returns the approximate memory use.
     pub fn bytes(&self) -> u64 {
         (4 * (self.places.capacity() + self.last.capacity() + self.spent.capacity())
             + 5 * self.table.capacity()) as u64

@@ -18,7 +18,6 @@ use super::sources::contradiction;
 /// The budget for shrinking a contradiction; most are small already.
 const BUDGET: Budget = Budget { steps: 2_000_000, bytes: 1 << 26 };
 
-/// Builds the evidence that `operations` violate `rule`.
 pub(super) fn of(
     history: &History,
     registers: &Registers,
@@ -200,7 +199,6 @@ impl OpFormatter<'_> {
         Edge { from, to, relation, key, text }
     }
 
-    /// Summarizes the violation in a sentence or two.
     fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[Step], operations: &[u32]) -> String {
         let reader = circle.iter().find_map(|step| match step.why {
             Reason::Seen { read, .. } => Some(read),

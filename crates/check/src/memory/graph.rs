@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::meter::{Exhausted, Meter};
 
-/// The reason why one operation precedes another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
     /// One client issued both operations, in this order.
@@ -91,7 +90,6 @@ impl Graph {
         operation + (self.last.len() - self.operations) as u32
     }
 
-    /// Returns the operation that a node belongs to.
     pub fn operation(&self, node: u32) -> u32 {
         node % self.operations as u32
     }

@@ -21,18 +21,15 @@ impl Meter {
         Meter { budget, words: budget.steps.saturating_mul(WORDS) }
     }
 
-    /// Charges the budget for scanning `words` bit-set words.
     pub fn spend(&mut self, words: usize) -> Result<(), Exhausted> {
         self.words = self.words.checked_sub(words as u64).ok_or(Exhausted::Steps)?;
         Ok(())
     }
 
-    /// Fails if `bytes` exceeds the memory budget.
     pub fn hold(&self, bytes: usize) -> Result<(), Exhausted> {
         if bytes as u64 > self.budget.bytes { Err(Exhausted::Bytes) } else { Ok(()) }
     }
 
-    /// Returns a clause that says which limit was exceeded.
     pub fn reason(&self, spent: Exhausted) -> String {
         match spent {
             Exhausted::Steps => format!("it takes more than {} steps to find out", self.budget.steps),

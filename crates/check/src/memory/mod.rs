@@ -42,7 +42,6 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
     Ok(Report { anomalies: checker.anomalies(&verdicts, question.budget), verdicts })
 }
 
-/// A history of registers, prepared for all models.
 pub(crate) struct Checker<'a> {
     history: &'a History,
     registers: Registers,

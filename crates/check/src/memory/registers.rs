@@ -26,7 +26,6 @@ pub(super) struct Access {
 const NEVER: u32 = u32::MAX;
 
 impl Access {
-    /// Returns whether this access precedes `other` in the same client's session.
     pub fn is_before(&self, other: &Access) -> bool {
         self.process == other.process && self.ended < other.began
     }
@@ -97,7 +96,6 @@ impl Registers {
         self.accesses.retain(|access| access.ended != NEVER || read.contains(&(access.key, access.value)));
     }
 
-    /// Returns the sub-history of the given operations.
     pub fn only(&self, operations: &BTreeSet<u32>) -> Registers {
         let accesses = operations.iter().map(|&operation| self.accesses[operation as usize]).collect();
         Registers { accesses, processes: self.processes, initial: self.initial.clone() }
@@ -141,7 +139,6 @@ impl Registers {
     }
 }
 
-/// Checks that every operation is a register operation, with a valid client and valid positions.
 fn check(history: &History) -> Result<(), BadHistory> {
     let mut began = None;
     for operation in &history.operations {

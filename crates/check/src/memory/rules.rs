@@ -58,7 +58,6 @@ pub(super) struct Clash {
     /// The bad pattern, if the model has names for them.
     pub pattern: Option<&'static str>,
     pub circle: Vec<Step>,
-    /// The operations that cause the contradiction.
     pub operations: BTreeSet<u32>,
 }
 
@@ -101,7 +100,6 @@ impl<'a> ResolvedHistory<'a> {
         Ok(ResolvedHistory { registers, sources, writes })
     }
 
-    /// Returns the first violation of `rule`, if any.
     pub fn clash(&self, rule: Rule, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         match rule {
             Rule::Causal => Ok(self.causal(meter)?.into_iter().next()),

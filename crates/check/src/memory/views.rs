@@ -69,7 +69,6 @@ impl Views<'_> {
         Ok(true)
     }
 
-    /// Returns a conflict under the chosen sources, if any.
     fn clash(&self, sources: &[Option<u32>], meter: &mut Meter) -> Result<Option<Conflict>, Exhausted> {
         let nothing = vec![None; self.registers.accesses.len()];
         let mut graph = ResolvedHistory::new(self.registers, &nothing, meter)?.happened_before(|_| false);

@@ -26,14 +26,12 @@ const MARK: char = '\0';
 /// Appended to a list to mark it as a set.
 const END_OF_SET: &str = "\0";
 
-/// Encodes a keyword, symbol or other atom that JSON lacks.
 pub(super) fn atom(spelling: &str) -> String {
     let mut marked = String::with_capacity(spelling.len() + 1);
     marked.push(MARK);
     marked + spelling
 }
 
-/// Encodes a string, escaping it if it starts with `MARK`.
 pub(super) fn text(text: String) -> String {
     if text.starts_with(MARK) { atom(&format!("\"{text}")) } else { text }
 }
@@ -111,7 +109,6 @@ fn spell(value: &Value, to: &mut String) {
     }
 }
 
-/// Returns the elements if `values` encodes a set.
 pub(super) fn set_elements(values: &[Value]) -> Option<&[Value]> {
     values.split_last().filter(|(last, _)| **last == END_OF_SET).map(|(_, elements)| elements)
 }
@@ -252,7 +249,6 @@ fn mix(sum: u64, part: impl Hash) -> u64 {
     FixedState::with_seed(0).hash_one((sum, part))
 }
 
-/// The final forms of a history's marked values.
 #[derive(Default)]
 struct Forms {
     /// Maps each marked spelling to its final form. An atom without an entry gets its plain name.

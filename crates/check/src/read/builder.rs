@@ -25,7 +25,6 @@ pub(super) struct HistoryBuilder {
     lines: Vec<u32>,
     clients: BTreeMap<EcoString, Client>,
     faults: Faults,
-    /// The operations that are marked as final.
     finals: Vec<usize>,
     /// The number of events so far, including faults.
     events: u64,
@@ -49,7 +48,6 @@ impl HistoryBuilder {
         self.events > 0
     }
 
-    /// Counts `values` against the `MAX_VALUES` limit.
     pub(super) fn spend(&mut self, line: u32, values: usize) -> Result<(), BadFile> {
         self.values = self.values.saturating_add(values);
         if self.values <= MAX_VALUES {
@@ -61,7 +59,6 @@ impl HistoryBuilder {
         ))
     }
 
-    /// Processes the next event, given its fields: `process`, `type`, `f`, `key`, `value`, `index`, `time`.
     pub(super) fn event(&mut self, line: u32, fields: Map<String, Value>) -> Result<(), BadFile> {
         let place = self.events;
         self.events += 1;
@@ -189,7 +186,6 @@ impl HistoryBuilder {
         Ok(operation)
     }
 
-    /// Post-processes the history, and returns it with the faults and warnings.
     pub(super) fn finish(mut self) -> (File, Vec<Fault>, Vec<String>) {
         let mut notes = Vec::from_iter(tuples::split(&mut self.history));
         if self.is_edn {

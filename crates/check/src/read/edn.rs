@@ -80,7 +80,6 @@ pub(super) struct Reader<'a> {
     at: usize,
     /// The byte offset up to which lines have been counted, and the line number there.
     counted: (usize, u32),
-    /// The approximate number of values parsed.
     pub(super) values: usize,
 }
 
@@ -108,7 +107,6 @@ impl<'a> Reader<'a> {
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// Skips whitespace, commas and comments.
     fn skip(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
@@ -170,7 +168,6 @@ impl<'a> Reader<'a> {
         value.ok_or_else(|| self.bad(format!("nothing follows {}; a value must", what())))
     }
 
-    /// Parses the values between a pair of brackets.
     fn list(&mut self, depth: u32) -> Result<Vec<Value>, BadFile> {
         let (open, line) = (self.text.as_bytes()[self.at], self.line());
         self.at += 1;
@@ -268,7 +265,6 @@ impl<'a> Reader<'a> {
         Ok(single(code))
     }
 
-    /// Parses a character literal such as `\a`, `\newline` or `\u00e9`.
     fn character(&mut self) -> Value {
         let from = self.at + 1;
         self.at = from + self.text[from..].chars().next().map_or(0, char::len_utf8);
@@ -284,7 +280,6 @@ impl<'a> Reader<'a> {
         atoms::atom(&character.map_or_else(|| format!("\\{name}"), |it| format!("\\{it}"))).into()
     }
 
-    /// Consumes the text up to the next whitespace or delimiter.
     fn token(&mut self) -> &'a str {
         let rest = &self.text[self.at..];
         let is_over = |byte: u8| is_space(byte) || b",;\"()[]{}".contains(&byte);
@@ -319,7 +314,6 @@ fn step(mut values: Vec<Value>) -> Value {
     Value::Array(values)
 }
 
-/// Parses `nil`, a boolean, a keyword, a number or a symbol.
 fn atom(token: &str) -> Value {
     let digits = token.strip_prefix(['+', '-']).unwrap_or(token);
     match token {

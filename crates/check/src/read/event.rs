@@ -124,7 +124,6 @@ fn number(fields: &Map<String, Value>, name: &str) -> Result<Option<u64>, String
     }
 }
 
-/// Parses an integer, which may be written as `1.0` or as a string.
 fn whole(value: &Value) -> Option<i128> {
     if let Value::String(text) = value {
         return text.trim().parse::<i64>().ok().map(i128::from);

@@ -7,7 +7,6 @@ use serde_json::Value;
 
 use super::event::Event;
 
-/// An injected fault, with its start and end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// The process that injected the fault, usually `nemesis`.
@@ -29,7 +28,6 @@ pub(super) struct Faults {
 }
 
 impl Faults {
-    /// Records a fault event that follows `position` invocations and responses.
     pub fn event(&mut self, event: Event, position: u32) {
         self.events.push((event, position));
     }
@@ -47,10 +45,8 @@ impl Faults {
     }
 }
 
-/// The maximum number of faults that are open at once.
 const MAX_OPEN: usize = 64;
 
-/// Pairs each fault with the event that ends it.
 #[derive(Default)]
 struct Pairing {
     /// The names of faults that last until another event ends them.

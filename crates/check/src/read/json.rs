@@ -8,7 +8,6 @@ use serde_json::Value;
 use super::builder::HistoryBuilder;
 use super::{BadFile, MAP_VALUES, cut_note, is_one_record, newlines, open_note, shown};
 
-/// A sample event for error messages.
 const EXAMPLE: &str = r#"{"process":0,"type":"invoke","f":"read","value":null}"#;
 
 /// Reads events. Returns a warning if the text is cut short.
@@ -35,7 +34,6 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
     Ok(None)
 }
 
-/// Returns whether `rest` is a truncated last event.
 fn is_cut(rest: &str, builder: &HistoryBuilder) -> bool {
     // Trim a partial number, which would be reported as a syntax error rather than as the end of input.
     let rest = rest.trim_end().trim_end_matches(['.', 'e', 'E', '+', '-']);
@@ -43,7 +41,6 @@ fn is_cut(rest: &str, builder: &HistoryBuilder) -> bool {
     builder.has_events() && is_one_record(rest) && ends_early()
 }
 
-/// Returns whether a line starts an object that continues on the next line.
 fn is_open(line: &str) -> bool {
     line.trim_start().starts_with('{') && line.trim_end().ends_with(['{', ',', '['])
 }
@@ -63,7 +60,6 @@ fn object(text: &str) -> Option<usize> {
     Some(end + 1 + text[end + 1..].find('\n').unwrap_or(text.len() - end - 1))
 }
 
-/// Reads an array of events, however it is laid out.
 fn array(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
     let mut at = text.len() - text.trim_start().len();
     let opened = 1 + newlines(&text.as_bytes()[..at]);

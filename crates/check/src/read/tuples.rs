@@ -31,7 +31,6 @@ pub(super) fn split(history: &mut History) -> Option<String> {
     })
 }
 
-/// The key in an operation's argument.
 fn key(operation: &Operation) -> Option<EcoString> {
     let (key, value) = pair(&operation.asked)?;
     let fits = match operation.f.as_str() {
@@ -46,7 +45,6 @@ fn reads_key(operation: &Operation) -> bool {
     matches!(&*operation.f, "read" | "get") && key(operation).is_some() && operation.asked[1].is_null()
 }
 
-/// Returns whether the key is a string or a number, and a successful result repeats it.
 fn repeats_plain_key(operation: &Operation) -> bool {
     let is_plain = operation.asked[0].is_string() || operation.asked[0].is_number();
     is_plain && (operation.outcome != OpStatus::Ok || answers_with_key(operation))

@@ -52,7 +52,6 @@ fn steps(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
     text.split(',').filter_map(step).collect()
 }
 
-/// Parses a list such as `[1 2 3]`.
 fn elements(text: &str) -> Value {
     text.trim_matches(['[', ']']).split_whitespace().map(Value::from).collect()
 }
@@ -94,7 +93,6 @@ pub(super) fn complete(operations: &mut [Operation]) {
     guess(operations);
 }
 
-/// Returns whether a step writes a computed value that is still unknown.
 fn is_computed(step: &Value) -> bool {
     step[0] == "w" && (step[2].is_null() || step[2].is_number())
 }
@@ -162,7 +160,6 @@ impl<'a> Uses<'a> {
         Uses { readers: by_value("r"), writers: by_value("w") }
     }
 
-    /// Whether a value was read before its first known write began.
     fn is_read_too_early(&self, value: &KeyValue) -> bool {
         let (Some(readers), Some(writers)) = (self.readers.get(value), self.writers.get(value)) else {
             return false;
@@ -170,7 +167,6 @@ impl<'a> Uses<'a> {
         readers.iter().any(|reader| reader.is_before(writers[0]))
     }
 
-    /// Whether a value was read after `next` had replaced it.
     fn is_read_too_late(&self, value: &KeyValue, next: &KeyValue) -> bool {
         let first_writer = |value| self.writers.get(value).map(|writers| writers[0]);
         let last_reader = self.readers.get(value).and_then(|readers| readers.last());

@@ -56,7 +56,6 @@ impl Orders<'_> {
         }
     }
 
-    /// Settles each open pair whose order is forced by `known`.
     fn decide(&mut self, known: &Reachability, open: &[usize]) -> Result<(), Clash> {
         self.spend(open.len() as u64)?;
         for &pair in open {

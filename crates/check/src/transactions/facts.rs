@@ -24,7 +24,6 @@ pub(super) struct Facts<'a> {
     /// Whether each transaction committed: it was acknowledged, or its outcome is unknown and one of its writes was
     /// read.
     pub committed: Vec<bool>,
-    /// The versions of each key.
     pub versions: Vec<Versions>,
     /// One example of each anomaly that is independent of the version order.
     pub phenomena: BTreeMap<&'static str, Evidence>,
@@ -164,7 +163,6 @@ impl<'a> Facts<'a> {
         Ok(facts)
     }
 
-    /// Keeps the first example of a phenomenon.
     fn keep_example(
         &mut self,
         anomaly: &'static str,
@@ -288,7 +286,6 @@ impl<'a> Facts<'a> {
         Ok(())
     }
 
-    /// Infers the versions of a key from its reads.
     fn of_key(&mut self, key: u32, reads: &[Observation<'_>]) -> Result<Versions, BadHistory> {
         let base = if self.data == Data::ListAppend { longest(reads) } else { &[] };
         let sources = self.look(key, base)?;

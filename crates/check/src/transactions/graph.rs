@@ -22,7 +22,6 @@ pub(super) enum Reason {
     Key { relation: Relation, key: u32, certainty: Certainty },
 }
 
-/// The basis on which a dependency was added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Certainty {
     /// Observed in the history.
@@ -50,7 +49,6 @@ pub(super) struct OutArcs {
 }
 
 impl OutArcs {
-    /// Returns the indices of a node's outgoing arcs.
     pub fn of(&self, node: u32) -> &[u32] {
         &self.arcs[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }

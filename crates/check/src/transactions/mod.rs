@@ -28,7 +28,7 @@
 //! | `orders` | builds the dependency graph for one level |
 //! | `search` | searches for a version order without a forbidden cycle |
 //! | `derive` | derives forced version orders |
-//! | `circles` | finds short cycles for the evidence |
+//! | `cycles` | finds short cycles for the evidence |
 //! | `schedule` | guesses the order that the search tries first |
 //! | `visible` | checks the levels that need no search |
 //! | `words` | describes the results in sentences |
@@ -102,7 +102,6 @@ fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
     }
 }
 
-/// Checks a history of transactions against the isolation levels in `question`.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let facts = Facts::new(history, question)?;
     let mut checker = Checker {

@@ -34,7 +34,6 @@ pub(super) enum Level {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Time {
     None,
-    /// The order of each client's own transactions.
     Session,
     /// Real-time order: one transaction ended before the other began.
     Real,
@@ -48,7 +47,6 @@ pub(super) struct Pair {
     pub is_settled: bool,
 }
 
-/// The dependency graph and search state for one isolation level.
 pub(super) struct Orders<'f> {
     pub(super) facts: &'f Facts<'f>,
     pub(super) level: Level,
@@ -197,7 +195,6 @@ impl<'f> Orders<'f> {
         true
     }
 
-    /// Adds a dependency between two transactions, unless this level ignores its kind.
     pub(super) fn depend(&mut self, relation: Relation, key: u32, from: u32, to: u32, certainty: Certainty) {
         if from == to {
             return;

@@ -48,7 +48,6 @@ impl Orders<'_> {
         self.guess().ok()
     }
 
-    /// Looks for an order until it is found, shown to be impossible, or the budget is spent.
     pub fn search(mut self, time: Time) -> SearchResult {
         match self.find(time) {
             SearchResult::Circle(circle) => SearchResult::Circle(self.missing(circle)),
@@ -278,7 +277,6 @@ impl Orders<'_> {
         places
     }
 
-    /// Charges `steps` to the budget.
     pub(super) fn spend(&mut self, steps: u64) -> Result<(), Clash> {
         self.steps += steps;
         if self.steps <= self.budget.steps {

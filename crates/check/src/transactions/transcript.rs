@@ -29,7 +29,6 @@ pub(super) enum Access<'a> {
 #[derive(Debug, Default)]
 pub(super) struct Transcript<'a> {
     pub keys: Vec<EcoString>,
-    /// The steps of each operation in the history.
     pub steps: Vec<Vec<Step<'a>>>,
 }
 
@@ -145,7 +144,6 @@ impl<'a> Reader<'a> {
         Ok(read)
     }
 
-    /// Returns a key's initial value, which may be given per key or once for all keys.
     fn initial(&self, key: &str) -> Option<&'a Value> {
         match &self.question.initial {
             Some(Value::Object(keys)) => keys.get(key),
@@ -185,7 +183,6 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Checks that a transaction's response has the same steps as its request.
 fn agree(operation: &Operation) -> Result<(), BadHistory> {
     let (Some(request), Some(result)) = (operation.asked.as_array(), operation.told.as_array()) else {
         return Ok(());

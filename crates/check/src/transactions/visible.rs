@@ -24,7 +24,6 @@ struct MissedWrite {
 }
 
 impl Orders<'_> {
-    /// Finds a commit order or a cycle, for a level that needs no backtracking.
     pub fn order_by_visibility(&mut self, time: Time) -> SearchResult {
         let mut observed = self.graph.clone();
         observed.arcs.retain(|arc| !matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. }));
@@ -99,7 +98,6 @@ impl Orders<'_> {
         overlooked
     }
 
-    /// Pairs each read with the writers of its key in the reader's causal past.
     fn missed_in_causal_past(
         &mut self,
         observed: &Graph,

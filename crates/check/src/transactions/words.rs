@@ -16,7 +16,6 @@ pub(super) fn name(facts: &Facts<'_>, transaction: u32) -> String {
     format!("T{}", facts.history.operations[transaction as usize].index)
 }
 
-/// Formats a list of transactions: `T1, T4 and T7`.
 pub(super) fn names(facts: &Facts<'_>, transactions: &[u32]) -> String {
     let names: Vec<String> = transactions.iter().map(|&transaction| name(facts, transaction)).collect();
     joined(&names)
@@ -30,7 +29,6 @@ fn joined(words: &[String]) -> String {
     }
 }
 
-/// Formats a number with thousands separators: `20,000,000`.
 pub(super) fn number(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
@@ -43,7 +41,6 @@ pub(super) fn number(number: u64) -> String {
     text
 }
 
-/// Formats a value, truncated to 24 characters.
 fn value(facts: &Facts<'_>, value: &Value) -> String {
     let text = facts.notation.show(value);
     if text.chars().count() > 24 { text.chars().take(23).chain(['…']).collect() } else { text }
@@ -72,7 +69,6 @@ fn written(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     joined(&values[values.len().saturating_sub(shown)..])
 }
 
-/// Describes a transaction's writes to a key: `wrote x = 1`, `appended 1 and 2 to x`.
 fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     let (name, values) = (&facts.keys[key as usize], written(facts, transaction, key));
     match facts.data {
@@ -81,7 +77,6 @@ fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     }
 }
 
-/// Formats the result of the read at a given step of a transaction.
 fn read_at(facts: &Facts<'_>, key: u32, transaction: u32, step: u32) -> String {
     match facts.steps[transaction as usize].get(step as usize).map(|step| step.access) {
         Some(Access::Read(list)) => read(facts, key, list),
@@ -98,7 +93,6 @@ fn read_of(facts: &Facts<'_>, key: u32, reader: u32, writer: u32, is_its: bool) 
     found.map_or_else(|| facts.keys[key as usize].to_string(), |read| read_at(facts, key, reader, read.step))
 }
 
-/// Builds the edge for a dependency on a key.
 pub(super) fn edge(
     facts: &Facts<'_>,
     relation: Relation,
@@ -155,7 +149,6 @@ fn missed(facts: &Facts<'_>, reader: &str, read: &str, writer: u32, key: u32) ->
     }
 }
 
-/// Builds the edge for session order or real-time order.
 pub(super) fn in_time(facts: &Facts<'_>, relation: Relation, from: u32, to: u32) -> Edge {
     let (first, second) = (name(facts, from), name(facts, to));
     let text = match relation {
@@ -169,7 +162,6 @@ pub(super) fn in_time(facts: &Facts<'_>, relation: Relation, from: u32, to: u32)
     Edge { from, to, relation, key: None, text }
 }
 
-/// Builds the anti-dependency edge from a read to the transaction that overwrote its version.
 pub(super) fn overwrote(facts: &Facts<'_>, key: u32, first: &Read, second: u32) -> Edge {
     let read = read_at(facts, key, first.reader, first.step);
     let text = missed(facts, &name(facts, first.reader), &read, second, key);
@@ -280,7 +272,6 @@ pub(super) fn intermediate(facts: &Facts<'_>, reader: u32, key: u32, what: &Valu
     )
 }
 
-/// Returns the error for a read of a value that was written twice.
 pub(super) fn ambiguous(facts: &Facts<'_>, key: u32, what: &Value, one: u32, other: u32) -> BadHistory {
     let text = format!(
         "it writes {} to {}, as operation {} does, and somebody read it: only if written values differ does a read tell whose it saw",
@@ -291,7 +282,6 @@ pub(super) fn ambiguous(facts: &Facts<'_>, key: u32, what: &Value, one: u32, oth
     BadHistory { index: Some(facts.history.operations[other as usize].index), text }
 }
 
-/// Returns whether the cycle consists of two anti-dependencies on different keys.
 pub(super) fn is_write_skew(cycle: &[Edge]) -> bool {
     let [one, other] = cycle else { return false };
     one.relation == Relation::ReadWrite && other.relation == Relation::ReadWrite && one.key != other.key
@@ -304,7 +294,6 @@ pub(super) fn is_long_fork(cycle: &[Edge]) -> bool {
     relations == [read, missed, read, missed] || relations == [missed, read, missed, read]
 }
 
-/// Explains a cycle in a few sentences.
 pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge]) -> String {
     let name = |transaction| name(facts, transaction);
     let of = |relation| cycle.iter().filter(move |edge| edge.relation == relation);

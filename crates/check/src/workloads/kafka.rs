@@ -29,7 +29,6 @@ use crate::linear::objects::{shown, text, unknown, whole};
 use crate::value::{elements, identity};
 use crate::verdict::Evidence;
 
-/// The anomaly name for a polled message that was never sent.
 pub const UNEXPECTED: &str = "unexpected-message";
 
 /// One example of each anomaly in a history. Causes come before their likely effects.
@@ -52,7 +51,6 @@ struct Sighting<'h> {
     message: &'h Value,
 }
 
-/// Formats a message with its offset: `5 at offset 3`.
 fn placed(sighting: Sighting<'_>) -> String {
     let offset = sighting.offset.map_or(String::new(), |offset| format!(" at offset {offset}"));
     format!("{}{offset}", shown(sighting.message))
@@ -125,7 +123,6 @@ impl<'h> Checker<'h> {
         self.history.client(&self.history.operations[at])
     }
 
-    /// Keeps the first example of an anomaly.
     fn report(&mut self, anomaly: &'static str, operations: &[usize], text: impl Fn(&Self) -> String) {
         if self.found.iter().all(|found| found.anomaly != Some(anomaly)) {
             let mut operations: Vec<u32> = operations.iter().map(|&at| at as u32).collect();
@@ -175,7 +172,6 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Checks that each polled message comes from a send that did not fail.
     fn check_source(&mut self, step: &Step<'h>) {
         let Step::Poll(key, polled) = step else { return };
         for &polled in polled {
@@ -238,7 +234,6 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Compares two messages that a client polled one after the other.
     fn check_polls(&mut self, key: &EcoString, before: Sighting<'h>, next: Sighting<'h>) {
         let (Some(from), Some(to)) = (before.offset, next.offset) else { return };
         let (back, skip, when) = match before.at == next.at {
@@ -261,7 +256,6 @@ impl<'h> Checker<'h> {
         }
     }
 
-    /// Checks that an acknowledged message was polled.
     fn check_polled(&mut self, step: &Step<'h>) {
         let &Step::Send(ref key, sent) = step else { return };
         let log = &self.logs[key];

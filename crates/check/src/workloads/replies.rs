@@ -11,7 +11,6 @@ use crate::linear::objects::shown;
 use crate::value::{Notation, identity};
 use crate::verdict::Verdict;
 
-/// Rejects a history that contains any operation other than `f`.
 fn only(history: &History, f: &str) -> Result<(), BadHistory> {
     history.operations.iter().find(|operation| operation.f != f).map_or(Ok(()), |other| {
         let name: String = other.f.chars().filter(|c| !c.is_control()).take(40).collect();
@@ -39,7 +38,6 @@ pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
     Ok(Verdict::Holds(Vec::new()))
 }
 
-/// Checks that no two acknowledged ids are equal.
 pub(super) fn unique_ids(history: &History) -> Result<Verdict, BadHistory> {
     only(history, "generate")?;
     let mut owners = BTreeMap::new();

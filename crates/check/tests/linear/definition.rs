@@ -8,7 +8,6 @@ use serde_json::Value;
 /// The state of each key's object, as a list.
 pub type Contents = BTreeMap<String, Vec<Value>>;
 
-/// The role of an operation in an order.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Part {
     /// Required, and its result must match.
@@ -107,7 +106,6 @@ pub fn is_before(model: Model, one: &Operation, other: &Operation) -> bool {
         && (model == Model::Linearizable || one.process == other.process)
 }
 
-/// Returns whether a valid order exists.
 pub fn is_possible(data: Data, model: Model, history: &History, parts: &[Part]) -> bool {
     fn go(data: Data, model: Model, all: &[Operation], parts: &mut Vec<Part>, contents: &Contents) -> bool {
         if !parts.contains(&Part::Told) {

@@ -1,5 +1,3 @@
-//! Tests the checkers for linearizability, sequential consistency and workloads.
-
 #![allow(clippy::unwrap_used)]
 
 mod definition;
@@ -131,7 +129,6 @@ fn random_histories_are_judged_as_the_definitions_say() {
     assert!(counts.iter().flatten().all(|&count| count > 300), "one-sided: {counts:?}");
 }
 
-/// Returns the anomaly and the explanation of a violation. Panics on any other verdict.
 fn story(history: &History, data: Data, model: Model) -> (Option<&'static str>, String) {
     match verdict(history, data, model, None) {
         Verdict::Violated(evidence) => (evidence.anomaly, evidence.text),

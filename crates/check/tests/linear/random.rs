@@ -21,7 +21,6 @@ pub const TYPES: [Data; 11] = [
     Data::Counter,
 ];
 
-/// Returns a random function of the data type, with an argument.
 fn call(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
     let mut value = || Value::from(draw.random_range(1..=2));
     let (one, two) = (value(), value());
@@ -133,7 +132,6 @@ pub fn history(data: Data, seed: u64) -> History {
     history
 }
 
-/// Randomly changes an operation's result or outcome.
 fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Operation {
     match draw.random_range(0..12) {
         0 | 1 => operation.outcome = OpStatus::Unknown,
@@ -157,7 +155,6 @@ fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Opera
     operation
 }
 
-/// Returns an arbitrary JSON value, or sometimes `None`.
 pub fn value(seed: u64) -> Option<Value> {
     let mut draw = SplitMix64::seed_from_u64(seed);
     Some(any(&mut draw, 0)).filter(|_| draw.random_bool(0.7))
@@ -180,7 +177,6 @@ fn any(draw: &mut SplitMix64, depth: u32) -> Value {
     }
 }
 
-/// Generates a malformed history, with arbitrary functions, values and times.
 pub fn nonsense(seed: u64) -> History {
     const WORDS: [&str; 16] = [
         "read", "write", "cas", "get", "put", "append", "txn", "enqueue", "dequeue", "push", "pop", "len",

@@ -10,7 +10,7 @@ pub struct Op {
     pub key: u8,
     pub value: u8,
     pub outcome: OpStatus,
-    /// The position among all invocations and responses, like `ended`.
+    /// `began` and `ended` are positions in the order of all invocations and responses.
     pub began: u32,
     pub ended: u32,
 }

@@ -1,5 +1,3 @@
-//! Compares verdicts with the known results for external histories.
-
 use std::collections::BTreeSet;
 
 use lightcone_check::{Data, Question, judge, read};

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lightcone_check::map::{Availability, Colour, Family, HEIGHT, MAP, Obstacle, WIDTH, colours};
 use lightcone_check::{Model, Report, Verdict};
 
-/// The name of a model in Jepsen's map.
 fn published(model: Model) -> &'static str {
     match model {
         Model::CausalMemory => "causal",

@@ -1,5 +1,3 @@
-//! Tests the explanations for students: each client's observations, and why they are impossible.
-
 use lightcone_check::{Data, Evidence, History, Model, OpStatus, Operation, Question, Verdict, judge};
 use serde_json::Value;
 

@@ -163,7 +163,6 @@ fn orders(data: Data, seen: &Observation, key: &str) -> Vec<Vec<(usize, i64)>> {
     permutations(&rest).into_iter().map(|rest| shown.iter().copied().chain(rest).collect()).collect()
 }
 
-/// Returns the transitive closure.
 fn closed(edges: &Edges) -> Edges {
     let mut closed = edges.clone();
     for middle in 0..closed.len() {

@@ -1,4 +1,3 @@
-//! Checks the external histories with known verdicts, if that test data is available.
 use std::fs;
 
 use lightcone_check::{Data, History, Model, OpStatus, Operation, Question, judge};

@@ -1,5 +1,3 @@
-//! Builds test histories, from a short notation or at random.
-
 use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -12,7 +10,6 @@ pub fn at_once(lines: &[&str]) -> History {
     written(lines, |place| (place, count + place))
 }
 
-/// Builds a history in which the transactions run one after another.
 pub fn in_turn(lines: &[&str]) -> History {
     written(lines, |place| (2 * place, 2 * place + 1))
 }
@@ -67,7 +64,6 @@ pub fn shown(history: &History) -> String {
     text
 }
 
-/// The misbehaviour of the simulated store.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 enum Fault {
     /// Transactions run serially.
@@ -230,7 +226,6 @@ impl Source {
         history.times = vec![None; at as usize];
     }
 
-    /// Generates a malformed history.
     pub fn nonsense(&mut self) -> History {
         let count = self.below(6);
         let operation = |source: &mut Source| Operation {
@@ -247,7 +242,6 @@ impl Source {
         History { operations: (0..count).map(|_| operation(self)).collect(), ..History::default() }
     }
 
-    /// Generates a random value, biased towards lists of transaction steps.
     fn value(&mut self, depth: usize) -> Value {
         let write = ["append", "w", "r", "r"][self.below(4)];
         match self.below(if depth > 3 { 6 } else { 12 }) {

@@ -73,7 +73,6 @@ const IMPLICATIONS: &[(Model, Model)] = &[
     (Model::Prefix, Model::TxnCausal),
 ];
 
-/// Asserts that the checker agrees with the brute-force definitions on random histories.
 #[track_caller]
 fn agree(data: Data, seed: u64, count: usize) {
     let mut source = Source::new(data, seed);

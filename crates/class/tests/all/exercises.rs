@@ -13,7 +13,6 @@ fn many(kind: ExerciseKind) -> impl Iterator<Item = Exercise> {
     (0..60).map(move |seed| exercise(kind, 3 + seed as u32 % 6, seed))
 }
 
-/// The lane and the time of `Q@3`.
 fn point(text: &str) -> (usize, usize) {
     let (node, time) = text.split_once('@').unwrap();
     ("PQR".find(node).unwrap(), time.parse().unwrap())

@@ -1,5 +1,3 @@
-//! From an assignment's text to the table of marks.
-
 use std::io::Write;
 use std::rc::Rc;
 

@@ -1,5 +1,3 @@
-//! Exercises, assignments and grading.
-
 #![allow(clippy::unwrap_used)]
 
 mod exercises;

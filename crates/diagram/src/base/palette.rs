@@ -76,7 +76,6 @@ const PROPERTIES: &[Property] = &[
     ("lc-t7", "#6a4526", "#d8b494"),
 ];
 
-/// The CSS rules, which take their colours from `PROPERTIES`.
 const RULES: &str = include_str!("../diagram.css");
 
 /// The declarations of the custom properties of a theme, to be put under a selector of the page's choice.
@@ -94,7 +93,6 @@ pub fn rules() -> &'static str {
     RULES
 }
 
-/// The whole stylesheet of a theme: its custom properties on `.lightcone`, and the rules.
 pub fn css(theme: Theme) -> String {
     format!(".lightcone {{\n{}}}\n{RULES}", variables(theme))
 }
@@ -170,7 +168,6 @@ mod tests {
         }
     }
 
-    /// Linear RGB of a colour.
     fn linear(hex: &str) -> [f64; 3] {
         [1, 3, 5].map(|from| {
             let value = f64::from(u8::from_str_radix(&hex[from..from + 2], 16).unwrap()) / 255.0;

@@ -16,7 +16,6 @@ pub(crate) const fn at(along: f64, across: f64) -> Place {
 }
 
 impl Flow {
-    /// Converts diagram coordinates to screen coordinates.
     pub(crate) fn xy(self, place: Place) -> (f64, f64) {
         match self {
             Flow::LeftToRight => (place.along, place.across),
@@ -24,7 +23,6 @@ impl Flow {
         }
     }
 
-    /// Converts screen coordinates to diagram coordinates.
     pub(crate) fn place(self, x: f64, y: f64) -> Place {
         match self {
             Flow::LeftToRight => at(x, y),
@@ -63,7 +61,6 @@ impl PlacedText {
         width(&self.content, self.size * self.weight())
     }
 
-    /// The width factor for the font weight.
     pub fn weight(&self) -> f64 {
         if self.bold { BOLD } else { 1.0 }
     }

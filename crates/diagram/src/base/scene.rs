@@ -37,7 +37,6 @@ pub struct Scene {
 pub(crate) const TAIL: &str = "tail";
 
 impl Scene {
-    /// The heads without the tail.
     pub fn names(&self) -> &[Layer] {
         &self.heads[..self.heads.len() - usize::from(self.tail().is_some())]
     }
@@ -136,7 +135,6 @@ pub enum Geometry {
     },
 }
 
-/// The horizontal alignment of a text relative to its x.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
     Start,
@@ -148,7 +146,6 @@ impl Geometry {
     /// Converts `Rects` or `Lines` to a single SVG path. Returns `None` for other variants.
     pub fn as_path(&self) -> Option<String> {
         let mut path = String::new();
-        // Writing to a string cannot fail.
         match self {
             Geometry::Rects(rects) => {
                 for &[x, y, width, height] in rects {
@@ -186,11 +183,9 @@ pub enum Target {
     Message(MsgId),
     /// The end of a message's arrow: dragging it along the time axis moves the arrival.
     Head(MsgId),
-    /// A node: its lane and its lane's head.
     Lane(NodeId),
     /// A pending timer, drawn at its due time.
     Timer(TimerId),
-    /// A client's operation.
     Op(OpId),
     /// A script entry: a partition's band, a cut's mark, a crash, a note, ….
     Entry(EntryId),

@@ -32,7 +32,6 @@ pub struct View {
     /// The first event of the request whose critical path is highlighted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<EventId>,
-    /// The part of the run to emphasize, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub focus: Option<Focus>,
     /// The event that decides a lab's question. Selecting it draws no light cones.
@@ -72,10 +71,8 @@ pub struct Focus {
     pub to: Option<Ns>,
 }
 
-/// The minimum font size.
 pub const MIN_TEXT_PX: f64 = 12.0;
 
-/// The font size in presenter mode.
 pub const PRESENTER_TEXT_PX: f64 = 18.0;
 
 impl Default for View {
@@ -105,7 +102,6 @@ impl Default for View {
     }
 }
 
-/// The mapping from time to distance along the axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TimeScale {
@@ -128,7 +124,6 @@ pub enum Flow {
     TopToBottom,
 }
 
-/// The text shown on message arrows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Labels {
@@ -179,7 +174,6 @@ pub struct Frame {
 }
 
 impl Frame {
-    /// A frame at a moment with nothing selected.
     pub fn at(now: Key) -> Frame {
         Frame { now, selected: None, window: None, glow: None }
     }

@@ -35,15 +35,11 @@ pub struct PlacedPoint {
     pub x: f64,
     /// In px from the top.
     pub y: f64,
-    /// An index into `Plot::panels`.
     pub panel: usize,
-    /// An index into `Panel::lines`.
     pub line: usize,
-    /// An index into `Line::points`.
     pub point: usize,
 }
 
-/// A `Plot` rendered at a given size.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlotLayout {
     /// In px.

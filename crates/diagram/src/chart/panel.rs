@@ -44,7 +44,6 @@ impl Labels {
     }
 }
 
-/// Fits the vertical axis to a panel's values.
 pub(super) fn axis(panel: &Panel, ticks: f64) -> FittedAxis {
     let points = panel.lines.iter().flat_map(|line| &line.points);
     let spread = |point: &Point| point.spread.into_iter().flat_map(<[f64; 2]>::from);

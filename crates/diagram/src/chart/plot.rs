@@ -9,7 +9,6 @@ use super::{Axis, PlacedPoint, PlotLayout, Size, Span};
 /// Panels of lines above one horizontal axis.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plot {
-    /// The heading. It may be empty.
     pub title: String,
     pub x: Axis,
     /// A fixed range for the horizontal axis, so that it does not move while points are added. `None` fits the points.
@@ -25,7 +24,6 @@ pub struct Plot {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Panel {
     pub y: Axis,
-    /// Later lines are drawn over earlier ones.
     pub lines: Vec<Line>,
 }
 
@@ -70,7 +68,6 @@ pub struct Point {
 /// The time span of a run that explains a point's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cause {
-    /// An index into the plot's runs.
     pub run: usize,
     /// A representative call. `None` for a gauge.
     pub call: Option<OpId>,
@@ -84,7 +81,6 @@ impl Plot {
         super::sheet::draw(self, size)
     }
 
-    /// Like `draw`, but uses part of the height for a note below the horizontal axis.
     pub fn draw_with_note(&self, size: Size, note: Option<&str>) -> PlotLayout {
         super::sheet::draw_with_note(self, size, note.unwrap_or_default())
     }

@@ -198,7 +198,6 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
     Some(CriticalPath { request: event, from, to, sections })
 }
 
-/// The maximum number of causes to follow.
 const LONGEST: usize = 10_000;
 
 fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {

@@ -159,7 +159,6 @@ impl Differences {
         self.list = list;
     }
 
-    /// All differences, sorted by position in the first run.
     pub fn list(&self) -> &[Difference] {
         &self.list
     }
@@ -286,7 +285,6 @@ fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
         Some(words) => Cow::Borrowed(words.trim()),
         None => {
             let title = session.explain(id).map(|explanation| explanation.title).unwrap_or_default();
-            // Strip the node's name from the title.
             let own = title.strip_prefix(&format!("{}: ", id.node)).map(str::to_owned);
             Cow::Owned(own.unwrap_or(title))
         }
@@ -319,7 +317,6 @@ pub(crate) fn without_numbers(text: &str) -> String {
     plain.collect()
 }
 
-/// Truncates a text to one short line, for quoting in a sentence.
 fn excerpt(text: &str) -> String {
     const MOST: usize = 80;
     let mut short: String = text.chars().take(MOST).map(|c| if c.is_control() { ' ' } else { c }).collect();

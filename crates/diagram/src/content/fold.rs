@@ -47,7 +47,6 @@ pub(crate) struct Stretch {
     pub epoch: Option<u64>,
     /// The number of sending events.
     pub rounds: u32,
-    /// The total number of messages.
     pub messages: u32,
     pub from: Instant,
     pub to: Instant,
@@ -82,7 +81,6 @@ pub(crate) struct Earlier<'a> {
     pub until: Instant,
 }
 
-/// Decides which messages and events of a run fold.
 pub(crate) fn fold(
     session: &dyn Session,
     view: &View,
@@ -134,7 +132,6 @@ fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
 }
 
 impl Folds {
-    /// The group of folded local events that starts at `event`.
     pub fn bunch(&self, lane: usize, event: u32) -> Option<FoldedEvents> {
         let bunches = self.bunches.get(lane)?;
         Some(bunches[bunches.binary_search_by_key(&event, |bunch| bunch.first).ok()?])

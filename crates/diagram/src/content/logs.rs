@@ -68,7 +68,6 @@ fn most(rows: &[LogRow], place: usize) -> Option<LogItem> {
     held().find(|item| held().filter(|other| is_same(item, other)).count() * 2 > rows.len()).cloned()
 }
 
-/// Compares two entries by epoch and text only.
 fn is_same(one: &LogItem, other: &LogItem) -> bool {
     (one.epoch, &one.text) == (other.epoch, &other.text)
 }

@@ -16,7 +16,6 @@ pub(crate) struct Related {
 }
 
 impl Related {
-    /// Returns `None` if the run has no such event or message.
     pub fn new(trace: &Trace, selected: Selected) -> Option<Related> {
         let (past_of, future_of) = match selected {
             Selected::Event(event) => (event, Some(event)),

@@ -24,7 +24,6 @@ pub fn can_format(stamps: Stamps) -> bool {
     !matches!(stamps, Stamps::Dotted | Stamps::Tree) || FORMATTER.get().is_some()
 }
 
-/// Formats the dotted version vector or interval tree clock of an event.
 pub fn format_logical_clock(
     session: &dyn Session,
     ghosts: &mut LogicalClocks,
@@ -38,7 +37,6 @@ pub fn format_logical_clock(
     }
 }
 
-/// The logical clocks that have been computed for a run.
 pub(crate) type ClockCache = Option<Box<LogicalClocks>>;
 
 /// Formats an event's logical timestamp in its paper's notation. `None` for events that do not tick the clock.

@@ -111,7 +111,6 @@ impl Faults {
     }
 }
 
-/// Describes a node in the status at index `status` of its lane.
 pub(crate) fn status_text(session: &dyn Session, node: &str, line: &Lane, status: usize) -> String {
     match line.statuses[status].1 {
         None => format!("{node} is down"),

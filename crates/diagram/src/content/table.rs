@@ -62,7 +62,6 @@ pub fn is_error(session: &dyn Session, id: EventId) -> bool {
             && session.words(id).is_some_and(reports_error)
 }
 
-/// The name of the category in `SORTS` that contains `kind`.
 pub fn sort_of(kind: EventKind) -> &'static str {
     SORTS.iter().find(|(_, kinds)| kinds.contains(&kind)).map_or("", |(name, _)| name)
 }

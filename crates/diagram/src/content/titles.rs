@@ -15,7 +15,6 @@ pub(crate) fn lost_its_disk(trace: &Trace, lane: usize, index: u32) -> bool {
     crash.is_some_and(|event| event.kind == EventKind::Amnesia)
 }
 
-/// An event's tooltip: its id, a description and its time.
 pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &EventRecord) -> String {
     let node = id.node;
     if let Some(words) = session.words(id) {
@@ -52,7 +51,6 @@ pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &E
     format!("{id}: {what}{by_chance}, at {}", trace.when(event.key.at))
 }
 
-/// Describes an event, the node's role and the messages sent.
 pub(crate) fn describe_event(session: &dyn Session, id: EventId) -> Option<String> {
     let trace = session.trace();
     let event = trace.event(id)?;
@@ -77,7 +75,6 @@ pub(crate) fn describe_event(session: &dyn Session, id: EventId) -> Option<Strin
     Some(format!("{title}{role}{sends}. Event {id}"))
 }
 
-/// Describes a message: its label, sender, receiver, and fate as of `until`.
 pub(crate) fn describe_message(session: &dyn Session, id: MsgId, until: Key) -> Option<String> {
     let record = session.trace().message(id)?;
     let name = |node| name_of(session.scenario(), node);

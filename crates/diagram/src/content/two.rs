@@ -28,7 +28,6 @@ pub struct RunPair<'a> {
 }
 
 impl<'a> RunPair<'a> {
-    /// The run for `side`. `Both` uses the first run.
     pub fn of(self, side: Side) -> &'a dyn Session {
         if side == Side::Second { self.second } else { self.first }
     }

@@ -25,7 +25,6 @@ pub(crate) struct Band {
     pub from: Instant,
     /// `Ns::NEVER` if it never heals.
     pub to: Instant,
-    /// `partition A B | C D E`.
     pub name: String,
     pub is_partition: bool,
     pub is_load: bool,

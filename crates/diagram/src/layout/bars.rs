@@ -154,7 +154,6 @@ impl Bars {
         Bars { reach: reach.collect(), list }
     }
 
-    /// Sorted by `from`.
     pub fn all(&self) -> &[Bar] {
         &self.list
     }

@@ -24,7 +24,6 @@ pub(crate) struct Cache {
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,
-    /// The logical clock values computed so far.
     pub ghosts: ClockCache,
 }
 
@@ -38,7 +37,6 @@ pub(crate) struct LayerInputs {
     pub selected: Option<Selected>,
 }
 
-/// The cached overview of one window.
 #[derive(Clone, Debug)]
 pub(crate) struct CachedWindow {
     pub window: (f64, f64),

@@ -8,7 +8,6 @@ use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 
 pub(crate) struct PlacedCut<'a> {
-    /// The index among the sketch's cuts.
     pub number: usize,
     pub cut: &'a CutLine,
     /// The vertices, from before the first lane to after the last.
@@ -19,7 +18,6 @@ pub(crate) struct PlacedCut<'a> {
 }
 
 impl Layout {
-    /// The cuts that cross a visible lane.
     pub(crate) fn cut_lines<'a>(&self, session: &'a dyn Session) -> Vec<PlacedCut<'a>> {
         session
             .cut_lines()

@@ -48,7 +48,6 @@ pub(crate) fn columns(layout: &Layout, from: f64, to: f64) -> Vec<(f64, String)>
         .collect()
 }
 
-/// Formats an idle duration, rounded.
 pub(crate) fn idle(span: Ns) -> String {
     if span >= Ns::s(1) {
         format!("{:.2} s", span.as_secs_f64())

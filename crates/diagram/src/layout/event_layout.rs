@@ -71,7 +71,6 @@ impl Arrow {
 pub(crate) struct Chunk {
     /// Indices into the layout's arrows.
     pub arrows: Vec<u32>,
-    /// The number of arrows that are not folded.
     pub drawn: usize,
     /// The largest `x1` of the arrows.
     pub reach: f64,
@@ -83,7 +82,6 @@ pub(crate) struct Chunk {
 const DENSE: usize = 420;
 
 impl Chunk {
-    /// Whether the chunk has too many arrows to draw individually.
     pub fn is_dense(&self) -> bool {
         self.drawn > DENSE
     }
@@ -328,7 +326,6 @@ impl EventLayout {
         self.length = reach.min(last + 7.0 * TAIL) + TAIL;
     }
 
-    /// Assigns the visible arrows to chunks by their start position.
     pub fn cut_into_chunks(&mut self) {
         let count = (self.length / CHUNK).ceil().max(1.0) as usize;
         self.chunks = vec![Chunk { arrows: Vec::new(), drawn: 0, reach: 0.0, times: None }; count];

@@ -37,7 +37,6 @@ impl Area {
         Area { x, y, half: (half_width, half_height), turn: (1.0, 0.0) }
     }
 
-    /// The rectangle that a line of text covers.
     pub fn of(words: &PlacedText) -> Area {
         let (half_width, half_height) = (words.width() / 2.0, words.size * 0.52);
         let (sin, cos) = turn(words.rotate);
@@ -93,7 +92,6 @@ impl Area {
         !axes(self).into_iter().chain(axes(other)).any(apart)
     }
 
-    /// Whether the segment from `from` to `to` intersects the rectangle.
     pub fn is_crossed(&self, from: (f64, f64), to: (f64, f64)) -> bool {
         let (cos, sin) = self.turn;
         let own = |(x, y): (f64, f64)| {
@@ -197,7 +195,6 @@ impl Occupancy {
         self.take(area);
     }
 
-    /// Reserves a text's area, with padding.
     pub fn take_text(&mut self, words: &PlacedText) {
         self.take(Area::of(words).padded(words.size * AIR.0, words.size * AIR.1));
     }

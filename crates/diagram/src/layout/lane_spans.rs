@@ -14,7 +14,6 @@ pub(crate) enum LaneSpanKind {
     Lies,
 }
 
-/// An interval of a lane in which the node is paused, writing to disk, or Byzantine.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LaneSpan {
     pub kind: LaneSpanKind,

@@ -8,7 +8,6 @@ use crate::content::groups::Group;
 #[derive(Clone, Debug)]
 pub(crate) struct Lanes {
     nodes: Nodes,
-    /// Shown nodes in order.
     shown: Vec<NodeId>,
     /// Each lane's across coordinate, by `Nodes::index`. `None` if hidden.
     across: Vec<Option<f64>>,
@@ -107,7 +106,6 @@ impl Lanes {
         self.nodes.index(node).and_then(|index| self.across[index])
     }
 
-    /// Like `across`, by node index.
     pub fn across_at(&self, index: usize) -> Option<f64> {
         self.across.get(index).copied().flatten()
     }
@@ -156,7 +154,7 @@ fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
     match (view.flow, count) {
         // A phone is narrow.
         (Flow::TopToBottom, _) => view.lane_gap_px.min(48.0).min(text * 3.4).max(text * 2.0),
-        // Two logs that are compared share the height of one.
+        // Allow tighter lanes for logs, since two compared logs share one viewport.
         (_, 0..=40) if is_log && view.lane_gap_px < text * 2.8 => view.lane_gap_px.max(text * 2.0),
         (_, 0..=12) => view.lane_gap_px.max(text * 2.8),
         (_, 13..=40) => text * 2.8,

@@ -1,4 +1,4 @@
-//! The lazily linked layout steps for the focus and the state pictures. See `Late`.
+//! The lazily linked layout steps for the focus and the state pictures. See `LazyFn`.
 
 use lightcone_sim::session::Session;
 
@@ -28,7 +28,6 @@ pub(crate) fn load() {
     STEPS.load(linked());
 }
 
-/// `None` if the steps have not been loaded yet.
 pub(crate) fn steps() -> Option<Steps> {
     STEPS.or_linked(linked)
 }

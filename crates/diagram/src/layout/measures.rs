@@ -42,7 +42,6 @@ fn with_words(session: &dyn Session, view: &View, zoom: f64, (gaps, column): (Ga
     (Gaps { line: gaps.line.max(room), ..gaps }, column.max(room))
 }
 
-/// The minimum gaps between marks, scaled by font size and zoom.
 fn gaps(view: &View, zoom: f64) -> Gaps {
     let unit = view.text_px / 12.0;
     let wide = unit * zoom.sqrt().clamp(0.35, 4.0);

@@ -120,7 +120,6 @@ impl Layout {
         Layout::whole(None, earlier, session, view, space)
     }
 
-    /// Builds the layout, including the state pictures.
     fn whole(
         known: Option<&Layout>,
         earlier: Option<Earlier<'_>>,
@@ -259,7 +258,6 @@ impl Layout {
             && self.view.focus == view.focus
     }
 
-    /// Whether this is a zoomed-out layout, to be drawn with `overview`.
     pub fn is_overview(&self) -> bool {
         self.view.overview
     }
@@ -349,7 +347,6 @@ impl Layout {
         self.nodes.index(id.node).is_some_and(|lane| self.folds.bunch(lane, id.index).is_some())
     }
 
-    /// The across coordinate of the time axis.
     pub(crate) fn axis_across(&self) -> f64 {
         match self.view.flow {
             Flow::LeftToRight => self.lanes.to + self.view.text_px * 0.5,
@@ -366,7 +363,6 @@ impl Layout {
         self.event_layout.axis.x_on(lane, now.instant()).min(self.event_layout.end)
     }
 
-    /// The light cones of the selection, cached.
     pub(crate) fn related(&self, session: &dyn Session, selected: Option<Selected>) -> Option<Rc<Related>> {
         let selected = selected?;
         if let Some((known, related)) = &self.cache.borrow().related

@@ -51,7 +51,6 @@ impl Layout {
     }
 }
 
-/// The distance from a point to a line segment.
 fn distance(point: Place, from: Place, to: Place) -> f64 {
     let (dx, dy) = (to.along - from.along, to.across - from.across);
     let length = dx * dx + dy * dy;

@@ -64,7 +64,6 @@ pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &PlacedText) -> [Ve
     places
 }
 
-/// Candidate positions for the count beside the mark of folded messages.
 pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Vec<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
@@ -87,7 +86,6 @@ pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &PlacedText) 
     places.map(|(dx, dy, anchor)| PlacedText { x: x + dx, y: y + dy, anchor, ..words.clone() }).to_vec()
 }
 
-/// The position of a clock tick's label.
 pub(crate) fn by_tick(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Option<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));

@@ -26,7 +26,6 @@ impl Curve {
         }
     }
 
-    /// The position of an instant, in px.
     pub fn x(&self, at: Instant) -> f64 {
         self.between(self.points.partition_point(|&(point, _)| point <= at), at)
     }
@@ -85,7 +84,6 @@ pub(crate) struct Break {
     pub to: f64,
     /// The position at which time advances again. Beyond `to` if several marks share the instant that ends the break.
     pub clear: f64,
-    /// The duration of the idle span.
     pub span: Ns,
 }
 
@@ -103,7 +101,6 @@ pub(crate) struct Mark {
     pub drawn: bool,
 }
 
-/// The time axis of a layout.
 #[derive(Clone, Debug)]
 pub(crate) struct Axis {
     /// The position of each instant. On the logical scale, the farthest position on any lane.
@@ -114,7 +111,6 @@ pub(crate) struct Axis {
 }
 
 impl Axis {
-    /// The position of an instant on a lane.
     pub fn x_on(&self, lane: usize, at: Instant) -> f64 {
         let front = self.front.x(at);
         let Some(line) = self.lines.as_ref().and_then(|lines| lines.get(lane)) else { return front };

@@ -100,7 +100,6 @@ impl Marks {
         })
     }
 
-    /// Builds marks from custom slots. The result is never reused.
     pub(super) fn of_slots(trace: &Trace, view: &View, lanes: &Lanes, slots: Vec<Slot>) -> Marks {
         let (list, owners) = marks(trace, slots);
         let shown = (lanes.shown().to_vec(), lanes.rows().to_vec());

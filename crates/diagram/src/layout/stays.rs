@@ -35,7 +35,6 @@ pub(crate) struct Label {
 }
 
 impl Layout {
-    /// Places a bar for each server visit of the calls in focus.
     pub(crate) fn stays(&self) -> Vec<PlacedStay<'_>> {
         let Some(focus) = self.folds.focus.as_ref().filter(|_| !self.is_overview()) else {
             return Vec::new();

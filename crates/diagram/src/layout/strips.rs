@@ -91,7 +91,6 @@ pub(crate) fn strips(
     strips
 }
 
-/// The assignment of a lane's spans to rows.
 struct Rows {
     places: Vec<Option<usize>>,
     /// The end time of the last span in each row.

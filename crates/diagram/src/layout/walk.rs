@@ -24,9 +24,7 @@ pub enum Direction {
     Up,
     /// The nearest mark of the next lane.
     Down,
-    /// The first mark of the lane.
     First,
-    /// The last mark of the lane.
     Last,
 }
 

@@ -191,7 +191,6 @@ fn name_of_fate(arrow: &Arrow) -> &'static str {
     if arrow.held { "held" } else { arrow.fate.name() }
 }
 
-/// A message's tooltip: its label, sender, receiver, and fate as far as known.
 fn title(moment: &Moment<'_>, arrow: &Arrow, content: Option<&MsgView>) -> String {
     let nodes = moment.trace.nodes();
     let what = content.map_or("", |content| content.label.as_str());

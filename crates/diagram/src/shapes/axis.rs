@@ -167,7 +167,6 @@ pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, p
     pen.path("veil", "veil", way);
 }
 
-/// Draws the playhead's line, with the time in a pill.
 pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     now_along(pen, layout, moment, &present(layout, moment.now));
 }

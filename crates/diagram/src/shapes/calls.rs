@@ -12,7 +12,6 @@ use crate::shapes::pen::Pen;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// The operation succeeded.
     Ok,
     /// The operation did not take effect.
     Fail,

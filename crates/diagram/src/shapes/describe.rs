@@ -11,7 +11,6 @@ use crate::content::titles::title as title_of_event;
 use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 
-/// A short title, such as `raft: 5 servers and 1 client`.
 pub(crate) fn title(session: &dyn Session) -> String {
     let nodes = session.trace().nodes();
     let count = |count: u16, what: &str| format!("{count} {what}{}", if count == 1 { "" } else { "s" });
@@ -21,7 +20,6 @@ pub(crate) fn title(session: &dyn Session) -> String {
     format!("{}: {servers}{clients}", session.scenario().protocol)
 }
 
-/// Describes the diagram in a few sentences: roles, focus, network cuts, lost messages and violations.
 pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     let trace = moment.trace;
     let mut sentences = vec![format!(

@@ -171,7 +171,7 @@ impl Painter<'_> {
         });
         let changes = hides || present.touches(chunk);
         self.still("faults", chunk, changes, false, &|pen| present.faults(pen, chunk, Depth::Below));
-        // Away from the line, words depend only on the side of it that they are on.
+        // Away from the playhead's line, labels depend only on whether they are before or after it.
         let now = if changes { Some(self.frame.now) } else { present.is_before(chunk).then_some(Key::START) };
         let inputs = LayerInputs { now, selected: self.frame.selected };
         self.cached("labels", chunk, inputs, &|pen| present.labels(pen, chunk, Depth::Below));
@@ -205,7 +205,6 @@ impl Painter<'_> {
         self.cached(name, chunk, drawn, draw);
     }
 
-    /// Adds a layer, redrawing it only if its inputs have changed.
     fn cached(&mut self, name: &'static str, chunk: usize, drawn: LayerInputs, draw: &dyn Fn(&mut Pen)) {
         let key = (name, chunk as u32);
         let before = self.layout.cache.borrow().layers.get(&key).cloned();

@@ -25,7 +25,6 @@ pub enum Flaw {
     },
     /// The edge of the picture cuts this label.
     Cut(String),
-    /// These two labels overlap.
     Overlap(String, String),
     /// A group of messages in focus has no room for this label.
     Unlabelled(String),

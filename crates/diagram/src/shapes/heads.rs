@@ -63,7 +63,6 @@ struct Summary {
     clock: String,
 }
 
-/// The name of a lane's node, or of the group that shares the lane.
 fn name_at(layout: &Layout, session: &dyn Session, node: NodeId) -> String {
     match layout.lanes.together(node).as_slice() {
         [_] | [] => name_of(session.scenario(), node),

@@ -187,7 +187,6 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// Labels a span with its name and duration, if there is room.
     fn name(&self, pen: &mut Pen, session: &dyn Session, bar: &Bar) {
         let text = self.layout.view.text_px;
         let Some((near, far)) = self.edges(bar.event.node, bar.row) else { return };

@@ -171,7 +171,6 @@ fn pulse_title(moment: &Moment<'_>, pulse: &Pulse) -> String {
     )
 }
 
-/// Draws a group of folded local events as a badge with their count.
 pub(crate) fn mark(
     pen: &mut Pen,
     moment: &Moment<'_>,

@@ -21,10 +21,8 @@ pub(crate) struct Moment<'a> {
     pub focus: Option<&'a Marks>,
 }
 
-/// The class of a message in focus.
 pub(crate) const IN_FOCUS: &str = " in-focus";
 
-/// The classes of a mark that is not in the focus.
 pub(crate) const ASIDE: &str = " dim aside";
 
 impl Moment<'_> {

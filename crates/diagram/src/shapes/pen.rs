@@ -146,7 +146,6 @@ pub(crate) const HEART: &str = "m0 5c-4.2 -3.4 -5.8 -5.2 -5.8 -7.2c0 -1.9 1.3 -3
 /// An arrow that turns back on itself.
 pub(crate) const AGAIN: &str = "m4.2 -2.6c-1.8 -2.8 -5.6 -3 -7.6 -0.7c-2.4 2.7 -1 7 2.4 7.8c2.6 0.6 5 -1 5.4 -3.6m0.6 -7.2l-0.6 4l-3.8 -1.2";
 
-/// Two upright bars.
 pub(crate) const PAUSE: &str = "m-2 -3.5v7m4 -7v7";
 
 pub(crate) const FLAG: &str = "m0 0v-14l9 3.5l-9 3.5";
@@ -160,7 +159,6 @@ pub(crate) struct PathBuilder {
 impl PathBuilder {
     fn step(mut self, letter: char, place: Place) -> PathBuilder {
         let (x, y) = self.flow.xy(place);
-        // Writing to a string cannot fail.
         let _ = write!(self.d, "{letter}{} {}", px(x), px(y));
         self
     }
@@ -173,7 +171,6 @@ impl PathBuilder {
         self.step('L', place)
     }
 
-    /// Adds a quadratic Bézier curve.
     pub fn curve(mut self, control: Place, end: Place) -> PathBuilder {
         let ((cx, cy), (x, y)) = (self.flow.xy(control), self.flow.xy(end));
         let _ = write!(self.d, "Q{} {} {} {}", px(cx), px(cy), px(x), px(y));

@@ -100,7 +100,6 @@ pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: 
     pen.shapes
 }
 
-/// Draws an operation's tag just before its bar.
 fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, surface: &Surface, taken: &mut Vec<Area>) {
     if ring.tag.is_empty() {
         return;
@@ -229,7 +228,6 @@ fn curve(from: Extent, to: Extent, text: f64) -> [Place; 3] {
     [start, middle, end]
 }
 
-/// Limits an inset to half the bar's length.
 fn inset(bar: Extent, far: f64) -> f64 {
     ((bar.to - bar.from) / 2.0).min(far)
 }

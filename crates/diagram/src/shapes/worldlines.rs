@@ -116,7 +116,6 @@ pub(crate) fn spans(
     spans
 }
 
-/// The CSS classes and hue for the lane's status at index `status`.
 pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
     match line.statuses[status].1 {
         None => ("lane down", None),
@@ -131,7 +130,6 @@ pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
     }
 }
 
-/// Marks a part of a lane in which the node is paused, writing to disk, or Byzantine.
 pub(crate) fn mark(
     pen: &mut Pen,
     (node, lane_span): (NodeId, &LaneSpan),

@@ -56,7 +56,6 @@ pub fn svg_with_caption(scene: &Scene, part: (f64, f64), caption: Caption<'_>) -
     written(scene, &(used_css(scene) + WITH_CAPTION), part, None, Some(caption))
 }
 
-/// The CSS rules that a scene uses, for both themes.
 fn used_css(scene: &Scene) -> String {
     let classes: BTreeSet<String> = shapes(scene)
         .flat_map(|shape| shape.classes().split_whitespace().map(str::to_owned).collect::<Vec<_>>())
@@ -175,7 +174,6 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
     }
 }
 
-/// Writes a mask that fades the area under the veil.
 fn write_mask(out: &mut String, scene: &Scene, [x, y, width, height]: [f64; 4]) {
     let veil = scene.layers.iter().find(|layer| layer.name == "veil").and_then(|layer| layer.shapes.first());
     let Some(Geometry::Path(way)) = veil.map(|veil| &veil.geometry) else { return };

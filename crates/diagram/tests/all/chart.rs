@@ -1,5 +1,3 @@
-//! Tests charts: axes fit the data, labels do not overlap, and names are escaped.
-
 use lightcone_diagram::Theme;
 use lightcone_diagram::chart::{Axis, Chart, Mark, Series, Span};
 

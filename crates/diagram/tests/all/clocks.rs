@@ -1,5 +1,3 @@
-//! Tests the drawing of clocks: a node's offset from true time, and its uncertainty interval.
-
 use crate::common::{SPACE, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, View, clock_words};
 use lightcone_sim::ids::NodeId;

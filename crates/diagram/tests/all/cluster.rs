@@ -1,5 +1,3 @@
-//! Tests the cluster view: messages move with the playhead, and faults are drawn.
-
 use crate::common::{is, raft, run, troubled};
 use lightcone_diagram::{Cluster, Frame, Geometry, Selected, Shape, Target, View, cluster};
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -24,7 +22,6 @@ fn count(cluster: &Cluster, classes: &str) -> usize {
     shapes(cluster, classes).count()
 }
 
-/// The drawn length of a message's line.
 fn length(cluster: &Cluster, id: MsgId) -> Option<f64> {
     let line = shapes(cluster, "arrow").find(|shape| shape.target == Some(Target::Message(id)))?;
     match line.geometry {
@@ -33,7 +30,6 @@ fn length(cluster: &Cluster, id: MsgId) -> Option<f64> {
     }
 }
 
-/// The first message with this fate after a time.
 fn with_fate(session: &dyn Session, fate: FateKind, after: Ns) -> (MsgId, Ns, Ns) {
     let found = session
         .trace()

@@ -1,5 +1,3 @@
-//! Tests the critical path of a request.
-
 use crate::common::{raft, run};
 use lightcone_diagram::critical::{CriticalPath, critical_path, request_of, requests, slowest};
 use lightcone_diagram::overlay::RunPair;

@@ -1,5 +1,3 @@
-//! Tests run comparison: logs by host, text and position, simulated runs by their traces.
-
 use crate::common::{self, layer, raft, run};
 use lightcone_diagram::differences::{Difference, Differences, Texts};
 use lightcone_diagram::overlay::RunPair;

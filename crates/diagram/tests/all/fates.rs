@@ -1,5 +1,3 @@
-//! Tests that each message fate and each fault has its own look.
-
 use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
 use lightcone_diagram::{Flow, Frame, Layout, Selected, Target, TimeScale, View};
 use lightcone_sim::ids::MsgId;
@@ -9,7 +7,6 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// The first delivered, non-routine message sent at or after `at`.
 fn message_after(session: &dyn Session, at: Ns) -> MsgId {
     let found = session.trace().messages().filter(|(id, message)| {
         message.fate.kind == FateKind::Delivered

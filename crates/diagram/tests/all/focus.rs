@@ -1,5 +1,3 @@
-//! Tests the focus: subject matching, filling the viewport, and that only marks in focus are emphasized and labelled.
-
 use crate::common::{count, is, raft, run, troubled};
 use lightcone_diagram::focus::{MOST_GROUPS, Marks, find};
 use lightcone_diagram::{
@@ -24,7 +22,6 @@ fn view(focus: Focus) -> View {
     View { focus: Some(focus), ..View::default() }
 }
 
-/// Raft's first election.
 fn election() -> Focus {
     focus(&["RequestVote", "RequestVoteReply", "role"], (0, 212))
 }

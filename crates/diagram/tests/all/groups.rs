@@ -1,5 +1,3 @@
-//! Tests shared lanes, and communication through hidden nodes.
-
 use crate::common::{SPACE, layer, log, run};
 use lightcone_diagram::groups::groups;
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, TimeScale, View};

@@ -15,7 +15,6 @@ use lightcone_sim::time::Ns;
 const SCALES: [TimeScale; 3] = [TimeScale::True, TimeScale::Warped, TimeScale::Logical];
 const FLOWS: [Flow; 2] = [Flow::LeftToRight, Flow::TopToBottom];
 
-/// The corners of a text, from its geometry alone.
 fn corners(shape: &Shape) -> Option<[(f64, f64); 4]> {
     let Geometry::Text { x, y, anchor, rotate, size, content } = &shape.geometry else { return None };
     let is_bold =

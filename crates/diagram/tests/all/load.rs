@@ -1,5 +1,3 @@
-//! Tests requests under load: a call's messages, queueing and service time, overlapping calls, queues and load changes.
-
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Focus, Frame, Geometry, Layout, Scene, Space, View, cluster, flaws, shapes};
 use lightcone_sim::order::Key;

@@ -1,5 +1,3 @@
-//! Tests folding a log's local events into one mark, and expanding it.
-
 use crate::common::{SPACE, layer, log, raft, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Target, View};
 use lightcone_sim::ids::{EventId, NodeId};

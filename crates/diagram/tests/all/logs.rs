@@ -1,5 +1,3 @@
-//! Tests the side-by-side logs: exactly the entries that conflict with the leader's are marked.
-
 use crate::common::{raft, run};
 use lightcone_diagram::{entered, has_logs, logs, longest_log};
 use lightcone_sim::ids::NodeId;

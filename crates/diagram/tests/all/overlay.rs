@@ -1,5 +1,3 @@
-//! Tests overlays: common events appear once, the others on their run's side, all on one time axis.
-
 use crate::common::*;
 use lightcone_diagram::overlay::{Overlay, RunPair, Side};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Selected, Shape, Target, TimeScale, View};
@@ -34,7 +32,6 @@ fn whole(runs: &[Box<dyn Session>; 2], view: &View) -> (Overlay, Scene) {
     (overlay, scene)
 }
 
-/// Events that are marked, with their layers.
 fn marked(scene: &Scene) -> Vec<(&'static str, EventId)> {
     let layers = scene.layers.iter().filter(|layer| layer.name.ends_with("marks"));
     let shapes = layers.flat_map(|layer| layer.shapes.iter().map(|shape| (layer.name, shape)));

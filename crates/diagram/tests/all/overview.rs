@@ -1,5 +1,3 @@
-//! Tests the overview: counts match the run, and undrawn events are still accounted for.
-
 use std::collections::BTreeMap;
 
 use crate::common::{SPACE, raft, run, scene, troubled};
@@ -29,7 +27,6 @@ fn shapes<'a>(layers: &'a [Layer], name: &'a str) -> impl Iterator<Item = &'a Sh
     layers.iter().filter(move |layer| layer.name == name).flat_map(|layer| layer.shapes.iter())
 }
 
-/// The rectangles of a lane's event bars, or of its lost-message bars if `lost`.
 fn bars(seen: &Overview, node: NodeId, lost: bool) -> Vec<[f64; 4]> {
     let own = |shape: &&Shape| {
         shape.key.split('-').next() == Some(&node.to_string()) && shape.class.contains("lost") == lost

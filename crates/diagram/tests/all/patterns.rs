@@ -1,5 +1,3 @@
-//! Tests the search for drawn patterns, and how matches of several events are counted.
-
 use crate::common::log;
 use lightcone_diagram::search::{Index, Motif, Query};
 use lightcone_sim::order::Key;
@@ -13,7 +11,6 @@ fn counts(session: &dyn Session, text: &str) -> (usize, usize) {
     (found.starts.len(), found.events.len())
 }
 
-/// A log with `count` request-reply exchanges.
 fn requests(count: u32) -> Box<dyn Session> {
     let one = ["web: asks", "db: hears", "db: works", "db: answers", "web: done"];
     let messages: Vec<_> = (0..count).flat_map(|n| [(5 * n, 5 * n + 1), (5 * n + 3, 5 * n + 4)]).collect();

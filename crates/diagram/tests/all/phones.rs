@@ -1,5 +1,3 @@
-//! Tests vertical lanes, as on a phone: the heads are not cut off and do not overlap.
-
 use crate::common::{SPACE, is, layer, raft, run};
 use crate::readers::level;
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Space, View};

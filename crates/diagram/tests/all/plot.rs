@@ -1,5 +1,3 @@
-//! Plots: their text fits any width, and a pointer finds their points.
-
 use lightcone_diagram::Theme;
 use lightcone_diagram::chart::{Axis, Line, Panel, Plot, Point, Size, Span};
 use lightcone_diagram::text::width;

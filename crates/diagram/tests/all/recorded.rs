@@ -1,5 +1,3 @@
-//! Tests how a log is drawn, and where it opens.
-
 use crate::common::{self, is, log, raft, run};
 use lightcone_diagram::search::{Index, Query};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Space, TimeScale, View, shapes};

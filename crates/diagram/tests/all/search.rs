@@ -1,5 +1,3 @@
-//! Tests search results and errors for bad queries.
-
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::search::{Index, Query};
 use lightcone_diagram::table::{SORTS, sentence};

@@ -1,5 +1,3 @@
-//! Sentences in the diagram appear whole or not at all, and a call's result is readable.
-
 use std::collections::BTreeMap;
 
 use crate::common::{SPACE, layer, run, texts};

@@ -1,5 +1,3 @@
-//! Tests logical clock values at the events of any run.
-
 use lightcone_diagram::{
     Frame, Geometry, Layout, Stamps, Target, View, can_format, format_logical_clock, with_ghosts,
 };
@@ -11,7 +9,6 @@ use lightcone_sim::time::Ns;
 
 use crate::common::{SPACE, run};
 
-/// Runs a protocol's default scenario for 1.5 s.
 fn opened(name: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(name).expect("registered");
     run(lightcone_sim::scenario::Scenario { until: Ns::ms(1_500), ..(entry.scenario)(None) })

@@ -1,5 +1,3 @@
-//! Tests the state pictures at the lanes' ends, and the drawing of partitions.
-
 use lightcone_diagram::{
     Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Theme, View, cluster, lane_order, shapes,
     state_names, svg_between, text,

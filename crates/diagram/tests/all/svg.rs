@@ -1,5 +1,3 @@
-//! Tests the SVG output: well-formed, self-contained, and with untrusted text escaped.
-
 use crate::common::{raft, run, scene, troubled};
 use lightcone_diagram::{Flow, Theme, View, svg};
 use lightcone_sim::time::Ns;

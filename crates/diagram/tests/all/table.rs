@@ -1,5 +1,3 @@
-//! Tests the event table: one sentence per event, and filters.
-
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of, title};
 use lightcone_sim::ids::NodeId;

@@ -1,5 +1,3 @@
-//! Tests keyboard navigation: every mark is reachable and described.
-
 use crate::common::*;
 use lightcone_diagram::{Direction, Layout, Selected, Target, View};
 use lightcone_sim::ids::{EventId, NodeId};

@@ -1,5 +1,3 @@
-//! Tests histories drawn as bars, with a verdict's witness.
-
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
 use lightcone_diagram::witness::{Effect, Extent, Precedence, Ring, Surface, Witness, witness};
 use lightcone_diagram::{Flow, Geometry, Shape};

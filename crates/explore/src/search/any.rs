@@ -41,12 +41,10 @@ impl AnySearch {
         Report { found: self.shortened.clone().or(report.found), ..report }
     }
 
-    /// Returns the parts of the state that keep growing, worst first.
     pub fn growing(&self) -> Vec<Growth> {
         self.exploration.growing(&self.space.0)
     }
 
-    /// Describes a step of a path.
     pub fn words(&self, step: Intervention) -> String {
         self.space.0.words(step)
     }

@@ -46,7 +46,6 @@ impl Exploration {
         self.progress = Progress::Broken;
     }
 
-    /// Returns the index of the first successor whose canonical form is `wanted`.
     fn place_of(&mut self, space: &mut StateSpace, wanted: &[u32]) -> usize {
         let Exploration { batch, room, .. } = self;
         let is_alike = |&place: &usize| {
@@ -59,7 +58,6 @@ impl Exploration {
     }
 }
 
-/// Returns the violation that reports a deadlock.
 pub(super) fn stuck() -> Broken {
     let text = "Nothing can happen any more, and the work is not done.".to_owned();
     Broken { property: NEVER_STUCK, text }

@@ -45,7 +45,6 @@ pub(super) struct Exploration {
 }
 
 impl Exploration {
-    /// Starts a search by visiting the initial states.
     pub fn new(space: &mut StateSpace, limits: Limits, strategy: Strategy) -> Exploration {
         let (mut visited, mut now, mut waiting, mut stand_for, mut sometimes) =
             (Visited::default(), Level::default(), Vec::new(), 0, 0);
@@ -103,7 +102,6 @@ impl Exploration {
         }
     }
 
-    /// Expands at most `states` states.
     pub fn run(&mut self, space: &mut StateSpace, states: u64) -> Result<Progress, TooBig> {
         space.check_ends()?;
         #[cfg(not(target_family = "wasm"))]
@@ -301,7 +299,6 @@ impl Exploration {
         }
     }
 
-    /// Returns each checked `SOMETIMES` property, and whether it has been satisfied.
     fn sometimes(&self, space: &StateSpace) -> Vec<(&'static str, bool)> {
         let named = space.rules.traits.sometimes.iter().zip(0..32);
         let named = named.filter(|(name, _)| space.tables.watched.has(name));

@@ -10,7 +10,6 @@ use crate::space::StateSpace;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Growth {
-    /// The number of messages in flight keeps growing.
     Messages {
         /// The mean number of messages per state at half the current depth.
         before: f64,
@@ -19,7 +18,6 @@ pub enum Growth {
         /// The most frequent message, with its sender and receiver.
         most: String,
     },
-    /// A field of some nodes takes more and more values.
     Field {
         /// The field's name, as the inspector shows it.
         name: &'static str,
@@ -47,13 +45,10 @@ impl fmt::Display for Growth {
     }
 }
 
-/// The maximum number of states sampled.
 const SAMPLE: usize = 20_000;
-/// The maximum number of fields reported.
 const MOST: usize = 3;
 
 impl Exploration {
-    /// Returns the parts of the state that keep growing, worst first.
     pub fn growing(&self, space: &StateSpace) -> Vec<Growth> {
         let mut growing: Vec<Growth> = self.messages(space).into_iter().collect();
         let mut fields = fields(space);

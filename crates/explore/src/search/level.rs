@@ -5,7 +5,6 @@ use super::packed;
 /// The number of states per block. Memory is allocated and freed in blocks.
 const BLOCK: usize = 1_024;
 
-/// A list of states, packed.
 #[derive(Debug, Default)]
 pub(super) struct Level {
     blocks: Vec<Block>,

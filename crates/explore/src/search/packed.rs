@@ -9,7 +9,6 @@ pub(super) fn write(bytes: &mut Vec<u8>, mut number: u32) {
     bytes.push(number as u8);
 }
 
-/// Decodes one number and advances `bytes` past it.
 #[inline(always)]
 pub(super) fn read(bytes: &mut &[u8]) -> Option<u32> {
     let (mut number, mut shift) = (0, 0);

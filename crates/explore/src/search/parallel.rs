@@ -54,7 +54,6 @@ impl Exploration {
         strategy.threads > 1 && strategy.order == Order::Breadth && !strategy.symmetry && !strategy.por
     }
 
-    /// Expands at most `states` states, on several threads.
     pub(super) fn run_parallel(
         &mut self,
         space: &mut StateSpace,
@@ -84,7 +83,6 @@ impl Exploration {
         Ok(self.progress)
     }
 
-    /// Computes the successors of the level's next `count` states in parallel.
     fn look(&self, space: &StateSpace, count: usize, threads: usize) -> Vec<Expansion> {
         let Exploration { visited, now, .. } = self;
         let (from, to) = (self.done, self.done + count);

@@ -58,7 +58,6 @@ impl Visited {
         self.fingerprints.bytes() + (self.ways.capacity() + size_of_val(&self.index[..])) as u64
     }
 
-    /// The parent of a state, and the choice that led from there.
     fn way_to(&self, state: u32) -> (u32, u16) {
         let (from, mut parent) = self.index[state as usize / INDEX_EVERY];
         let (mut bytes, mut choice) = (&self.ways[from..], 0);

@@ -17,12 +17,10 @@ pub(super) struct Walk {
     is_under_way: bool,
     start: usize,
     path: Vec<Choice>,
-    /// The number of random draws so far.
     drawn: u64,
 }
 
 impl Walk {
-    /// Returns a random index in `0..count`.
     fn draw(&mut self, seed: u64, count: usize) -> usize {
         self.drawn += 1;
         let word = scattered(scattered(seed).wrapping_add(scattered(self.drawn)));
@@ -80,7 +78,6 @@ impl Exploration {
         Ok(())
     }
 
-    /// Counts and checks the state that the walk has reached.
     fn visit_walking(&mut self, space: &mut StateSpace) {
         if !space.is_within(&self.state) {
             return;

@@ -38,16 +38,28 @@ struct Entry {
 /// A cache miss: a result that `StateSpace::learn` must compute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CacheMiss {
-    /// The outcomes of a node's step.
-    Step { place: usize, local: u32, input: Input },
-    /// The history after a node enters the state `local`.
-    History { history: u32, local: u32 },
+    Step {
+        place: usize,
+        local: u32,
+        input: Input,
+    },
+    History {
+        history: u32,
+        local: u32,
+    },
     /// The history after the encoded invocation or response `by`.
-    Explanations { history: u32, by: u32 },
-    /// The falsified variants of a message.
-    Lies { message: u32 },
-    /// Whether a message may still arrive at node `to` in the state `local`.
-    Arrival { to: usize, local: u32, message: u32 },
+    Explanations {
+        history: u32,
+        by: u32,
+    },
+    Lies {
+        message: u32,
+    },
+    Arrival {
+        to: usize,
+        local: u32,
+        message: u32,
+    },
 }
 
 impl Batch {
@@ -62,7 +74,6 @@ impl Batch {
         self.entries.push(Entry { led, from: 0, to: 0, change: Some(change) });
     }
 
-    /// Resets the batch to collect the successors of `before`.
     pub fn begin(&mut self, before: &[u32]) {
         self.clear();
         self.before.clear();
@@ -104,12 +115,10 @@ impl Batch {
         self.entries[place].change.as_ref().map(|change| change.print)
     }
 
-    /// Whether a step is known to change nothing.
     pub fn is_idle(&self, place: usize) -> bool {
         self.entries[place].change.as_ref().is_some_and(|change| change.is_idle)
     }
 
-    /// Replaces a successor's delta with its full state.
     pub fn write(&mut self, place: usize, state: &[u32]) {
         let from = self.words.len() as u32;
         self.words.extend_from_slice(state);
@@ -125,7 +134,6 @@ impl Batch {
         copy
     }
 
-    /// Returns a buffer from `copy` to the pool.
     pub fn give_back(&mut self, copy: Vec<u32>) {
         self.spare.push(copy);
     }

@@ -53,7 +53,6 @@ pub(crate) struct Change {
 const CALL: u32 = 1 << 16;
 
 impl StateSpace {
-    /// Returns whether the search's assumptions allow successors to be stored as deltas.
     pub(super) fn is_changed_simply(&self) -> bool {
         self.rules.network != Network::Fifo && !self.rules.is_narrowed && !self.is_judged()
     }
@@ -149,7 +148,6 @@ impl StateSpace {
         }
     }
 
-    /// Counts a timer firing or a client call in the state.
     fn count(&self, state: &mut [u32], place: usize, cause: Cause) {
         state[self.at_spent()] = self.spent_by(state, cause);
         if cause.is_call {
@@ -185,7 +183,6 @@ impl StateSpace {
         }
     }
 
-    /// Expands every delta in the batch to a full state.
     pub fn write_all(&self, batch: &mut Batch) {
         let mut state = batch.copy(&[]);
         for place in 0..batch.len() {

@@ -141,7 +141,6 @@ impl<P: Explored> Space<P> {
         Some((envelope.from, envelope.to, &envelope.msg))
     }
 
-    /// Describes an action for display.
     pub fn words(&self, deed: Intervention) -> String {
         self.states().words(deed)
     }

@@ -6,7 +6,6 @@ use lightcone_sim::ids::NodeId;
 use super::StateSpace;
 use crate::linear::Orders;
 
-/// The linearizations that are consistent with all responses so far.
 pub(super) type Explanations = Orders;
 
 /// The milestones and linearizations of a state, and the violation that they show, if any.
@@ -66,12 +65,10 @@ impl StateSpace {
         self.orders_memo.get(u64::from(history) << 32 | u64::from(by))
     }
 
-    /// Encodes an invocation as a client event.
     pub(super) fn call_of(client: usize, op: u32) -> u32 {
         (client as u32) << CLIENT | op
     }
 
-    /// Encodes a response as a client event.
     pub(super) fn answer_to(client: usize, ret: u32) -> u32 {
         ANSWERED | Self::call_of(client, ret)
     }
@@ -81,7 +78,6 @@ impl StateSpace {
         self.arrives_memo.get(u64::from(local) << 32 | u64::from(message)).map(|may| may == 1)
     }
 
-    /// Computes and caches the history after the client event `by`.
     pub(super) fn learn_seen(&mut self, history: u32, by: u32) {
         if !self.rules.traits.has_object || self.history_seen(history, by).is_some() {
             return;

@@ -9,7 +9,6 @@ use crate::model::{Step, StepEffects};
 use crate::tables::{Input, LOST, Transition, WAITS};
 
 impl StateSpace {
-    /// Computes and caches every entry of `missing`.
     pub fn learn(&mut self, missing: &mut Vec<CacheMiss>) {
         for missing in missing.drain(..) {
             match missing {
@@ -51,7 +50,6 @@ impl StateSpace {
         first
     }
 
-    /// Whether a message would change nothing at its receiver, and send nothing.
     fn is_idle(&self, local: u32, first: u32) -> bool {
         let mut outcomes = first..self.tables.outcomes();
         outcomes
@@ -86,12 +84,10 @@ impl StateSpace {
         (answers, effects_in_all)
     }
 
-    /// Returns whether linearizability is being checked.
     pub(super) fn is_judged(&self) -> bool {
         self.rules.traits.has_object && self.tables.watched.is_only(LINEARIZABLE)
     }
 
-    /// Returns whether a node accepts a message in its current state.
     pub(super) fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
         match self.tables.find(local, Input::Message(envelope)) {
             Some(first) => first != WAITS,

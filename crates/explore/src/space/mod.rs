@@ -57,7 +57,6 @@ pub(crate) struct Rules {
     pub ticks: Option<Ticks>,
     /// Whether time advances only while no message is in flight: see [`Space::assume_synchrony`].
     pub is_synchronous: bool,
-    /// Whether some schedules are left out.
     pub is_narrowed: bool,
     pub traits: Traits,
 }
@@ -116,7 +115,6 @@ pub(crate) struct StateSpace {
     pub start: Option<AnyStart>,
     /// The state at `start`.
     first_state: Option<Vec<u32>>,
-    /// Present if symmetry reduction is enabled.
     symmetry: Option<Symmetry>,
     /// Reusable state buffers.
     spare: Vec<Vec<u32>>,
@@ -132,7 +130,6 @@ fn counter_print(at: usize, word: u32) -> u64 {
     scattered((at as u64) << 32 | u64::from(word))
 }
 
-/// The upper limit for `Ticks::most`.
 const MOST_TICKS: u8 = 100;
 
 impl StateSpace {
@@ -174,7 +171,6 @@ impl StateSpace {
         self.history_number(Vec::new(), nothing);
     }
 
-    /// Returns the approximate memory use of all interning tables and caches.
     pub fn bytes(&self) -> u64 {
         self.tables.bytes()
             + self.model.bytes()
@@ -225,7 +221,6 @@ impl StateSpace {
         self.start = Some(start);
     }
 
-    /// Encodes the current state of a run.
     fn current(&mut self, start: &AnyStart, run: &dyn Session) -> Vec<u32> {
         let nodes = run.trace().nodes().iter();
         let mut state: Vec<u32> =
@@ -311,7 +306,6 @@ impl StateSpace {
         state[..self.len()].iter().all(|&local| self.tables.about(local).is_within)
     }
 
-    /// Returns the checked property that a state violates, if any.
     pub fn broken(&self, state: &[u32]) -> Option<Broken> {
         let history = &self.history[state[self.at_history()] as usize];
         if history.broken.is_some() {
@@ -341,7 +335,6 @@ impl StateSpace {
         self.rules.traits.looks_between && self.tables.watched != Watched::Nothing
     }
 
-    /// Returns the checked property that a transition violates, if any.
     pub fn broken_between(&self, before: &[u32], after: &[u32]) -> Option<Broken> {
         let nodes = self.len();
         if !self.looks_between() || before[..nodes] == after[..nodes] {
@@ -370,7 +363,6 @@ impl StateSpace {
         &state[..self.len()]
     }
 
-    /// Returns the milestones reached on the way to a state.
     pub fn milestones(&self, state: &[u32]) -> Vec<&Milestone> {
         let history = &self.history[state[self.at_history()] as usize];
         history.milestones.iter().map(|&milestone| self.tables.milestone(milestone)).collect()

@@ -1,7 +1,7 @@
 //! Generates the successors of a state.
 //!
-//! Generation only reads the caches, so several threads can run it at once. Cache misses are recorded as `Missing`; the
-//! caller resolves them and retries.
+//! Generation only reads the caches, so several threads can run it at once. Cache misses are recorded as `CacheMiss`;
+//! the caller resolves them and retries.
 
 use super::batch::{Batch, CacheMiss};
 use super::change::{Cause, SourceState, Trigger};
@@ -11,7 +11,6 @@ use crate::choice::{Intervention, Move};
 use crate::tables::{Input, LOST, WAITS};
 
 impl StateSpace {
-    /// Adds the successors for every outcome of a node's step.
     pub(super) fn activate(
         &self,
         state: &[u32],
@@ -28,7 +27,6 @@ impl StateSpace {
         }
     }
 
-    /// Adds the successors for one outcome of a node's step.
     pub(super) fn come_out(
         &self,
         state: &[u32],
@@ -273,7 +271,6 @@ impl StateSpace {
         }
     }
 
-    /// Adds the successors in which one clock ticks, or all tick together.
     fn clocks(&self, now: &[u32], out: &mut Batch) {
         if self.rules.is_synchronous {
             return self.time(now, out);

@@ -163,7 +163,6 @@ impl StateSpace {
         symmetry.order() / (orders / found)
     }
 
-    /// Computes each member's mark, by summing over all items in the state.
     fn mark(&mut self, symmetry: &mut Symmetry, state: &[u32]) {
         symmetry.marks.clear();
         symmetry.marks.resize(symmetry.members.len(), 0);
@@ -272,7 +271,6 @@ impl StateSpace {
         milestone.map_or(number, |milestone| self.tables.milestone_number(milestone))
     }
 
-    /// Applies a swap to `state`, and writes the result to `to`.
     fn swap(&mut self, symmetry: &mut Symmetry, swap: usize, state: &[u32], to: &mut Vec<u32>) {
         let (nodes, fixed) = (self.len(), self.fixed());
         let first = symmetry.swaps[swap];

@@ -6,7 +6,6 @@ use super::StateSpace;
 use crate::choice::{Choice, Intervention, Move};
 
 impl StateSpace {
-    /// Converts a move to a `Choice`, replacing the outcome number with its choices and crash point.
     pub fn choice(&self, led: Move) -> Choice {
         let of = |outcome| (self.tables.picks(outcome).to_vec(), self.tables.outcome(outcome).crash_after);
         let (answers, crash_after) = led.outcome.map(of).unwrap_or_default();

@@ -54,7 +54,6 @@ impl RandomProtocol {
         }
         let key = [self.name(ctx.me()), u64::from(mind.mood), input];
         let drawn = |what: u64, below: u64| self.draw(&[key[0], key[1], key[2], what], below);
-        // Ignore some inputs.
         if drawn(0, 4) == 0 && input < 8 {
             return;
         }

@@ -263,7 +263,6 @@ fn what_is_too_much_is_refused_in_a_sentence() {
     assert!(space(2, 16).unwrap().contains("15 faults"));
 }
 
-/// Runs a search in which a crash makes B see two different messages as the first.
 fn two_firsts(budgets: Budgets) -> Search<Letters> {
     let assumptions = Assumptions {
         nodes: Nodes { servers: 2, clients: 0 },

@@ -30,7 +30,7 @@ const APART: u64 = 10;
 /// its start.
 const SLACK: u64 = 1_000;
 
-/// The trace events written so far, a line each. As text they take a tenth of the memory that JSON values do.
+/// The trace events written so far, one per line. As text, they take a tenth of the memory of JSON values.
 struct Entries(String);
 
 impl Entries {
@@ -138,7 +138,6 @@ fn slice(
     json!({"ph": "X", "cat": kind, "name": name, "pid": 1, "tid": thread, "ts": us(at), "dur": us(length), "args": args})
 }
 
-/// Writes lost messages as instants on the receiver's thread.
 fn losses(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, out: &mut Entries) {
     for line in Lines::new(session.trace(), until) {
         let Line::Fate(id, message, Some(at)) = line else { continue };

@@ -31,14 +31,12 @@ pub use self::tikz::tikz;
 pub enum Format {
     Mermaid,
     PlantUml,
-    /// The space-time diagram as a stand-alone LaTeX document.
     Tikz,
     ShiViz,
     Otlp,
     Chrome,
     /// One JSON object per line, as `lightcone run --format json` prints.
     Jsonl,
-    /// A Rust test that reruns the scenario and asserts the same result.
     RustTest,
 }
 
@@ -69,7 +67,6 @@ impl Format {
         }
     }
 
-    /// The display name.
     pub const fn title(self) -> &'static str {
         match self {
             Format::Mermaid => "Mermaid",
@@ -83,7 +80,6 @@ impl Format {
         }
     }
 
-    /// Help text on the format's purpose and limits.
     pub const fn about(self) -> &'static str {
         match self {
             Format::Mermaid => {
@@ -133,7 +129,6 @@ impl Format {
     }
 }
 
-/// Exports a run up to the time `until`.
 pub fn export(session: &dyn Session, format: Format, until: Ns) -> String {
     export_with_state(session, format, until, None)
 }
@@ -164,14 +159,12 @@ fn jsonl(session: &dyn Session, until: Ns) -> String {
     String::from_utf8(out).unwrap_or_default()
 }
 
-/// The events of a run up to a time, in total order.
 fn events(session: &dyn Session, until: Ns) -> impl Iterator<Item = (EventId, &EventRecord)> {
     let trace = session.trace();
     let events = trace.order().iter().filter_map(|&id| Some((id, trace.event(id)?)));
     events.take_while(move |(_, event)| event.at() <= until)
 }
 
-/// A unique display name for a node.
 fn lane_name(session: &dyn Session, node: NodeId) -> String {
     match session.scenario().names.get(&node) {
         Some(name) => format!("{} ({node})", plain(name)),
@@ -203,7 +196,6 @@ fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() || "\u{2028}\u{2029}".contains(c) { ' ' } else { c }).collect()
 }
 
-/// For example `raft, 5 servers, seed 7, until 2 s`.
 fn heading(session: &dyn Session, until: Ns) -> String {
     let scenario = session.scenario();
     let servers = if scenario.nodes == 1 { "server" } else { "servers" };

@@ -74,7 +74,6 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     out + "]}\n"
 }
 
-/// Maps each event to the root event of its trace.
 fn roots(session: &dyn Session, until: Ns) -> BTreeMap<EventId, EventId> {
     let mut roots = BTreeMap::new();
     for (id, event) in events(session, until) {
@@ -85,7 +84,6 @@ fn roots(session: &dyn Session, until: Ns) -> BTreeMap<EventId, EventId> {
     roots
 }
 
-/// The parent of a receive event is the send event. Other events have none.
 fn parent(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<EventId> {
     if matches!(event.cause, Cause::Message(_)) { session.trace().cause(id) } else { None }
 }
@@ -137,7 +135,6 @@ fn span(
     span
 }
 
-/// The return time of the operation invoked at this event.
 fn returned(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<Ns> {
     let Cause::Op(place) = event.cause else { return None };
     let trace = session.trace();
@@ -145,7 +142,6 @@ fn returned(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<N
     Some(trace.event(EventId { index, ..id })?.at())
 }
 
-/// Messages that were lost, as events of the spans that sent them.
 fn losses(session: &dyn Session, until: Ns) -> BTreeMap<EventId, Vec<Value>> {
     let mut losses: BTreeMap<EventId, Vec<Value>> = BTreeMap::new();
     for line in Lines::new(session.trace(), until) {

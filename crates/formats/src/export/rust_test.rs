@@ -64,7 +64,6 @@ fn fence(text: &str) -> String {
     "#".repeat(longest.unwrap_or(0) + 1)
 }
 
-/// Converts a name to an identifier such as `election_safety`.
 fn word(name: &str) -> String {
     let word: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '_' }).collect();

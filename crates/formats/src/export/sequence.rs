@@ -11,7 +11,6 @@ use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
 use super::{plain, summary};
 use crate::lines::{Line, Lines};
 
-/// The limitations listed at the top of each exported diagram.
 pub(super) const LACKS: [&str; 3] = [
     "An arrow stands where its message arrived or was lost: when it was sent, and which others it crossed, is not shown.",
     "Nor are true time, the nodes' clocks and what happened before what.",

@@ -205,7 +205,6 @@ impl Entries {
         lane
     }
 
-    /// Converts an entry to a slice of length zero.
     fn slice(&mut self, entry: Entry, line: u32) -> Slice {
         let from = ns(&entry.ts);
         let is_async = matches!(entry.ph.as_str(), "b" | "n" | "e" | "S" | "T" | "p" | "F");

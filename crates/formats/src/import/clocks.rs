@@ -30,7 +30,6 @@ pub(super) struct Conflict {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Search {
     First,
-    /// Collect all the conflicts that one pass finds.
     All,
 }
 
@@ -45,7 +44,6 @@ impl ExternalTrace {
         built.map_err(|mut conflicts| conflicts.swap_remove(0).bad)
     }
 
-    /// Builds a trace from vector clocks, or returns at least one conflict.
     pub(super) async fn build(
         names: Vec<String>,
         events: Vec<(Event, Clock)>,

@@ -136,7 +136,6 @@ fn dumped(text: &str) -> Option<Behaviour> {
     Some(Behaviour { states: states.into_iter().map(state).collect::<Option<_>>()?, about, back_to })
 }
 
-/// Describes the failure that the metadata reports, if any.
 fn about(meta: Meta) -> Option<String> {
     let text = |value: Option<Value>| value?.as_str().map(str::to_owned);
     match text(meta.status).as_deref() {

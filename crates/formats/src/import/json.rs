@@ -40,7 +40,6 @@ impl Cuts {
         }
     }
 
-    /// Refuses a file that is cut off before its first event.
     pub fn check(self, events: usize) -> Result<(), BadTrace> {
         match self.count > 0 && events == 0 {
             true => {
@@ -50,7 +49,6 @@ impl Cuts {
         }
     }
 
-    /// Adds a warning about truncated records to the trace.
     pub fn noted(self, mut trace: ExternalTrace) -> ExternalTrace {
         match self.count {
             0 => {}
@@ -61,14 +59,12 @@ impl Cuts {
     }
 }
 
-/// Whether the text is truncated JSON.
 fn is_cut(text: &str) -> bool {
     // Serde would report a truncated number such as `1.` as a syntax error, not as EOF.
     let text = text.trim_end().trim_end_matches(['-', '+', '.', 'e', 'E']);
     IgnoredAny::deserialize(&mut serde_json::Deserializer::from_str(text)).is_err_and(|error| error.is_eof())
 }
 
-/// A cursor over JSON text.
 #[derive(Clone)]
 pub(super) struct Json<'a> {
     text: &'a str,
@@ -117,7 +113,6 @@ impl<'a> Json<'a> {
         Ok(())
     }
 
-    /// Skips whitespace and peeks at the next byte.
     fn next(&mut self) -> Option<u8> {
         let rest = &self.text[self.at..];
         self.at += rest.len() - rest.trim_ascii_start().len();
@@ -132,14 +127,12 @@ impl<'a> Json<'a> {
         self.next() == Some(mark)
     }
 
-    /// Consumes `mark` if it is next.
     pub fn takes(&mut self, mark: u8) -> bool {
         let is_next = self.next() == Some(mark);
         self.at += usize::from(is_next);
         is_next
     }
 
-    /// Consumes a closing bracket. The end of input also counts if truncation is allowed.
     fn ends(&mut self, mark: u8) -> bool {
         self.takes(mark) || self.may_stop && self.is_over()
     }

@@ -66,7 +66,6 @@ impl Kind {
         }
     }
 
-    /// A description for use in messages.
     pub const fn name(self) -> &'static str {
         match self {
             Kind::ShiViz => "a log with vector clocks",

@@ -3,14 +3,12 @@
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
-/// Deserializes null as the default value.
 pub(super) fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(
     from: D,
 ) -> Result<T, D::Error> {
     Ok(Option::deserialize(from)?.unwrap_or_default())
 }
 
-/// Deserializes any value as a string. Null becomes empty.
 pub(super) fn text<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     Ok(match Value::deserialize(from)? {
         Value::Null => String::new(),
@@ -38,7 +36,6 @@ pub(super) fn id(value: &Value) -> Option<String> {
     }
 }
 
-/// A number, which may have been written as text.
 pub(super) fn number(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.trim().parse().ok()).filter(|number: &f64| number.is_finite())
 }

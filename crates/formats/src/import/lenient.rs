@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use super::clocks::{Clock, Conflict, Search};
 use super::{BadTrace, Event, ExternalTrace, Lanes};
 
-/// The policy for events with contradictory clocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Contradictions {
     /// Reject the file, naming the lines.
@@ -17,7 +16,6 @@ pub(super) enum Contradictions {
 
 /// The number of rounds of dropping events before giving up.
 const ROUNDS: usize = 50;
-/// The maximum number of dropped lines listed in the warning.
 const NAMED: usize = 10;
 
 impl Contradictions {

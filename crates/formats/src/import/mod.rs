@@ -86,7 +86,6 @@ pub struct Event {
     pub line: u32,
 }
 
-/// The span data of an event.
 #[derive(Clone, Debug, Default)]
 struct Detail {
     event: u32,
@@ -109,7 +108,6 @@ pub struct ExternalTrace {
     /// Each event's position in its lane, counted from 1.
     places: Vec<u32>,
     details: Vec<Detail>,
-    /// The causal past of each event.
     pasts: Pasts,
     messages: Vec<(u32, u32)>,
     about: Option<String>,
@@ -186,7 +184,6 @@ impl ExternalTrace {
     }
 }
 
-/// Interns lane names during parsing.
 #[derive(Debug, Default)]
 struct Lanes {
     names: Vec<String>,
@@ -194,7 +191,6 @@ struct Lanes {
 }
 
 impl Lanes {
-    /// Returns the lane's index, adding the lane if needed.
     fn place(&mut self, name: &str) -> u32 {
         if let Some(&place) = self.places.get(name) {
             return place;
@@ -218,12 +214,10 @@ impl Lanes {
     }
 }
 
-/// Formats a count: `a span has`, `2 spans have`.
 fn counted(count: usize, one: &str, many: &str) -> String {
     if count == 1 { format!("a {one}") } else { format!("{count} {many}") }
 }
 
-/// The non-blank lines, numbered from 1.
 fn numbered(text: &str) -> impl Iterator<Item = (u32, &str)> {
     (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty())
 }

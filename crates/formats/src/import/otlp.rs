@@ -107,7 +107,6 @@ impl OtlpSpan {
         self.status.code == "2" || self.status.code.ends_with("ERROR")
     }
 
-    /// The span's kind, status, attributes and events, as `key=value` lines.
     fn details(&self) -> String {
         let mut lines = String::new();
         let kinds = [("2", "SERVER"), ("3", "CLIENT"), ("4", "PRODUCER"), ("5", "CONSUMER")];
@@ -167,7 +166,6 @@ struct Link {
     span_id: String,
 }
 
-/// The keys under which a file may list its spans.
 pub(super) const LISTS: [&str; 3] = ["resourceSpans", "resource_spans", "batches"];
 
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
@@ -302,7 +300,6 @@ impl Spans {
 }
 
 impl Resource {
-    /// An attribute that is a text or a number.
     fn text(&self, key: &str) -> Option<String> {
         match self.attributes.iter().find(|attribute| attribute.key == key)?.plain() {
             Value::String(text) => Some(text),

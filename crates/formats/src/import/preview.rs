@@ -57,7 +57,6 @@ pub fn preview(text: &str, first: u32, event: &str, delimiter: Option<&str>) -> 
     Ok(lines)
 }
 
-/// Records one match on the lines that it covers.
 fn mark(lines: &mut [Line], starts: &[usize], event: &Regex, found: &Captures<'_>) {
     let Some(whole) = found.get(0).filter(|whole| !whole.is_empty()) else { return };
     let line_of = |at: usize| starts.partition_point(|&start| start <= at).saturating_sub(1);

@@ -11,7 +11,6 @@ use serde_json::{Map, Value};
 use super::{BadTrace, ExternalTrace};
 use crate::text::exact_time;
 
-/// An imported trace as a scenario, with warnings and display hints.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ImportedRun {
@@ -29,7 +28,6 @@ pub fn scenario(trace: &ExternalTrace, title: &str) -> Result<Scenario, BadTrace
     pauses::at_once(scenario_with_pauses(trace, title, &pauses::none))
 }
 
-/// Like `scenario`, but calls `pause` periodically.
 pub async fn scenario_with_pauses(
     trace: &ExternalTrace,
     title: &str,
@@ -90,7 +88,6 @@ fn steps_back(trace: &ExternalTrace) -> Option<String> {
 
 /// Warns about clocks that were shifted forward so that no message arrives before it is sent.
 fn clocks(trace: &ExternalTrace, moved: &[Ns]) -> Option<String> {
-    /// The maximum number of lanes listed.
     const NAMED: usize = 5;
     let all = || trace.lanes.iter().zip(moved).filter(|&(_, &by)| by > Ns::ZERO);
     let name = |(lane, &by): (&String, &Ns)| {
@@ -110,7 +107,6 @@ fn clocks(trace: &ExternalTrace, moved: &[Ns]) -> Option<String> {
     })
 }
 
-/// Rounds a time for display, keeping at least four significant digits.
 fn rounded(time: Ns) -> Ns {
     let step = match time.0 {
         1_000_000_000.. => 1_000_000,

@@ -53,7 +53,6 @@ impl Parser {
     }
 }
 
-/// Explains briefly why a line was not parsed as an event.
 pub fn unread(line: &str) -> &'static str {
     match clocks(line) {
         1.. => "there is a clock, but the expression does not match here",
@@ -262,7 +261,6 @@ impl Part {
         Ok(to)
     }
 
-    /// Records the non-blank lines of `text` as unread, and advances `line`.
     fn skip(&mut self, text: &str, line: &mut u32) {
         let last_line = self.last_line;
         let lines = (*line..)
@@ -273,7 +271,6 @@ impl Part {
     }
 }
 
-/// Parses a vector clock, and adds its hosts to `lanes`.
 fn read_clock(text: &str, lanes: &mut Lanes) -> Option<Clock> {
     // TLC prints the clock as a string with escaped quotes.
     let plain = if text.contains("\\\"") { text.replace("\\\"", "\"").into() } else { Cow::Borrowed(text) };
@@ -309,7 +306,6 @@ impl<'de> serde::de::Visitor<'de> for Entries<'_> {
     }
 }
 
-/// Deserializes a host name as its lane index.
 struct Place<'a>(&'a mut Lanes);
 
 impl<'de> serde::de::DeserializeSeed<'de> for Place<'_> {

@@ -74,7 +74,6 @@ fn plain(id: &str) -> String {
     }
 }
 
-/// An id as other tools show it: with 16 or 32 digits.
 fn padded(id: &str) -> String {
     let is_number = id.bytes().all(|byte| byte.is_ascii_hexdigit());
     match id.len() {
@@ -193,7 +192,6 @@ pub(super) async fn trace(
     Ok(trace)
 }
 
-/// Notes on spans without times, spans out of their clock's order, and references that form a cycle.
 fn notes(spans: &[Span], moved: usize, cyclic: usize) -> Vec<String> {
     let mut notes = Vec::new();
     if let Some(Span { line, .. }) = spans.iter().find(|span| span.at.is_none()) {

@@ -27,7 +27,6 @@ pub(super) struct State {
     pub line: u32,
 }
 
-/// The states of one trace, in their order.
 #[derive(Default)]
 pub(super) struct Behaviour {
     pub states: Vec<State>,
@@ -183,7 +182,6 @@ fn with_nodes(states: Vec<State>) -> (Vec<State>, Vec<String>) {
     (if found.is_empty() { states } else { unpacked }, found)
 }
 
-/// Flattens each record variable `s` into variables `s.field`.
 fn unpacked(state: &State) -> State {
     let mut variables = BTreeMap::new();
     for (name, value) in &state.variables {
@@ -277,7 +275,6 @@ fn records(state: &State) -> BTreeMap<&Value, u32> {
     records
 }
 
-/// The node that a message names in one of these fields.
 fn end<'a>(message: &Value, fields: &[&str], nodes: &'a [String]) -> Option<&'a str> {
     let named: BTreeSet<&str> = fields.iter().filter_map(|field| message.at(field)?.name()).collect();
     nodes.iter().find(|node| named.contains(node.as_str())).map(String::as_str)

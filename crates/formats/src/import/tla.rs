@@ -39,7 +39,6 @@ fn set(mut values: Vec<Value>) -> Value {
 }
 
 impl Value {
-    /// The arguments and values of a function, or the fields of a record.
     pub fn pairs(&self) -> Option<&[(Value, Value)]> {
         match self {
             Value::Function(pairs) | Value::Record(pairs) => Some(pairs),
@@ -53,7 +52,6 @@ impl Value {
         self.at("tag").and_then(Value::name).zip(self.at("value")).filter(|_| is_pair)
     }
 
-    /// The text of an atom or string, which could name a node.
     pub fn name(&self) -> Option<&str> {
         match self {
             Value::Atom(name) | Value::Text(name) => Some(name),
@@ -156,7 +154,6 @@ pub(super) fn of_json(json: Json) -> Value {
 
 const MAX_DEPTH: u32 = 100;
 
-/// Parses a value printed by TLC. Unparsable text becomes an atom.
 pub(super) fn of_text(text: &str) -> Value {
     parse(text).unwrap_or_else(|| Value::Atom(text.split_whitespace().collect::<Vec<_>>().join(" ")))
 }

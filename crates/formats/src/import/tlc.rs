@@ -27,7 +27,6 @@ pub(super) fn head(line: &str) -> Option<&str> {
     Some(step.find(" line ").map_or(step, |end| &step[..end]).trim())
 }
 
-/// Whether a text has a state that TLC printed.
 pub(super) fn has_state(text: &str) -> bool {
     let mut states = text.match_indices("State ").filter(|(at, _)| text[..*at].ends_with('\n') || *at == 0);
     let is_head = |(at, _): (usize, &str)| head(text[at..].lines().next().unwrap_or_default()).is_some();
@@ -48,7 +47,7 @@ const KEPT_PER_BYTE: usize = 100;
 struct Output {
     /// With `-continue` or `-simulate`, TLC prints several error traces.
     behaviours: Vec<ErrorTrace>,
-    /// The name and the error of the behaviour whose first state is still to come.
+    /// The name and the error message of the next trace, collected before its first state.
     next: ErrorTrace,
     /// The variable that is being read: its name and its lines so far.
     variable: Option<(String, String)>,

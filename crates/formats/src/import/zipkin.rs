@@ -69,7 +69,6 @@ impl Endpoint {
         self.name().map(|_| self)
     }
 
-    /// The service, the address and the port.
     fn parts(&self, is_server: bool) -> Vec<String> {
         let address = if self.ipv4.is_empty() { &self.ipv6 } else { &self.ipv4 };
         let port = self.port.parse::<u16>().ok().filter(|&port| port > 0 && (is_server || port < EPHEMERAL));

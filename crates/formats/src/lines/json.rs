@@ -57,7 +57,6 @@ struct Fate {
     copy_of: Option<MsgId>,
 }
 
-/// Serializes a vector clock as an object keyed by node, without zero entries.
 struct Vector(Nodes, Vec<u32>);
 
 impl Serialize for Vector {

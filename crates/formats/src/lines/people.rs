@@ -11,7 +11,6 @@ use lightcone_sim::trace::{Cause, EventRecord, FateKind};
 use super::{Line, label};
 use crate::hosts::Hosts;
 
-/// The layout of the time and node columns.
 pub(super) struct Columns {
     /// The number of digits for whole seconds, or for step numbers in an untimed run.
     seconds: usize,

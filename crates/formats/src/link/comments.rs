@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-/// Returns the length of the comment at the start of `text`, if any.
 fn comment(text: &str) -> Option<usize> {
     match text.as_bytes() {
         [b'/', b'/', ..] | [b'#', ..] => Some(text.find(['\n', '\r']).unwrap_or(text.len())),

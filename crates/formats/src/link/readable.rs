@@ -189,7 +189,6 @@ fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) 
     Ok(())
 }
 
-/// Parses a time or a full `Key`.
 fn moment(key: &str, value: &str) -> Result<Key, BadLink> {
     value
         .parse::<Key>()
@@ -213,7 +212,6 @@ fn param_value(text: String) -> Value {
     time(&text).map_or_else(|| json_value(text), |ns| Value::from(ns.0))
 }
 
-/// Parses a time with an explicit unit.
 fn time(text: &str) -> Option<Ns> {
     text.ends_with('s').then(|| text.parse().ok()).flatten()
 }

@@ -124,7 +124,6 @@ pub(super) fn extent(layout: &Layout, (from, to): (f64, f64)) -> (f64, f64) {
     if is_down(layout.view()) { (across, along) } else { (along, across) }
 }
 
-/// The factor by which a picture must shrink to fit the sheet.
 pub(super) fn scale((width, height): (f64, f64), sheet: (f64, f64)) -> f64 {
     (width / sheet.0).max(height / sheet.1)
 }

@@ -89,7 +89,6 @@ pub struct Picture {
     pub to: Option<Ns>,
 }
 
-/// A document's saved view options are invalid.
 #[derive(Debug)]
 pub struct BadView(serde_json::Error);
 
@@ -171,7 +170,6 @@ impl PictureLayout {
         svg_with_caption(&self.scene(session, now), self.part, caption)
     }
 
-    /// Returns the scene at `now` and its placement in the picture.
     pub fn shapes(&self, session: &dyn Session, now: Key) -> (Scene, Sheet) {
         let scene = self.scene(session, now);
         let sheet = Sheet::of(&scene, self.part, self.sheet);
@@ -211,7 +209,6 @@ impl PictureLayout {
         self.layout.view().text_px / self.scale()
     }
 
-    /// The factor by which the picture is shrunk to fit.
     fn scale(&self) -> f64 {
         self.sheet.map_or(1.0, |sheet| fit::scale(fit::extent(&self.layout, self.part), sheet))
     }

@@ -26,14 +26,12 @@ use lightcone_sim::time::Ns;
 use lightcone_tests::random::Random;
 
 const RUNS: u64 = 200;
-/// The maximum number of events per random run.
 const EVENTS: u64 = 150;
 
 fn trace(kind: Kind, text: &str) -> Result<ExternalTrace, BadTrace> {
     import::open(kind, text, None).map(|mut executions| executions.remove(0).trace)
 }
 
-/// Imports exported text. `None` if the format has no importer.
 fn read_back(format: Format, text: &str) -> Option<Result<ExternalTrace, BadTrace>> {
     match format {
         Format::ShiViz => Some(trace(Kind::ShiViz, text)),
@@ -44,7 +42,6 @@ fn read_back(format: Format, text: &str) -> Option<Result<ExternalTrace, BadTrac
     }
 }
 
-/// Describes the first difference in happens-before between a run and its imported copy.
 fn difference(session: &dyn Session, until: Ns, outside: &ExternalTrace) -> Option<String> {
     let trace = session.trace();
     let names = outside.lanes().iter().zip(0..);
@@ -69,7 +66,6 @@ fn difference(session: &dyn Session, until: Ns, outside: &ExternalTrace) -> Opti
     (outside.events().len() != count).then(|| format!("{} events instead of {count}", outside.events().len()))
 }
 
-/// A small random run with faults. The seed also selects the protocol.
 fn random_run(seed: u64) -> (Box<dyn Session>, Ns) {
     let protocols = lightcone_protocols::all();
     let entry = &protocols[seed as usize % protocols.len()];

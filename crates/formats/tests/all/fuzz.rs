@@ -20,7 +20,6 @@ use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};
 
-/// Inputs for each of the four tests.
 const INPUTS: u32 = 27_000;
 /// Every n-th accepted input runs for longer, and is also exported and checksummed.
 const LONG_EVERY: u32 = 16;
@@ -91,7 +90,6 @@ fn look(session: &dyn Session, document: &Document) {
     Seal::of(session, playhead).compare(session);
 }
 
-/// Valid documents for every protocol, with and without edits and checksums.
 fn documents() -> Vec<Document> {
     let mut documents = Vec::new();
     for scenario in defaults().into_iter().chain([everything()]) {
@@ -111,7 +109,6 @@ fn documents() -> Vec<Document> {
     documents
 }
 
-/// Extreme values to substitute for valid ones.
 const ABSURD: &[&str] = &[
     "0",
     "-1",
@@ -244,7 +241,6 @@ impl Mutator {
         value
     }
 
-    /// A random part of a value, itself included.
     fn place<'a>(&mut self, value: &'a mut Value) -> &'a mut Value {
         let len = match value {
             Value::Array(list) => list.len(),
@@ -268,7 +264,6 @@ impl Mutator {
         self.place(&mut copy).clone()
     }
 
-    /// Changes a number by a power of two, or replaces a string's last character.
     fn nudge(&mut self, value: &mut Value) {
         if let Some(number) = value.as_u64() {
             let shift = self.below(64) as u32;

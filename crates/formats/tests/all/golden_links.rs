@@ -12,7 +12,6 @@ use serde_json::json;
 
 const GOLDEN: &str = include_str!("golden_links.txt");
 
-/// The current release without its patch number: `0.1` for `0.1.0`.
 fn release() -> &'static str {
     env!("CARGO_PKG_VERSION").rsplit_once('.').expect("major.minor.patch").0
 }

@@ -1,5 +1,3 @@
-//! Tests the importers on realistic input files.
-
 mod chrome;
 mod cut;
 mod logs;
@@ -39,18 +37,15 @@ fn run(trace: &ExternalTrace) -> Box<dyn Session> {
     run
 }
 
-/// The numbers of events, hosts and messages.
 fn extent(trace: &ExternalTrace) -> (usize, usize, usize) {
     (trace.events().len(), trace.lanes().len(), trace.messages().len())
 }
 
-/// `host: event`
 fn lines(trace: &ExternalTrace) -> Vec<String> {
     let line = |event: &import::Event| format!("{}: {}", trace.lanes()[event.lane as usize], event.label);
     trace.events().iter().map(line).collect()
 }
 
-/// `sender's label > receiver's label`
 fn arrows(trace: &ExternalTrace) -> Vec<String> {
     let label = |event: u32| &trace.events()[event as usize].label;
     trace.messages().iter().map(|&(from, to)| format!("{} > {}", label(from), label(to))).collect()

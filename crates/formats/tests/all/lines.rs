@@ -1,5 +1,3 @@
-//! Tests of a run written line by line.
-
 use std::collections::BTreeMap;
 
 use crate::common::{everything, raft, run};

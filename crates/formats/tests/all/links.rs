@@ -1,5 +1,3 @@
-//! Tests of links and saved files.
-
 use crate::common::{at, default, names, raft, run};
 use lightcone_formats::checksum::{Seal, SealVerdict};
 use lightcone_formats::link::{BadLink, Document, MAX_LINK, from_fragment, from_json, to_fragment, to_json};

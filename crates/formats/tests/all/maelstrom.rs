@@ -9,7 +9,6 @@ fn open(text: &str) -> ExternalTrace {
     trace
 }
 
-/// Formats each message as `sender > receiver: label`.
 fn arrows(trace: &ExternalTrace) -> Vec<String> {
     let arrow = |&(from, to): &(u32, u32)| {
         let [from, to] = [from, to].map(|event| &trace.events()[event as usize]);

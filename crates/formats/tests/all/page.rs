@@ -1,5 +1,3 @@
-//! Tests of the self-contained HTML export.
-
 use lightcone_formats::page::{BadPage, MAX_FRAGMENT, html};
 
 const SCRIPT: &str = "//sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=\nbegin();";

@@ -1,5 +1,3 @@
-//! Tests the line-by-line preview of an expression's matches in a log.
-
 use lightcone_formats::import::Parser;
 use lightcone_formats::import::preview::{DELIMITER, KNOWN, Line, LineKind, preview};
 

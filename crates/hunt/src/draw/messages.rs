@@ -1,5 +1,3 @@
-//! Draws faults of single messages: lost, late, or old ones that arrive again.
-
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::Hazard;
@@ -49,7 +47,6 @@ impl Aim<'_> {
         self.repeat_some(writer, old, at)
     }
 
-    /// Returns the messages received before `before` that match `fits`.
     fn old_messages(
         &self,
         receipts: &[Moment],

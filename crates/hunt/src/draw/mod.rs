@@ -23,7 +23,6 @@ use crate::trial::Trial;
 /// The minimum time that a run continues after its last added fault, so that the next run has moments to choose from.
 const LOOK_AHEAD: Ns = Ns::ms(500);
 
-/// The kinds of moment at which a fault can be aimed.
 #[derive(Clone, Copy, Debug)]
 enum MomentKind {
     /// A server begins to lead.
@@ -165,7 +164,6 @@ pub(crate) fn more_faults(
     (scenario, [first, last])
 }
 
-/// Adds one fault at a random moment, and keeps later faults.
 pub(crate) fn one_more_fault(
     scenario: &mut Scenario,
     parent: &Trial,

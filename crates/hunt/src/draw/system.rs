@@ -46,7 +46,7 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
         }
         clocks(&mut scenario, &promises, hazards, dice);
         let usual = if serves && !hunt.fixed.workload { Ns::s(1) } else { scenario.until };
-        // A long scenario hints at long time-outs, which only long faults outlast.
+        // A long scenario suggests long timeouts, which only long faults trigger.
         long_span = (usual > SHORT_RUN && dice.percent(30)).then_some(usual.min(LONG_RUN));
         scenario.until = long_span.unwrap_or(usual.min(SHORT_RUN));
     }
@@ -103,7 +103,7 @@ pub fn setting_value(text: &str) -> Value {
 
 /// Returns the hazards that a random promise tolerates. A hunt beyond the promises adds some others.
 fn hazards(hunt: &Hunt, promises: &Promises, dice: &mut Dice) -> Hazards {
-    // Service during faults has faults of its own: see `lasting_fault`.
+    // Skip `ServiceDuringFaults`: `lasting_fault` draws the faults for that guarantee.
     let drawn = promises.list.iter().filter(|promise| promise.guarantee != Guarantee::ServiceDuringFaults);
     let promised: Vec<Hazards> = drawn.filter_map(|promise| promise.under).collect();
     let mut hazards = dice.pick(&promised).copied().unwrap_or(Hazards::NONE);

@@ -1,5 +1,3 @@
-//! The edits that make a run smaller.
-
 use lightcone_sim::ids::{EntryId, EventId, NodeId, OpSource};
 use lightcone_sim::scenario::{Action, CutRule, Latency, Network, Scenario, Timing};
 use lightcone_sim::time::Ns;

@@ -205,7 +205,6 @@ impl Shrinker {
         }
     }
 
-    /// Keeps a run of the second hunt if it is smaller.
     fn replay(&mut self, scenario: Scenario) {
         if let Ok((trial, Judgement { failure: Some(failure), .. })) =
             Trial::as_written(&self.hunt, scenario, self.scope())

@@ -32,7 +32,7 @@ impl<T> Timeout<T> {
         Timeout { timer, wait, jitter: Ns::ZERO, fallback }
     }
 
-    /// Waits up to half as long again, so that clients do not retry in step.
+    /// Adds a random delay of up to 50 %, so that clients do not retry in lockstep.
     pub fn with_jitter(self) -> Timeout<T> {
         Timeout { jitter: Ns(self.wait.0 / 2), ..self }
     }
@@ -70,20 +70,17 @@ pub trait Caller<P: Protocol> {
         }
     }
 
-    /// Begins the first queued call, unless one is under way.
     fn begin_next(&mut self, config: &Self::Config, ctx: &mut Ctx<'_, P>) {
         if self.calls().start_next().is_some() {
             self.begin(config, ctx);
         }
     }
 
-    /// Prepares and sends the current call as a fresh request.
     fn begin(&mut self, config: &Self::Config, ctx: &mut Ctx<'_, P>) {
         self.prepare(config, ctx);
         self.send(config, ctx);
     }
 
-    /// Sends the request to the current server, and starts the timer.
     fn send(&mut self, config: &Self::Config, ctx: &mut Ctx<'_, P>) {
         let Some(message) = self.message() else { return };
         ctx.send(self.calls().server(), message);

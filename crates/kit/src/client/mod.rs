@@ -14,7 +14,6 @@ pub use self::rotation::Rotation;
 use crate::list::List;
 use crate::replicated::{Op, Request, Serial};
 
-/// An operation submitted to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Call<O> {
     pub id: OpId,
@@ -35,7 +34,6 @@ pub struct Calls<O: Clone> {
 }
 
 impl<O: Clone> Calls<O> {
-    /// Creates an empty queue. The first call goes to `server`.
     pub fn new(server: NodeId) -> Calls<O> {
         Calls { current: None, waiting: List::new(), server, rotation: Rotation::default() }
     }
@@ -73,7 +71,6 @@ impl<O: Clone> Calls<O> {
         self.waiting.len()
     }
 
-    /// The server that the current or next call goes to.
     pub fn server(&self) -> NodeId {
         self.server
     }
@@ -89,7 +86,6 @@ impl<O: Clone> Calls<O> {
         }
     }
 
-    /// Switches to the next server, round robin.
     pub fn try_next_server(&mut self, servers: usize) {
         let next = usize::from(self.server.number()) + 1;
         self.server = NodeId::server(if next < servers { next as u16 } else { 0 });

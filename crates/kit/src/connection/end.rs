@@ -43,7 +43,6 @@ pub struct End<M: Clone> {
     pub(super) queue: List<M>,
     /// Messages up to this sequence number were sent before the last time-out, and may be lost.
     pub(super) recover: u32,
-    /// The current retransmission time-out.
     pub(super) rto: Ns,
     /// The number of consecutive unanswered retransmissions.
     pub(super) tries: u32,
@@ -94,12 +93,10 @@ impl<M: Clone> End<M> {
         self.pair() == Some(pair.turned())
     }
 
-    /// The number of messages sent but not acknowledged.
     pub fn in_flight(&self) -> u32 {
         self.sent - self.acked
     }
 
-    /// The number of messages queued but not yet sent.
     pub fn waiting(&self) -> u32 {
         (self.queue.len() as u32).saturating_sub(self.in_flight())
     }
@@ -110,7 +107,6 @@ impl<M: Clone> End<M> {
         self.phase != Phase::Established || !self.queue.is_empty()
     }
 
-    /// Builds the data segment for `seq`, if that message is still queued.
     pub(super) fn data(&self, seq: u32) -> Option<Segment<M>> {
         let msg = self.queue.get(seq.checked_sub(self.acked + 1)? as usize)?.clone();
         Some(Segment::Data { pair: self.pair()?, seq, msg })

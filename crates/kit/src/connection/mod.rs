@@ -52,7 +52,6 @@ const HEADER: u32 = 100;
 pub struct Host<S, M: Clone> {
     inside: S,
     ends: Map<NodeId, End<M>>,
-    /// The number of connections that have broken at this node.
     broken: u32,
     /// The number of unacknowledged messages discarded when connections broke.
     given_up: u32,
@@ -67,7 +66,6 @@ impl<S, M: Clone> Host<S, M> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer<T> {
     Inside(T),
-    /// The retransmission time-out of the connection with this peer.
     Retransmission(NodeId),
     /// The application has read a message from that node.
     Read(NodeId),

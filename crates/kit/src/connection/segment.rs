@@ -41,7 +41,6 @@ pub enum Segment<M> {
     Datagram(M),
     /// Requests a connection, with the sender's number for it.
     Syn(Number),
-    /// Accepts a connection.
     SynAck(Pair),
     /// Acknowledges all messages before `next`.
     Ack {

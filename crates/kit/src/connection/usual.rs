@@ -56,9 +56,7 @@ pub(super) const MEANINGS: [Meaning; 6] = [
 
 /// The default connection options for a kind of protocol.
 pub trait ConnectionDefaults: Clone + Debug + PartialEq + 'static {
-    /// The default for `Options::transport`.
     const TRANSPORT: Transport;
-    /// The default for `Options::resend`.
     const RESEND: bool;
     /// Whether segments are coloured by connection. False if colours show the inner protocol's epochs.
     const COLOURS: bool;

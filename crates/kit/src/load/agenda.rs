@@ -15,7 +15,6 @@ pub struct Agenda {
 }
 
 impl Agenda {
-    /// Adds an entry, unless it is never due.
     pub fn add(&mut self, due: Ns, id: u64) {
         if due != Ns::NEVER {
             self.entries.insert((due, id), ());
@@ -31,13 +30,13 @@ impl Agenda {
         (self.entries, self.is_changed) = (Chunked::default(), true);
     }
 
-    /// The timer has fired. Returns the time up to which entries are due: a timer that fires early counts as punctual.
+    /// Call this when the timer fires. Returns the time up to which entries are due: a timer that fires early counts as
+    /// on time.
     pub fn fired(&mut self, now: Ns) -> Ns {
         self.is_changed = true;
         self.armed.take().map_or(now, |armed| armed.max(now))
     }
 
-    /// Takes out the earliest entry, if it is due by this time.
     pub fn pop(&mut self, by: Ns) -> Option<u64> {
         self.entries.first().filter(|((due, _), ())| *due <= by)?;
         self.entries.pop_first().map(|((_, id), ())| id)

@@ -52,7 +52,7 @@ impl<W: Fn(usize) -> u64, L: Fn(usize) -> u64> Candidates<W, L> {
         }
     }
 
-    /// Lays the weights of some servers end to end, and returns the server at a point below their sum.
+    /// Picks by weight among the servers that satisfy `is_in`. `point` maps their total weight to a number below it.
     fn weighted(&self, is_in: impl Fn(usize) -> bool, point: impl FnOnce(u64) -> u64) -> Option<usize> {
         let mut servers = (0..self.count).filter(|&server| is_in(server));
         let total: u64 = servers.clone().map(&self.weight).sum();

@@ -22,7 +22,6 @@ impl Breaker {
         self.failures >= self.threshold
     }
 
-    /// Whether an attempt may go out.
     pub fn admit(&mut self, now: Ns) -> bool {
         let is_trial = self.is_open() && now >= self.next_trial;
         if is_trial {

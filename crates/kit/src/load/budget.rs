@@ -18,7 +18,6 @@ impl Budget {
         Budget { balance: most, most, earned_ppm }
     }
 
-    /// Credits a successful call.
     pub fn earn(&mut self) {
         self.balance = (self.balance + u64::from(self.earned_ppm)).min(self.most);
     }

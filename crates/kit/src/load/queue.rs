@@ -35,7 +35,6 @@ impl<T: Clone> Queue<T> {
         self.items.is_empty()
     }
 
-    /// The requests, from the head on.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.items.iter().map(|item| &item.1)
     }
@@ -46,12 +45,10 @@ impl<T: Clone> Queue<T> {
         self.items.insert((urgency, self.arrivals), item);
     }
 
-    /// Takes out the request that is served next.
     pub fn pop(&mut self) -> Option<T> {
         if self.order == Order::Lifo { self.items.pop_last().map(|item| item.1) } else { self.shed() }
     }
 
-    /// Takes out the request at the head.
     pub fn shed(&mut self) -> Option<T> {
         self.items.pop_first().map(|item| item.1)
     }

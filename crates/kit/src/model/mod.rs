@@ -30,7 +30,6 @@ impl<P: Modelled> Searched for P {
 /// A system that can be explored by name.
 #[derive(Clone, Copy, Debug)]
 pub struct Model {
-    /// The protocol's name.
     pub name: &'static str,
     pub summary: &'static str,
     /// The default network.
@@ -39,7 +38,6 @@ pub struct Model {
     pub settings: &'static [Setting],
     /// Settings known to break a property, each with that property's name.
     pub broken_by: &'static [(&'static [(&'static str, u64)], &'static str)],
-    /// Builds the search for a question.
     pub ask: fn(Context<'_>) -> Result<Query, String>,
     /// Options for searching from a user's scenario; `None` if only the model can be searched.
     pub of_runs: Option<ScenarioSearch>,
@@ -66,7 +64,6 @@ pub struct ScenarioSearch {
 }
 
 impl ScenarioSearch {
-    /// The defaults, which suit most protocols.
     pub const fn usual<P: Explored>() -> ScenarioSearch {
         ScenarioSearch {
             properties: P::PROPERTIES,
@@ -145,23 +142,19 @@ impl Context<'_> {
         self.settings.number(name)
     }
 
-    /// Returns a function that looks up a setting by name, with 0 for unknown names.
     fn reader(&self) -> impl Fn(&str) -> u64 {
         |name| self.number(name).unwrap_or_default()
     }
 
-    /// Returns the variant that the setting `variant` selects.
     pub fn variant<T: Copy>(&self, variants: &[T]) -> Result<T, String> {
         let number: usize = self.number("variant")?;
         variants.get(number).copied().ok_or_else(|| format!("there are variants 0 to {}", variants.len() - 1))
     }
 
-    /// Builds a search without clients.
     pub fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Query, String> {
         self.with_clients::<P>(params, servers, &[])
     }
 
-    /// Builds a search with one client for each list in `ops`.
     pub fn with_clients<P: Explored>(
         &self,
         params: P::Params,
@@ -171,7 +164,6 @@ impl Context<'_> {
         self.narrowed::<P>(params, servers, ops, None)
     }
 
-    /// Builds a search of the system that `P::system` defines.
     fn own_system<P: Modelled>(&self) -> Result<Query, String> {
         let System { params, servers, calls } = P::system(&self.reader())?;
         self.narrowed::<P>(params, server_count(servers)?, &calls, None)
@@ -242,7 +234,6 @@ fn base(protocol: &str, servers: u16, params: serde_json::Result<Value>) -> Scen
     base
 }
 
-/// Resolves the property that a question names. The error lists the valid names.
 fn watched(
     question: &Question,
     properties: &[&str],

@@ -31,7 +31,6 @@ pub trait Exploring {
     fn properties(&self) -> Vec<&'static str>;
 }
 
-/// A search, with the base scenario for replaying its findings.
 struct ActiveSearch {
     search: AnySearch,
     base: Scenario,
@@ -72,7 +71,6 @@ fn lines(path: &[Choice], words: &dyn Fn(Intervention) -> String) -> Vec<String>
     path.iter().map(line).collect()
 }
 
-/// Returns the watched properties that must never break.
 fn watched_among(properties: &[&'static str], watched: &Watched) -> Vec<&'static str> {
     let all = properties.iter().copied().chain([LINEARIZABLE, NEVER_STUCK]);
     match watched {
@@ -97,10 +95,8 @@ pub struct Setup {
     pub nodes: Nodes,
     pub network: Network,
     pub budgets: Budgets,
-    /// The operations of each client.
     pub calls: Vec<Vec<String>>,
     pub watched: Watched,
-    /// All properties of the protocol.
     pub properties: &'static [&'static str],
     /// Whether messages that would change nothing stay under way.
     pub idle_waits: bool,

@@ -60,7 +60,6 @@ pub struct Settings<'a> {
 }
 
 impl<'a> Settings<'a> {
-    /// Validates the settings. The error describes the first invalid one.
     pub(super) fn new(
         set: &'a [(String, String)],
         known: &'static [Setting],
@@ -83,7 +82,6 @@ impl<'a> Settings<'a> {
         self.known.iter().chain(FAULTS).find(|(other, ..)| *other == name)
     }
 
-    /// Returns a setting's value, or its default.
     pub fn number<T: TryFrom<u64> + Display>(&self, name: &str) -> Result<T, String> {
         let usual = self.find(name);
         let set = self.set.iter().rev().find(|(other, _)| other == name);

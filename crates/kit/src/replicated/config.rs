@@ -14,7 +14,6 @@ use lightcone_sim::sorted::Set;
 
 use crate::quorum::{self, Vote, majority};
 
-/// The cluster's voters and learners.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Config {
     /// The voting servers. In a joint configuration, C<sub>new</sub>.
@@ -32,12 +31,10 @@ pub struct Config {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Change {
     AddServer(NodeId),
-    /// Adds a server that receives the log but does not vote.
     AddLearner(NodeId),
     RemoveServer(NodeId),
 }
 
-/// The reason why a configuration change is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refused {
     NoVoters,
@@ -45,7 +42,6 @@ pub enum Refused {
     SeveralVoters,
     /// The current configuration is joint, and must be left first.
     Joint,
-    /// There is no joint configuration to leave.
     NotJoint,
 }
 
@@ -63,7 +59,6 @@ impl Config {
         self.voters.contains(&server) || self.outgoing.contains(&server)
     }
 
-    /// All servers that receive the log: voters and learners.
     pub fn members(&self) -> Set<NodeId> {
         [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().copied().collect()
     }
@@ -169,7 +164,6 @@ impl fmt::Display for Config {
     }
 }
 
-/// The membership changes of one operator request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Changes {
     /// Applied in order.

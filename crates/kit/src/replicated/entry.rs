@@ -10,7 +10,6 @@ use lightcone_sim::time::Ns;
 use super::{Config, Machine, Op, Record};
 use crate::digest::Digest;
 
-/// Declares a `u64` newtype.
 macro_rules! number {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -22,7 +21,6 @@ macro_rules! number {
                 $name(self.0.saturating_add(1))
             }
 
-            /// Saturates at 0.
             pub const fn prev(self) -> $name {
                 $name(self.0.saturating_sub(1))
             }
@@ -76,12 +74,10 @@ pub enum Command {
     Record(Record),
 }
 
-/// The log entry of a configuration change.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
     /// The configuration from this entry on.
     pub config: Config,
-    /// The request that caused the change.
     pub request: Arc<Request>,
     /// The term whose leader accepted the request. Later leaders may finish the change, but do not reply.
     pub accepted: Term,

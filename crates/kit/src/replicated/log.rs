@@ -156,7 +156,7 @@ impl Log {
         self.slots.push(Slot { entry, digest });
     }
 
-    /// Adds a command at the end of a log that holds only what is decided, and so has no use for terms.
+    /// Appends a command with term 0, for logs that hold only decided commands.
     pub fn push(&mut self, command: Command) {
         self.append(Entry { term: Term::default(), command });
     }
@@ -172,7 +172,6 @@ impl Log {
         }
     }
 
-    /// At most `limit` entries from an index on.
     pub fn entries_from(&self, index: Index, limit: u32) -> Vec<Entry> {
         let from = self.place(index).unwrap_or(0);
         self.slots.map_span(from, from.saturating_add(limit as usize), |slot| slot.entry.clone())

@@ -111,17 +111,13 @@ impl fmt::Display for Ret {
     }
 }
 
-/// The state machine's answer to a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ApplyResult {
     /// The request's result; for a duplicate, the cached result.
     Done(Ret),
     /// Not executed, because the session has already used this serial number. Only a client that lost its counter with
     /// its disk is still waiting for this answer.
-    Stale {
-        /// The latest number executed.
-        latest: Serial,
-    },
+    Stale { latest: Serial },
 }
 
 /// The key-value store, and a session for each client. Clones share structure.
@@ -155,7 +151,6 @@ impl Machine {
         self.record(request, ret)
     }
 
-    /// Keeps a request's answer in the session of its client.
     pub fn record(&mut self, request: &Request, ret: Ret) -> ApplyResult {
         if self.executed(request).is_some() {
             self.repeated = Some((request.client, request.serial));
@@ -182,7 +177,6 @@ impl Machine {
         self.sessions = Arc::default();
     }
 
-    /// The last request that was executed a second time.
     pub fn repeated(&self) -> Option<(NodeId, Serial)> {
         self.repeated
     }

@@ -29,7 +29,6 @@ impl Record {
         Record(Arc::new(Contents { digest: hasher.finish(), what: Box::new(what), text, epoch }))
     }
 
-    /// Returns the contents, if they have type `T`.
     pub fn get<T: 'static>(&self) -> Option<&T> {
         self.0.what.downcast_ref()
     }

@@ -10,10 +10,8 @@ use lightcone_sim::sorted::Map;
 use crate::list::List;
 use crate::tree::TreeMap;
 
-/// The maximum length of a key.
 const KEY_LENGTH: usize = 16;
 
-/// An item's key: a word.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(EcoString);
 
@@ -34,7 +32,6 @@ impl Items {
         }
     }
 
-    /// Returns the matching entries of `all`.
     pub fn among(&self, all: &TreeMap<Key, Value>) -> Seen {
         let found: Vec<(&Key, &Value)> = match self {
             Items::One(key) => all.get(key).map(|value| (key, value)).into_iter().collect_vec(),
@@ -119,12 +116,10 @@ impl fmt::Display for Items {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
     Number(i64),
-    /// A list, to which transactions append.
     List(List<i64>),
 }
 
 impl Value {
-    /// Returns the number, or 0 for a list.
     pub fn number(&self) -> i64 {
         if let Value::Number(number) = self { *number } else { 0 }
     }

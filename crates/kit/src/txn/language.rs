@@ -105,7 +105,6 @@ impl FromStr for Op {
 }
 
 impl Op {
-    /// Whether the transaction neither writes nor locks for update.
     pub fn writes_nothing(&self) -> bool {
         !self.steps.iter().any(|step| step.writes() || matches!(step, Step::Read(ReadMode::ForUpdate, _)))
     }

@@ -78,10 +78,8 @@ pub enum ActionResult {
     Append(Key, i64),
 }
 
-/// A transaction's result for its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// The transaction committed, with these reads and writes.
     Committed(Vec<ActionResult>),
     Aborted(AbortReason),
 }
@@ -114,7 +112,6 @@ impl fmt::Display for ActionResult {
     }
 }
 
-/// Formats a value, or `nil` if there is none.
 pub fn shown(value: Option<&Value>) -> String {
     value.text_or("nil")
 }

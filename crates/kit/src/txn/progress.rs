@@ -7,7 +7,6 @@ use super::items::{Items, Key, Seen, Value};
 use super::language::{Amount, Op, Step};
 use crate::txn::outcome::{AbortReason, ActionResult, Request, Ret, TxnOutcome};
 
-/// A transaction under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Progress {
     /// The number of steps started.
@@ -19,7 +18,6 @@ pub struct Progress {
     gives_up: Option<AbortReason>,
 }
 
-/// The next thing to do for a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
     Ask(Request),

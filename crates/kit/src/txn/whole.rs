@@ -53,7 +53,6 @@ impl FromStr for Op {
 }
 
 impl Step {
-    /// Converts a step of the full language. Accepts only plain reads, absolute writes and waits.
     fn of(step: language::Step) -> Result<Step, String> {
         match step {
             language::Step::Read(ReadMode::Plainly, items) => Ok(Step::Read(items)),
@@ -88,7 +87,6 @@ impl fmt::Display for Step {
     }
 }
 
-/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// The reads and writes performed, and whether the operation was a single `get` or `put`.
@@ -96,7 +94,6 @@ pub enum Ret {
     NoAnswer,
 }
 
-/// A completed read or write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ActionResult {
     Read(Map<Key, EcoString>),

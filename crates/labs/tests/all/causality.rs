@@ -1,5 +1,3 @@
-//! Tests causality claims in labs, and errors for invalid ones.
-
 use lightcone_labs::predicate::HappensBefore;
 use lightcone_labs::{Judge, Lab, Place, Predicate, end, find, read};
 use lightcone_protocols::all;

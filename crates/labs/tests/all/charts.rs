@@ -1,5 +1,3 @@
-//! Charts, quantities and tolerances in a lab.
-
 use lightcone_labs::{Beat, Lab, Scenes, check, check_strictly, read};
 use lightcone_protocols::all;
 

@@ -1,5 +1,3 @@
-//! A slider or a switch in a lab's text changes the step's run.
-
 use lightcone_labs::{BadLab, Lab, read};
 use lightcone_protocols::{all, find};
 use lightcone_sim::ids::NodeId;

@@ -1,5 +1,3 @@
-//! Verifies the claims of all labs in the course.
-
 use lightcone_labs::{
     CHAPTERS, Judge, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read, summed_up,
 };

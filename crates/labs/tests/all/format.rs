@@ -1,5 +1,3 @@
-//! Lab errors give the file, the line and the expected form.
-
 use lightcone_labs::{
     Beat, Block, Inline, TEMPLATE, Target, check, check_strictly, linked, paragraphs, read, summed_up,
 };

@@ -1,5 +1,3 @@
-//! A lab explains each term only at its first use.
-
 use lightcone_labs::{TEMPLATE, Term, explained, glossary, read};
 use lightcone_protocols::all;
 

@@ -1,5 +1,3 @@
-//! Each lesson shows what its lecturer's notes describe.
-
 use lightcone_diagram::{Frame, Layout, Space, View, flaws, focus};
 use lightcone_labs::{Judge, OFFERED, find_labs, find_lessons, find_protocols, lessons};
 use lightcone_protocols::all;

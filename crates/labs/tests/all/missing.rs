@@ -1,5 +1,3 @@
-//! An unfinished task reports its unmet conditions.
-
 use lightcone_labs::{Judge, catalog, end, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;

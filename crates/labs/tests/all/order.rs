@@ -24,7 +24,6 @@ fn step(lab: &str, title: &str) -> Scenario {
     lab.steps[..=place].iter().rev().find_map(|step| step.scenario.clone()).unwrap_or(lab.scenario)
 }
 
-/// The time at which a node first entered the critical section.
 fn entered(session: &dyn Session, node: NodeId) -> Option<Ns> {
     let lane = session.trace().lane(node)?;
     let inside =

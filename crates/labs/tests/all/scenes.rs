@@ -1,5 +1,3 @@
-//! Tests of scenes, the strict check, and feedback on failed attempts.
-
 use lightcone_diagram::focus;
 use lightcone_labs::{
     Beat, CheckReport, Judge, Lab, Room, Scene, Scenes, Selection, check, check_strictly, read,
@@ -39,7 +37,6 @@ solution = [{ at = "500ms", do = "amnesia", node = "D" }]
 ```
 "#;
 
-/// Five Raft servers answer a busy client.
 const BUSY: &str = "protocol = 'raft'\nuntil = '3s'\nworkload = { every = '20ms' }";
 
 const NIL: &str = r#"{ operation = { is = "get x", answer = "nil" } }"#;
@@ -51,7 +48,6 @@ fn lab(scenario: &str, steps: &[String]) -> Lab {
     read("my.md", &text, all()).unwrap_or_else(|bad| panic!("{bad}"))
 }
 
-/// Builds a step from semicolon-separated `look` keys and the text after them.
 fn step(look: &str, rest: &str) -> String {
     format!("\n## A step\n\n```look\n{}\n```\n\n{rest}\n", look.replace("; ", "\n"))
 }

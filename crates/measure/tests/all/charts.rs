@@ -1,5 +1,3 @@
-//! Tests that charts are computed incrementally, and that each point links to its run.
-
 use lightcone_measure::Chart;
 use serde_json::json;
 

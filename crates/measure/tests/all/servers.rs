@@ -37,7 +37,7 @@ fn a_tier_has_the_waiting_time_and_the_depth_of_its_queues() {
     let waited = value(&shop, json!({ "waited": { "tier": "web" } }));
     assert_near(waited, 10.0, 20.0);
     assert_near(value(&shop, json!({ "mean": { "node": "web 2", "of": "worked" } })), 10.0, 8.0);
-    // Little's law: the sampled gauge agrees with the counted requests.
+    // Little's law: the gauge agrees with the counted requests.
     let depth = value(&shop, json!({ "gauge": { "name": "depth", "tier": "web" } }));
     assert_near(depth, value(&shop, json!("load")) * waited / 1e3, 12.0);
     assert_near(

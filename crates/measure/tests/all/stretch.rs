@@ -1,5 +1,3 @@
-//! Tests recovering the request behind a chart point, without a trace.
-
 use lightcone_measure::{Cause, Stretch};
 use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;

@@ -37,7 +37,6 @@ fn breaks<P: Registered>(scenario: &Scenario, property: &str) -> bool {
     run::<P>(scenario).trace().violations().iter().any(|violation| violation.monitor == property)
 }
 
-/// Returns whether replaying a counterexample violates the same property.
 fn breaks_again<P: Registered>(query: &Query, found: &Counterexample) -> bool {
     breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
@@ -46,7 +45,6 @@ fn lab(id: &str) -> Lab {
     lightcone_labs::read(id, lightcone_labs::find(id).unwrap(), lightcone_protocols::all()).unwrap()
 }
 
-/// The scenario of the step with this heading.
 fn scene<'a>(lab: &'a Lab, title: &str) -> &'a Scenario {
     lab.scenario_of(lab.steps.iter().position(|step| step.title == title).unwrap())
 }
@@ -61,7 +59,6 @@ fn is_as_short<P: Registered>(lab: &Lab, title: &str, query: &Query) {
     assert!(breaks::<P>(scenario, found.property) && breaks_again::<P>(query, &found), "{title}");
 }
 
-/// Returns the list items in a lab that start with `begin`.
 fn lines(id: &str, begin: &str) -> Vec<String> {
     let lines = lightcone_labs::find(id).unwrap().lines().filter_map(|line| line.strip_prefix("- "));
     lines.filter(|line| line.starts_with(begin)).map(str::to_owned).collect()

@@ -18,7 +18,6 @@ fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
     query
 }
 
-/// Replays a counterexample, and returns the violated properties.
 fn played(query: &Query, found: &Counterexample) -> Vec<&'static str> {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = Raft::start_run(scenario.clone()).unwrap();

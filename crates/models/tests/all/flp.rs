@@ -10,7 +10,6 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::trace::FateKind;
 
-/// Creates an adversary whose searches are limited to `limit` states each.
 fn against(inputs: &str, limit: usize) -> Adversary<BenOr> {
     let nodes = Nodes { servers: 3, clients: 0 };
     let params = Params { inputs: inputs.to_owned(), coin: Coin::Other, rounds: 0 };

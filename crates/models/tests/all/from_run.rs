@@ -1,5 +1,3 @@
-//! Tests searches that start from a point in a run, and the replay of their results.
-
 use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
 };

@@ -14,7 +14,6 @@ fn explored(model: &str, set: Set<'_>, network: Option<Network>, depth: u32) -> 
     query.search.report()
 }
 
-/// Returns the violated property and the length of the counterexample.
 fn broken(report: Report) -> Option<(&'static str, usize)> {
     report.found.map(|found| (found.property, found.path.len()))
 }

@@ -36,7 +36,6 @@ fn one_vote_that_is_no_vote_elects_two_leaders_of_one_term() {
         let (broken, rewritten) = played::<Raft>(&query);
         assert!(broken.contains(&"election safety") && rewritten == 1, "{network}: {broken:?}");
     }
-    // Without the lie, there is no violation.
     let honest = ask("raft", &[("timeouts", 2), ("idle", 0)], Some(Network::InboxSet), u32::MAX);
     let report = honest.search.report();
     assert!(report.finished && report.found.is_none());

@@ -1,9 +1,6 @@
-//! Explores Multi-Paxos and its variants.
-
 use lightcone_explore::{Network, Progress, Report};
 use lightcone_models::{Question, find};
 
-/// Runs a search with these settings on FIFO links.
 fn in_order(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let question = Question { set, network: Some(Network::Fifo), ..Question::default() };

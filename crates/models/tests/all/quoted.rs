@@ -4,7 +4,6 @@ use lightcone_explore::{Limits, Progress};
 use lightcone_labs::catalog;
 use lightcone_models::ask_written;
 
-/// Returns the (lab id, arguments) of every `lightcone explore` command in the labs.
 fn quoted() -> Vec<(String, String)> {
     let commands = |text: &str| -> Vec<String> {
         let parts = text.split('`').skip(1).step_by(2);

@@ -27,12 +27,10 @@ fn reduced(symmetry: bool, por: bool) -> Strategy {
     Strategy { symmetry, por, ..Strategy::default() }
 }
 
-/// Returns the violated property as an error, or else whether the search finished.
 fn verdict(report: &Report) -> Result<bool, &'static str> {
     report.found.as_ref().map_or(Ok(report.finished), |found| Err(found.property))
 }
 
-/// Systems without a violation.
 const RIGHT: &[System] = &[
     ("tcommit", &[("rms", 3)], None),
     ("tcommit", &[("rms", 5)], None),
@@ -63,7 +61,6 @@ const RIGHT: &[System] = &[
     ("raft", &[("timeouts", 2)], None),
 ];
 
-/// Systems with a violation.
 const BROKEN: &[System] = &[
     ("tcommit", &[("rms", 3)], Some(Network::Multiset)),
     ("two-phase", &[("rms", 2), ("amnesias", 1)], None),
@@ -119,7 +116,6 @@ fn verdicts_are_the_same_with_every_reduction() {
 
 type Play = fn(&Query) -> Vec<&'static str>;
 
-/// Replays the counterexample, and returns the violated properties.
 fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();

@@ -19,7 +19,6 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
     query
 }
 
-/// Replays a counterexample, and returns the violated properties and the scenario.
 fn played<P: Registered>(query: &Query, found: &Counterexample) -> (Vec<&'static str>, Scenario) {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = P::start_run(scenario.clone()).unwrap();
@@ -199,7 +198,7 @@ fn with_clocks_that_go_on_together_no_read_by_lease_is_stale() {
 
 #[test]
 fn paxos_with_an_acceptor_that_forgets_chooses_two_values() {
-    // With its disk lost, and with a promise and what it accepted not on disk.
+    // The acceptor either loses its disk, or crashes in a variant that does not persist its promise and accepted value.
     for fault in [("amnesias", 1, 0), ("crashes", 1, 1)] {
         let set = [(fault.0, fault.1), ("variant", fault.2), ("timeouts", 1), ("idle", 0)];
         let query = ask("paxos", &set, Some(Network::InboxSet));

@@ -1,5 +1,3 @@
-//! Checks that a parallel search gives the same report as a single-threaded one.
-
 use lightcone_explore::{Limits, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
 

@@ -1,5 +1,3 @@
-//! Tests jumping forward to a run's next landmark, such as a new leader or a fault.
-
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::landmarks::Landmark;

@@ -1,4 +1,5 @@
-//! A client finds the majority, whichever minority is cut off, and a hunt finds a client that does not.
+//! Tests that a client reaches the majority whichever minority is cut off, and that a hunt catches a client that fails
+//! to.
 
 use lightcone_consensus::raft::{self, Raft};
 use lightcone_hunt::count_faults;

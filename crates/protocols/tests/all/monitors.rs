@@ -1,5 +1,3 @@
-//! Tests the input to monitors, and how often they report a violation.
-
 use std::collections::BTreeMap;
 
 use lightcone_protocols::consensus::bully::Bully;

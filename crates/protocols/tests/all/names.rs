@@ -1,5 +1,3 @@
-//! Sentences use display names.
-
 use std::fs;
 use std::path::Path;
 

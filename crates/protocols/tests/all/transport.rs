@@ -97,7 +97,6 @@ fn paxos_and_two_phase_commit_decide_over_connections_on_a_rough_network() {
     }
 }
 
-/// Isolates the leader from 2 s to 6 s.
 fn cut_off() -> (Scenario, NodeId) {
     let scenario = over_connections("raft");
     let alone = leader(&run(scenario.clone()), Ns::s(2));
@@ -125,7 +124,6 @@ fn a_long_cut_breaks_connections_and_both_ends_learn_it_from_their_own_time_outs
             assert!(broken.iter().all(|&(_, kind)| kind == EventKind::Timer), "{kind:?}");
             let during = places(&story, one, "has been reset").into_iter();
             assert_eq!(during.filter(|&(at, _)| Ns::s(2) < at && at < Ns::s(6)).count(), 0);
-            // After the cut heals, a new connection is opened.
             let after = end(&story, one, other, Ns::s(10)).expect("they talk again");
             assert_ne!(name(&after).expect("it is open"), name(&before).expect("it was open"));
         }

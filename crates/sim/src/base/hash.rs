@@ -5,7 +5,7 @@ use std::hash::Hasher;
 
 use sha2::{Digest, Sha256};
 
-/// SHA-256 behind `std::hash::Hasher`, with every number in 64-bit-clean little-endian form.
+/// SHA-256 as a `std::hash::Hasher`. Writes integers little-endian, and widens `usize` and `isize` to 64 bits.
 #[derive(Clone, Debug, Default)]
 pub struct PortableHasher(Sha256);
 

@@ -42,7 +42,6 @@ impl NodeId {
         self.0
     }
 
-    /// The inverse of [`NodeId::raw`].
     pub(crate) const fn from_raw(raw: u16) -> NodeId {
         NodeId(raw)
     }
@@ -87,7 +86,6 @@ pub(crate) fn excerpt(text: &str) -> String {
     short
 }
 
-/// The text with a space for each line break and control character.
 pub(crate) fn one_line(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
@@ -163,7 +161,6 @@ impl MsgId {
         MsgId { node, seq, copy: 1 }
     }
 
-    /// The message that this is a copy of, or itself.
     pub const fn original(self) -> MsgId {
         MsgId { copy: 1, ..self }
     }
@@ -273,7 +270,6 @@ impl fmt::Display for OpId {
     }
 }
 
-/// Implements `Debug` and `Serialize` through `Display`.
 macro_rules! as_text {
     ($($id:ty),*) => { $(
         impl fmt::Debug for $id {
@@ -307,7 +303,6 @@ impl fmt::Debug for EntryId {
     }
 }
 
-/// The numbers of servers and clients in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Nodes {
     pub servers: u16,

@@ -16,10 +16,8 @@ pub async fn after(done: usize, pause: &impl AsyncFn()) {
     }
 }
 
-/// A pause that returns immediately.
 pub async fn none() {}
 
-/// Polls a future in a loop until it completes.
 pub fn at_once<T>(work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     let mut context = Context::from_waker(Waker::noop());

@@ -37,7 +37,6 @@ impl Ns {
         self.0 as f64 / 1e9
     }
 
-    /// The time elapsed since `earlier`, saturating at zero.
     pub const fn since(self, earlier: Ns) -> Ns {
         Ns(self.0.saturating_sub(earlier.0))
     }

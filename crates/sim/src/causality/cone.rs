@@ -88,8 +88,8 @@ impl Cone {
         cone
     }
 
-    /// The cone that the edit from `old` to `new` can affect: see SPEC, "The light-cone law, exactly". `None` if this
-    /// is a new run and no edit: seed, protocol, parameters, network, clocks, workload or nodes differ.
+    /// The cone that the edit from `old` to `new` can affect: see SPEC, "The light-cone law, exactly". `None` if seed,
+    /// protocol, parameters, network, clocks, workload or nodes differ.
     pub fn of_edit((old, old_run): (&Scenario, &Trace), (new, new_run): (&Scenario, &Trace)) -> Option<Cone> {
         let changed = changed_entries(old, new)?;
         let mut cone = Cone::empty(old_run.nodes());

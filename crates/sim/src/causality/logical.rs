@@ -20,7 +20,6 @@ pub use crate::compat::logical::*;
 /// Interval tree clocks are computed only for this many events, because each depends on all earlier events.
 pub const MAX_EVENTS: usize = 200_000;
 
-/// The clocks of one activation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clocks {
     pub lamport: u32,
@@ -115,7 +114,6 @@ fn shared_out(count: usize) -> Vec<Stamp> {
 }
 
 impl Trace {
-    /// The vector clock of an activation as a version vector; empty for environment events.
     fn version_vector(&self, id: EventId) -> VersionVector {
         let entry = |(by, count): (NodeId, u32)| Dot { by, count: u64::from(count) };
         self.nodes.iter().zip(self.vector(id)).map(entry).collect()

@@ -34,7 +34,6 @@ impl Trace {
         row
     }
 
-    /// The memory that the run's vector clocks take, in bytes.
     pub fn vector_bytes(&self) -> usize {
         let roots: usize = self.lanes.iter().map(|lane| size_of_val(&lane.vectors[..])).sum();
         self.vectors.bytes() + roots
@@ -131,12 +130,10 @@ impl Trace {
         })
     }
 
-    /// The entry `of` in a node's vector clock after `activations` activations.
     fn entry(&self, lane: usize, activations: u32, of: usize) -> u32 {
         if of == lane { activations } else { self.vectors.get(self.root(lane, activations), of) }
     }
 
-    /// The tree root of a node's vector clock after `activations` activations.
     fn root(&self, lane: usize, activations: u32) -> u32 {
         crate::vectors::after(&self.lanes[lane].vectors, activations)
     }

@@ -15,7 +15,6 @@
 const BITS: u32 = 2;
 const WIDTH: usize = 1 << BITS;
 
-/// The vector in which everything is 0.
 pub(crate) const ZERO: u32 = 0;
 
 /// The arena that holds all tree nodes of a run. A vector is the index of its root, stored in a
@@ -59,7 +58,6 @@ impl Vectors {
         size_of_val(&self.tree[..])
     }
 
-    /// Copies the first `len` tree nodes.
     pub fn head(&self, len: usize) -> Vectors {
         Vectors { tree: crate::engine::head(&self.tree, len), height: self.height }
     }
@@ -114,7 +112,6 @@ impl Vectors {
         self.shared(both, [(a, four[0]), (b, four[1])])
     }
 
-    /// Merges two leaves by entry-wise maximum.
     #[inline(always)]
     fn mix_leaves(&mut self, mine: u32, theirs: u32, set: Option<(usize, u32)>) -> u32 {
         let (a, b) = (self.tree[mine as usize], self.tree[theirs as usize]);
@@ -125,7 +122,6 @@ impl Vectors {
         self.shared(both, [(a, mine), (b, theirs)])
     }
 
-    /// Returns the index of an equal node in `known`, or adds the node.
     #[inline(always)]
     fn shared(&mut self, node: [u32; WIDTH], known: [([u32; WIDTH], u32); 2]) -> u32 {
         match known {

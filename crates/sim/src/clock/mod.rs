@@ -11,7 +11,6 @@ use crate::ids::EntryId;
 use crate::scenario::ClockSpec;
 use crate::time::{LocalNs, Ns};
 
-/// Parts in a million: the unit of drift.
 const MILLION: i128 = 1_000_000;
 
 /// The slowest clock: it still moves, by one part in a million, so that every timer comes due.
@@ -56,7 +55,6 @@ pub struct Segment {
     pub entry: Option<EntryId>,
 }
 
-/// A node's clock values at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
     pub wall: LocalNs,
@@ -221,7 +219,6 @@ impl Clock {
         &self.segments
     }
 
-    /// The segment in effect at this time and rank.
     pub fn segment(&self, at: Ns, rank: u32) -> &Segment {
         // Most clocks are never set.
         if let [only] = &self.segments[..] {
@@ -231,7 +228,6 @@ impl Clock {
         &self.segments[after.saturating_sub(1)]
     }
 
-    /// Reads the clocks at this true time and rank.
     #[inline]
     pub fn read(&self, at: Ns, rank: u32) -> Reading {
         if self.is_true {

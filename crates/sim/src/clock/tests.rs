@@ -28,7 +28,6 @@ fn stands(stands: bool) -> Change {
     Change { stands: Some(stands), ..Change::default() }
 }
 
-/// A deterministic pseudo-random generator.
 fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     let chance = crate::chance::Chance::new(seed);
     let mut rolls = 0;

@@ -20,10 +20,8 @@ use crate::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use crate::scenario::params;
 use crate::time::Ns;
 
-/// The functions that build a protocol from its parameters, parse its operations and make its columns.
 pub(crate) struct Factory {
     pub name: &'static str,
-    /// Returns the default parameters as a JSON object.
     pub default_params: fn() -> Json,
     pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
@@ -35,7 +33,6 @@ pub(crate) struct Factory {
 type Constructor = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
 
 pub(crate) enum BadParams {
-    /// The parameters failed to deserialize.
     Unreadable(serde_json::Error),
     /// `Protocol::new` rejected the parameters, with this message.
     Refused(String),
@@ -151,7 +148,6 @@ pub(crate) trait AnyProtocol: Any {
 /// The one implementation of [`AnyProtocol`].
 pub(crate) struct Adapter<P>(pub P);
 
-/// The monitors of one run.
 pub(crate) trait AnyMonitors: Any {
     fn copy(&self) -> Box<dyn AnyMonitors>;
     fn name(&self, place: usize) -> Option<&'static str>;

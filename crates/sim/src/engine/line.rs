@@ -76,7 +76,6 @@ impl Line {
         if form.copy == 1 { None } else { self.forms.get(&form).copied() }
     }
 
-    /// The payload of a message, copy or forgery.
     #[inline]
     pub fn message(&self, form: Form) -> Option<&dyn Any> {
         let (column, place) = self.find(form);
@@ -87,7 +86,6 @@ impl Line {
         self.forged_place(form).is_some()
     }
 
-    /// Stores `says` as the payload of `form`.
     pub(super) fn forge(&mut self, form: Form, says: &dyn Any) {
         self.forms.insert(form, self.forged_count);
         self.forged.push_copy(says);

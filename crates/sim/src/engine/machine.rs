@@ -33,7 +33,6 @@ pub(super) struct MonitoredEvent<'a> {
     pub is_byzantine: bool,
 }
 
-/// An effect whose message, timer or result is rendered as text.
 pub(super) type EffectInWords = Effect<String, String, String>;
 
 /// The state of all nodes and monitors at one moment.
@@ -74,12 +73,10 @@ impl Machine {
         Ok(Machine { factory, protocol, nodes, memories, lines, ctx })
     }
 
-    /// A node's current state and disk.
     pub fn memory(&self, index: usize) -> &Memory {
         &self.memories.nodes[index]
     }
 
-    /// A node's gauges; empty while it is down.
     pub fn gauges(&self, memory: &Memory) -> Vec<Gauge> {
         memory.state().map_or(Vec::new(), |state| self.protocol.gauges(state, memory.stable()))
     }
@@ -98,7 +95,6 @@ impl Machine {
         self.protocol.outcome(ret).unwrap_or_else(|| CallResult::of_words(&ret.to_string()))
     }
 
-    /// Creates a context for replaying activations.
     pub(super) fn replay_ctx(&self) -> AnyCtx {
         let setting = Setting { detail: Detail::State, ..self.ctx.setting };
         AnyCtx::new(setting, (self.factory.messages)(), (self.factory.timers)())
@@ -194,7 +190,6 @@ impl Machine {
         true
     }
 
-    /// Renders an activation's effects as text.
     pub(super) fn in_words(&self, ctx: &AnyCtx) -> Vec<EffectInWords> {
         let timer = |place| self.protocol.describe_timer(ctx.timers.at(place));
         let in_words = ctx.effects.iter().map(|effect| match *effect {
@@ -210,7 +205,6 @@ impl Machine {
         in_words.collect()
     }
 
-    /// The text of an operation, and of its result if it has returned.
     pub(super) fn op(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
         let call = self.lines.get(index)?.calls.get(place)?;
         Some((call.op.to_string(), call.ret.as_ref().map(ToString::to_string)))
@@ -222,7 +216,6 @@ impl Machine {
     }
 }
 
-/// Builds a node's handler, with the input event for `cause`.
 #[inline(always)]
 fn handler<'a>(
     protocol: &'a dyn AnyProtocol,

@@ -71,7 +71,6 @@ impl Memory {
         }
     }
 
-    /// The node crashes, and loses its disk as well.
     pub(super) fn wipe(&mut self, protocol: &dyn AnyProtocol) {
         *self = Memory { state: None, stable: protocol.empty_disk(), unfinished: None };
     }
@@ -81,8 +80,8 @@ impl Memory {
         setting.is_disk_slow || self.unfinished.is_some()
     }
 
-    /// Takes a step, up to the next write to a slow disk. `ctx` is clear, and receives the effects. Returns whether the step
-    /// waits for such a write.
+    /// Runs a step up to the next write to a slow disk, and returns whether the step waits for that write. `ctx` must
+    /// be cleared first, and receives the effects.
     #[inline(always)]
     pub(super) fn step(&mut self, handler: &Handler<'_>, ctx: &mut AnyCtx) -> bool {
         if self.steps_in_parts(&ctx.setting) {

@@ -11,7 +11,6 @@ pub(crate) struct LiveNode {
     pub is_paused: bool,
     /// Timers that are set, by their numbers.
     pub timers: Vec<u32>,
-    /// The number of activations so far.
     pub activations: u32,
     /// The number of messages sent on each used link, by the receiver's index.
     pub link_counts: Map<u16, u32>,

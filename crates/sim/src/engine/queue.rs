@@ -28,7 +28,6 @@ impl<T: Copy + Ord> Queue<T> {
         self.planned = std::mem::take(&mut self.added).into_sorted_vec();
     }
 
-    /// Takes the least item, if it is due.
     pub fn pop_if(&mut self, is_due: impl FnOnce(T) -> bool) -> Option<T> {
         let (planned, added) = (self.planned.last(), self.added.peek());
         // With `Reverse`, the earlier item compares greater, and `None` is less than any item.

@@ -9,7 +9,6 @@ use crate::trace::{Cause, EventKind, EventRecord, FateKind, MARK_EVERY, Mark, Tr
 use crate::vectors::{Line, ZERO};
 
 impl Engine {
-    /// Writes an event into the trace, with its logical clocks, and lets the monitors see it.
     pub(super) fn record(&mut self, key: Key, index: usize, kind: EventKind, cause: Cause) {
         let node = self.trace.nodes.at(index);
         let lamport = if kind.is_activation() { self.tick(index, cause) } else { 0 };

@@ -38,7 +38,6 @@ pub(super) struct Checkpoint {
 }
 
 impl Engine {
-    /// The node after the first `count` of its events.
     pub(super) fn node_after(&self, index: usize, count: u32) -> Past {
         self.replay(index, count, &mut self.machine.replay_ctx())
     }
@@ -104,7 +103,6 @@ impl Engine {
         }
     }
 
-    /// Replays a range of a node's events on `past`.
     fn repeat(&self, Move { index, from, to }: Move, past: &mut Past, ctx: &mut AnyCtx) {
         let (node, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);
         for (record, event) in lane.events[from as usize..to as usize].iter().zip(from + 1..) {
@@ -139,7 +137,6 @@ impl Engine {
         }
     }
 
-    /// An event's effects and notes, as text.
     pub(super) fn effects_of(&self, event: EventId) -> Vec<EffectInWords> {
         self.repeated(event).map_or(Vec::new(), |ctx| self.machine.in_words(&ctx))
     }
@@ -242,7 +239,6 @@ impl Playback {
         true
     }
 
-    /// A node at the playhead.
     pub fn node(&self, engine: &Engine, node: NodeId) -> Option<&Past> {
         Some(&self.nodes.get(engine.trace.nodes.index(node)?)?.1)
     }

@@ -239,7 +239,6 @@ impl Engine {
         Some(self.machine.protocol.describe(self.payload(id)?))
     }
 
-    /// The payload of a message, copy or forgery.
     pub fn payload(&self, id: MsgId) -> Option<&dyn Any> {
         self.machine.lines[self.trace.nodes.index(id.node)?].message(id.into())
     }
@@ -248,7 +247,6 @@ impl Engine {
         self.machine.lines[self.trace.nodes.index(id.node)?].timer(id.seq)
     }
 
-    /// An operation, and its result if it has returned.
     pub fn op_and_result(&self, id: OpId) -> Option<(&dyn Any, Option<&dyn Any>)> {
         let line = &self.machine.lines[self.trace.nodes.index(id.client)?];
         let call = line.calls.iter().find(|call| call.id == id)?;

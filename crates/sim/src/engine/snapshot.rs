@@ -18,7 +18,6 @@ use crate::sorted::Set;
 const FIRST: usize = if cfg!(feature = "planted") { 8 } else { 1_024 };
 /// The minimum snapshot interval in events per node, since a snapshot copies every node.
 const FIRST_EACH: usize = if cfg!(feature = "planted") { 0 } else { 16 };
-/// The maximum number of snapshots.
 const MOST: usize = 64;
 
 /// The event loop after one of its steps.
@@ -106,7 +105,7 @@ impl Engine {
     }
 }
 
-/// Whether the event loop is not needed to tell that such an entry has acted: true for notes and global entries.
+/// Whether an entry is marked as having acted independently of the event loop: true for notes and global entries.
 pub(crate) fn is_silent(action: &Action) -> bool {
     matches!(action.target(), Target::Everything | Target::Remark(_))
 }

@@ -243,14 +243,12 @@ impl Engine {
         self.activate(key, client, index, EventKind::Op, Cause::Op(place));
     }
 
-    /// Schedules a client's next operation if the workload is closed-loop.
     fn ask_later_if_closed(&mut self, client: NodeId, now: Ns) {
         if client.is_client() && self.scenario.workload.is_closed() {
             self.ask_later(client, now);
         }
     }
 
-    /// Schedules the client's next workload operation, after a pause from `now`.
     fn ask_later(&mut self, client: NodeId, now: Ns) {
         let asked = self.trace.nodes.index(client).map_or(0, |index| self.nodes[index].asked);
         let workload = &self.scenario.workload;
@@ -309,7 +307,6 @@ impl Engine {
         }
     }
 
-    /// Applies the effects of the handler that just ran, in order.
     fn carry_out(&mut self, key: Key, me: NodeId, index: usize, event: u32) {
         for place in 0..self.machine.ctx.effects.len() {
             match self.machine.ctx.effects[place] {
@@ -431,7 +428,6 @@ impl Engine {
         }
     }
 
-    /// Records that an operation returned, and schedules the next one of a closed-loop workload.
     fn reply(&mut self, index: usize, event: u32, place: usize, now: Ns) {
         let op = &mut self.trace.lanes[index].ops[place];
         op.returned = Some(event);

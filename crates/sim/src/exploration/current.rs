@@ -26,7 +26,6 @@ pub struct GlobalState<P: Protocol> {
     pub asking: Vec<bool>,
 }
 
-/// A node's type-erased state, disk and timers.
 struct AnyNodeState<'a> {
     state: Option<&'a dyn Any>,
     stable: &'a dyn Any,
@@ -108,7 +107,6 @@ impl Engine {
         Ok(())
     }
 
-    /// The messages that may yet arrive and their receivers, in the order of sending.
     fn deliverable(&self) -> Vec<(MsgId, NodeId)> {
         let pending = self.pending(Key::end_of(self.trace.reached())).into_iter();
         let mut messages: Vec<_> = pending

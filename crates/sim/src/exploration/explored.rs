@@ -25,7 +25,6 @@ pub struct Milestone {
     pub text: String,
 }
 
-/// A state of the whole system.
 #[derive(Debug)]
 pub struct World<'a, P: Protocol> {
     pub protocol: &'a P,
@@ -35,7 +34,6 @@ pub struct World<'a, P: Protocol> {
     pub milestones: Vec<&'a Milestone>,
 }
 
-/// A violated property, with an explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Broken {
     /// Named like the protocol's monitor.

@@ -75,7 +75,6 @@ impl<P: Explored> Properties for P {
     }
 }
 
-/// Watches one property.
 #[derive(Clone)]
 struct Watch {
     property: &'static str,
@@ -119,7 +118,6 @@ impl Watch {
         }
     }
 
-    /// Returns a node's index and latest known state.
     fn last_seen(
         &mut self,
         protocol: &dyn Properties,
@@ -132,7 +130,6 @@ impl Watch {
         names.index(node).map(|place| (place, &*self.nodes[place].0))
     }
 
-    /// The global state, omitting the nodes at the indices `without`.
     fn world(&self, names: Nodes, without: &[usize]) -> AnyWorld<'_> {
         let nodes = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
         let nodes = nodes.map(|(place, (local, _))| (names.at(place), &**local)).collect();
@@ -162,7 +159,7 @@ impl Watch {
         Some((broken, needed.filter_map(|(_, (_, since))| *since).collect()))
     }
 
-    /// Takes the changed state of the node at `place`, and reports what that violates.
+    /// Stores the new state of the node at `place`, and reports any violations.
     fn update(&mut self, protocol: &dyn Properties, place: usize, local: AnyLocal, report: &mut Report<'_>) {
         let (names, event) = (report.nodes(), report.event);
         let mut reached = protocol.reached(event.node, &*local);
@@ -187,7 +184,6 @@ impl Watch {
     }
 }
 
-/// The milestones reached so far in a run.
 #[derive(Clone, Default)]
 struct Milestones {
     /// Each milestone's position in the order reached, and the event that reached it.

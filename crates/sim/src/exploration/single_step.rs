@@ -71,7 +71,6 @@ pub struct Local<P: Protocol> {
 }
 
 impl<P: Protocol> Local<P> {
-    /// A node before it first starts.
     pub fn new(protocol: &P, me: NodeId) -> Local<P> {
         Local::with(None, protocol.disk(me))
     }
@@ -117,7 +116,6 @@ impl<P: Protocol> Local<P> {
         }
     }
 
-    /// Discards the volatile state and all timers.
     pub fn crash(&mut self) {
         self.state = None;
         self.timers.clear();
@@ -234,7 +232,6 @@ impl<P: Protocol> fmt::Debug for Local<P> {
     }
 }
 
-/// The input of a step.
 #[derive(Debug)]
 pub enum Trigger<'a, P: Protocol> {
     Boot,
@@ -243,11 +240,9 @@ pub enum Trigger<'a, P: Protocol> {
     Op { id: OpId, op: &'a P::Op },
 }
 
-/// The result of one step.
 #[derive(Debug)]
 pub struct StepResult<P: Protocol> {
     pub effects: Vec<EffectOf<P>>,
-    /// The results of the step's random picks.
     pub answers: Answers,
     /// The number of effects that the step would have had without a crash.
     pub effects_in_all: u32,

@@ -112,7 +112,6 @@ impl Links {
         self.special.iter().find(|(ends, _)| *ends == (from, to)).map_or(&self.usual, |(_, link)| link)
     }
 
-    /// The extra latency between the places of two nodes.
     fn apart(&self, from: NodeId, to: NodeId) -> Ns {
         let (Some(&one), Some(&other)) = (self.places.get(&from), self.places.get(&to)) else {
             return Ns::ZERO;
@@ -136,7 +135,6 @@ impl Links {
     }
 }
 
-/// A message at the moment of its sending.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sending {
     pub id: MsgId,
@@ -159,7 +157,6 @@ pub(crate) struct SendResult {
     forged: Vec<(Sending, Transit)>,
 }
 
-/// The inputs that decide a message's fate.
 pub(crate) struct Decider<'a> {
     pub chance: Chance,
     pub links: &'a Links,
@@ -350,7 +347,6 @@ fn touches(plan: &Plan, id: MsgId) -> &[Touch] {
     if plan.messages.is_empty() { &[] } else { plan.messages.get(&id).map_or(&[], Vec::as_slice) }
 }
 
-/// A scripted change to a message in flight.
 #[derive(Clone, Copy, Debug)]
 enum Change {
     HoldAll(Instant),
@@ -398,7 +394,6 @@ impl Transit {
         Transit { sent, natural, arrival, left, is_held_by_hand: false, dropped: None, is_lost }
     }
 
-    /// The record of a message that never left its sender.
     fn unsent_record(&self, Sending { to, event, sent, .. }: Sending, by_hand: bool) -> MessageRecord {
         let natural = self.natural;
         let fate = Fate { kind: FateKind::Dropped, at: natural, lost: sent, event: 0 };

@@ -11,7 +11,6 @@ use crate::trace::{Instant, MessageRecord};
 
 use rand_xoshiro::rand_core::Rng;
 
-/// The way in which a forgery's payload is made.
 #[derive(Debug)]
 pub(crate) enum Lie<'a> {
     /// Sets a fact. `field` defaults to the first fact, and `value` to the true value plus one.
@@ -24,7 +23,6 @@ pub(crate) enum Lie<'a> {
     Same,
 }
 
-/// Creates forged variants of one message.
 pub(crate) trait Rewrites {
     /// Creates copy number `to` from copy `from` (1 is the original). Returns false if the lie does not apply, for
     /// example if the fact is missing or would not change.

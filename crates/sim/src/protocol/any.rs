@@ -74,12 +74,10 @@ impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
 }
 
 impl dyn Column {
-    /// Like `get`, but panics if `place` is out of range.
     pub fn at(&self, place: usize) -> &dyn Any {
         self.get(place).expect("only places of values are handed out")
     }
 
-    /// Appends copies of a range of another column.
     pub fn extend(&mut self, from: &dyn Column, places: std::ops::Range<usize>) {
         places.for_each(|place| self.push_copy(from.at(place)));
     }

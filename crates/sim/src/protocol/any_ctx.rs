@@ -13,7 +13,6 @@ use crate::scenario::Latency;
 use crate::single_step::Answers;
 use crate::time::Ns;
 
-/// The node, clocks and options of an activation.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Setting {
     pub me: NodeId,
@@ -46,7 +45,6 @@ impl Setting {
     }
 }
 
-/// The level of detail at which a handler's output is recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
     /// Only the node's state and disk. That is enough for a replay: the trace has the rest.
@@ -103,7 +101,6 @@ impl AnyCtx {
         AnyCtx::new(setting, column::<P::Msg>(), column::<P::Timer>())
     }
 
-    /// Takes picks from `answers` instead of drawing them.
     pub fn answer_with(&mut self, answers: Answers) {
         self.answers = Some(answers.again());
     }
@@ -142,7 +139,6 @@ impl AnyCtx {
         }
     }
 
-    /// Converts an effect back to the protocol's types.
     pub fn typed<P: Protocol>(&self, effect: &AnyEffect) -> EffectOf<P> {
         let timer = |place: usize| cast::<P::Timer>(self.timers.at(place)).clone();
         match *effect {

@@ -64,7 +64,6 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
 
     fn state_inside_mut(state: &mut Self::State) -> &mut Q::State;
 
-    /// Wraps a timer of the inner protocol.
     fn timer_of(timer: Q::Timer) -> Self::Timer;
 
     /// Sends a message on behalf of the inner protocol.
@@ -90,7 +89,6 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
         self.carry_out(state, done, ctx);
     }
 
-    /// Carries out the inner protocol's effects through the layer.
     fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Q>>, ctx: &mut Ctx<'_, Self>) {
         for (effect, written) in done {
             match effect {
@@ -109,7 +107,6 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
         }
     }
 
-    /// The inner protocol's monitors, adapted to the layer.
     fn monitors_inside(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> = Vec::new();
         for monitor in &self.inside().monitors() {

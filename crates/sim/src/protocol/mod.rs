@@ -139,7 +139,7 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// Classifies a call's result for measurements. `None` falls back to [`Outcome::of_words`].
+    /// Classifies a call's result for measurements. `None` falls back to [`CallResult::of_words`].
     fn outcome(&self, _ret: &Self::Ret) -> Option<CallResult> {
         None
     }
@@ -189,7 +189,6 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     }
 }
 
-/// Tidies `Debug` output for display: strips quotes, and shows `()` as `timer`.
 fn plain(debug: &str) -> String {
     match debug.trim_matches('"') {
         "()" => "timer".to_owned(),
@@ -221,7 +220,6 @@ pub enum Event<'a, P: Protocol> {
 pub enum Effect<M, T, R> {
     /// The disk was written (and flushed) before anything that follows.
     Persist,
-    /// A message was handed to the network.
     Send {
         to: NodeId,
         msg: M,
@@ -232,7 +230,6 @@ pub enum Effect<M, T, R> {
         after: Ns,
     },
     Cancel(T),
-    /// A client's operation completed.
     Reply {
         op: OpId,
         ret: R,
@@ -241,7 +238,6 @@ pub enum Effect<M, T, R> {
     Note(String),
 }
 
-/// [`Effect`] with a protocol's types.
 pub type EffectOf<P> = Effect<<P as Protocol>::Msg, <P as Protocol>::Timer, <P as Protocol>::Ret>;
 
 /// The line style of a node's lane.

@@ -20,14 +20,13 @@ pub struct Seen<'a, P: Protocol> {
     pub at: Ns,
     /// The operation that a client is asked for at this event.
     pub asked: Option<&'a P::Op>,
-    /// The node's volatile state; `None` while it is down, and where it crashes inside this very activation.
+    /// The node's volatile state; `None` if the node is down, or crashes inside this activation.
     pub state: Option<&'a P::State>,
     pub stable: &'a P::Stable,
     /// Whether the node is or has been Byzantine, so that its messages may have been altered.
     pub is_byzantine: bool,
 }
 
-/// The state of the nodes and links at the moment of an event.
 #[derive(Clone, Copy)]
 pub(crate) struct Environment<'a> {
     pub nodes: Nodes,
@@ -63,7 +62,6 @@ impl<P: Protocol, M: Monitor<P> + Clone + 'static> Copied<P> for M {
     }
 }
 
-/// A broken invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     pub monitor: &'static str,
@@ -71,7 +69,6 @@ pub struct Violation {
     pub event: EventId,
     /// Other events that contributed, such as the other leader's election.
     pub evidence: Vec<EventId>,
-    /// A one-sentence description.
     pub text: String,
 }
 
@@ -100,7 +97,6 @@ impl Report<'_> {
         self.is_unsigned = true;
     }
 
-    /// Names the monitor that reported the last violations.
     pub(crate) fn sign(&mut self, monitor: &'static str) {
         let unsigned = self.violations.iter_mut().rev().take_while(|violation| violation.monitor.is_empty());
         unsigned.for_each(|violation| violation.monitor = monitor);

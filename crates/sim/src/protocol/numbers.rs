@@ -6,7 +6,6 @@ use crate::time::Ns;
 #[doc(hidden)]
 pub use crate::compat::numbers::*;
 
-/// A number that a node publishes about itself.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gauge {
     /// For example `depth`, `busy workers`, `hit rate` or `lag`.
@@ -39,7 +38,6 @@ impl Gauge {
     }
 }
 
-/// The result of a call, for measurements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CallResult {
     /// The kind of error, such as `timeout` or `rejected`; `None` on success.

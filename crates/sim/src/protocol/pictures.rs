@@ -3,7 +3,6 @@
 use crate::protocol::LogItem;
 use crate::time::{LocalNs, Ns};
 
-/// One part of a node's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Picture {
@@ -28,12 +27,10 @@ pub enum Form {
     Value(Item),
     /// A set of values, or a map: `x=1`, `y=2`.
     Set(Vec<Item>),
-    /// Rows of a few cells each.
     Table {
         columns: &'static [&'static str],
         rows: Vec<Vec<String>>,
     },
-    /// The time that is left until a moment.
     Countdown(Deadline),
     /// The node's wall clock, with its own correction.
     Clock,
@@ -60,7 +57,6 @@ pub enum Deadline {
     Monotonic(Ns, Ns),
 }
 
-/// A value, alone or in a set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Item {
@@ -113,17 +109,14 @@ impl Picture {
         Picture::new(name, Form::Set(items.into_iter().collect()))
     }
 
-    /// A count against a quorum: the node has `have` and needs `need` of `of`.
     pub fn count(name: &'static str, have: usize, need: usize, of: usize) -> Picture {
         Picture::new(name, Form::Count { have: have as u32, need: need as u32, of: of as u32 })
     }
 
-    /// A countdown to the timer with this description.
     pub fn timer(name: &'static str, timer: String) -> Picture {
         Picture::new(name, Form::Countdown(Deadline::Timer(timer)))
     }
 
-    /// Colours the picture by an epoch.
     #[must_use]
     pub fn of_epoch(self, epoch: u64) -> Picture {
         Picture { epoch: Some(epoch), ..self }

@@ -36,7 +36,6 @@ fn start_with(
 /// be reused.
 pub type Resume = fn(&dyn Session, &Scenario) -> Result<Option<Box<dyn Session>>, BadScenario>;
 
-/// The `Resume` function for `P`. Returns `None` for a run of another protocol.
 pub fn resume<P: Protocol>(
     run: &dyn Session,
     scenario: &Scenario,
@@ -80,9 +79,7 @@ pub struct ProtocolEntry {
     pub name: &'static str,
     /// The display name: `Raft`.
     pub title: &'static str,
-    /// The protocol's chapter in the course.
     pub chapter: &'static str,
-    /// A one-sentence description.
     pub summary: &'static str,
     /// Each parameter's name and help text.
     pub params: &'static [(&'static str, &'static str)],
@@ -98,9 +95,7 @@ pub struct ProtocolEntry {
     pub default_params: fn() -> Value,
     pub start: Start,
     pub resume: Resume,
-    /// Checks that a text parses as an operation.
     pub check_op: fn(&str) -> Result<(), String>,
-    /// Checks that the parameters are valid for these nodes.
     pub check_params: fn(Value, Nodes) -> Result<(), String>,
     /// The entry of this protocol wrapped in the connection layer, if that is supported.
     pub connected: Option<fn() -> &'static ProtocolEntry>,

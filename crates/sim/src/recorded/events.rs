@@ -5,21 +5,18 @@ use crate::recorded::order::{Order, Shift};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// An event as read from a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoggedEvent<'a> {
     /// The index of the event's host among the lanes.
     pub lane: u32,
     /// The timestamp in ns by the host's clock, if the log has one.
     pub at: Option<u64>,
-    /// The event's text.
     pub words: &'a str,
 }
 
 /// Optional metadata of a logged event, such as a tracing span has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Detail<'a> {
-    /// The index of the event.
     pub event: u32,
     /// The duration in ns.
     pub lasted: Option<u64>,
@@ -54,7 +51,6 @@ pub struct Recording {
     pub(super) attributes: String,
 }
 
-/// A [`Detail`] as it is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct StoredDetail {
     pub event: u32,
@@ -232,8 +228,8 @@ impl Recording {
         self.details.iter().filter_map(end).fold(last, Ns::max)
     }
 
-    /// A stretch of time worth seeing first: the first request in which something failed, or else the one that took longest.
-    /// `None`: there are no requests.
+    /// The time range to show first: the first request with a failure, or else the longest request. `None` if there are
+    /// no requests.
     pub fn notable(&self) -> Option<(Ns, Ns)> {
         let failed = self.details.iter().find(|known| known.failed).and_then(|known| self.root(known));
         let roots = || self.details.iter().filter(|known| known.parent.is_none() && known.lasted.is_some());
@@ -243,7 +239,6 @@ impl Recording {
         Some((from, from + request.lasted?))
     }
 
-    /// The root span of the request that a span belongs to.
     fn root<'a>(&'a self, mut known: &'a StoredDetail) -> Option<&'a StoredDetail> {
         // Bound the loop: a damaged trace may have a cycle of parents.
         for _ in 0..self.details.len() {
@@ -263,7 +258,6 @@ impl Recording {
         Some((known, self.attributes.get(from..known.end as usize).unwrap_or_default()))
     }
 
-    /// The text of the event at this index of the total order.
     pub(super) fn words(&self, place: usize) -> &str {
         let from = place.checked_sub(1).map_or(0, |before| self.events[before].end as usize);
         self.words.get(from..self.events[place].end as usize).unwrap_or_default()

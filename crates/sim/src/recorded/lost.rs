@@ -5,7 +5,6 @@ use crate::trace::FateKind;
 
 const KEY: &str = "lightcone.lost=";
 
-/// A message that never arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lost<'a> {
     /// The name of the receiver's lane.
@@ -23,7 +22,6 @@ impl<'a> Lost<'a> {
         format!("{KEY}{} after {} ns to {}", self.fate.name(), self.after.0, self.to)
     }
 
-    /// The lost messages among an event's attributes.
     pub(super) fn all(attributes: &'a str) -> impl Iterator<Item = Lost<'a>> {
         attributes.lines().filter_map(|line| {
             let (name, rest) = line.strip_prefix(KEY)?.split_once(" after ")?;

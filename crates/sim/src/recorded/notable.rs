@@ -8,9 +8,9 @@ const ERROR_WORDS: [&str; 9] =
     ["error", "fatal", "panic", "panicked", "exception", "failed", "failure", "severe", "traceback"];
 /// Log levels that are ordinary words in lower case.
 const ERROR_LEVELS: [&str; 4] = ["ERR", "FAIL", "CRIT", "CRITICAL"];
-/// Words that deny an error when they come before it: `no error`, `0 failed`.
+/// Words that negate a following error word: `no error`, `0 failed`.
 const DENIALS: [&str; 4] = ["no", "not", "without", "0"];
-/// Values that deny an error: `error=nil`.
+/// Values that negate a preceding error word: `error=nil`.
 const EMPTY_VALUES: [&str; 5] = ["nil", "null", "none", "false", "0"];
 
 /// The window size of `densest_exchange`, in events.
@@ -29,7 +29,7 @@ pub fn reports_error(line: &str) -> bool {
             || ERROR_LEVELS.contains(&word)
             || word.ends_with("Exception")
             || word.ends_with("Error");
-        // A level is never denied: the `0` beside `ERROR` is a part of a time or a thread's number.
+        // A log level is never negated: a `0` beside `ERROR` belongs to a timestamp or thread ID.
         let is_level = || word.bytes().all(|byte| byte.is_ascii_uppercase());
         let is_denied = |after: Option<&&str>| {
             is_in(&DENIALS, before) || after.is_some_and(|after| is_in(&EMPTY_VALUES, after))

@@ -5,7 +5,6 @@ use crate::recorded::events::{LoggedEvent, Message, STEP};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// Events in their order, each with its time.
 pub(super) struct Order {
     pub events: Vec<(u32, Ns)>,
     pub is_timed: bool,

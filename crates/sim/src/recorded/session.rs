@@ -28,7 +28,6 @@ use crate::vectors::{Line, Vectors, ZERO};
 /// The status of every host: logs have no roles.
 pub(super) const HOST: Status = Status { role: "", weight: Weight::Thin, epoch: None };
 
-/// Plays a recording as a session.
 pub(super) struct Replay {
     scenario: Scenario,
     past: Arc<Past>,
@@ -211,7 +210,6 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
     }
 }
 
-/// The messages of an event that never arrived.
 fn lost(past: &Past, event: usize) -> impl Iterator<Item = MessageRecord> {
     let attributes = past.recording.known(event).map_or("", |(_, attributes)| attributes);
     Lost::all(attributes).filter_map(move |lost| {

@@ -26,7 +26,6 @@ const MOST_NAME: usize = 40;
 /// Recordings by their hashes, the oldest first.
 static CACHE: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
 
-/// Caches a recording and returns its hash.
 async fn keep(recording: Recording, pause: &impl AsyncFn()) -> String {
     let hash = recording.hash(pause).await;
     let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
@@ -100,7 +99,6 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
     }
 }
 
-/// Shortens a host's name to one line of at most `MOST_NAME` bytes.
 fn short(name: &str) -> String {
     let name = crate::ids::one_line(name.trim());
     if name.len() <= MOST_NAME {

@@ -31,7 +31,6 @@ use crate::time::Ns;
 use crate::validate::BadScenario;
 
 impl Recording {
-    /// Serializes the recording. The inverse of `from_text`.
     pub fn to_text(&self) -> String {
         let mut incoming = self.messages.clone();
         incoming.sort_unstable_by_key(|&(from, to)| (to, std::cmp::Reverse(from)));
@@ -113,7 +112,6 @@ impl Recording {
         Ok(recording)
     }
 
-    /// Adds a host with its clock.
     fn read_lane(&mut self, line: &str) -> Option<()> {
         let (name, shifts) = split_attributes(line);
         let lane = u16::try_from(self.lanes.len()).ok()?;
@@ -126,7 +124,6 @@ impl Recording {
         Some(())
     }
 
-    /// Parses and appends an event; `None` if the line is invalid.
     fn read_event(&mut self, line: &str) -> Option<()> {
         let (head, words) = line.split_once(' ')?;
         let (head, known) = head.split_once('~').map_or((head, None), |(head, known)| (head, Some(known)));

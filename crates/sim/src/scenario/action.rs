@@ -37,7 +37,6 @@ impl How {
 }
 
 impl Action {
-    /// Builds an action that steps a node's clock, changes its drift, or both.
     pub fn clock(node: NodeId, offset: Option<i64>, drift_ppm: Option<i64>) -> Action {
         Action::Clock {
             node,

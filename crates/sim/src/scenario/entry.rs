@@ -26,7 +26,6 @@ impl Fields {
         Fields { what, rest, absent: Vec::new() }
     }
 
-    /// Removes and returns a field's value; `None` if it is missing or null.
     pub fn take(&mut self, name: &str) -> Option<Value> {
         let value = self.rest.remove(name);
         if value.is_none() {
@@ -43,7 +42,6 @@ impl Fields {
         found.map_or_else(|| self.missing(name), Ok)
     }
 
-    /// A whole number within bounds.
     pub fn whole(&mut self, name: &str, least: i128, most: i128) -> Read<Option<i128>> {
         let Some(value) = self.take(name) else { return Ok(None) };
         let number = value.as_i64().map(i128::from).or_else(|| value.as_u64().map(i128::from));
@@ -93,7 +91,6 @@ impl Fields {
         text.map(|text| text.parse().map_err(|bad: BadId| format!("`{name}`: {bad}"))).transpose()
     }
 
-    /// Reads a required string field.
     pub fn words(&mut self, name: &str) -> Read<String> {
         let text = self.text(name)?;
         self.must(name, text)
@@ -116,7 +113,6 @@ impl Fields {
     }
 }
 
-/// Shortens a JSON value for an error message.
 pub(crate) fn shown(value: &Value) -> String {
     excerpt(&value.to_string())
 }

@@ -24,12 +24,13 @@ pub struct Fault {
     pub what: RandomFaultKind,
     /// The mean time between two such faults at one server, or on one direction of one link between two servers.
     pub every: Ns,
-    /// The minimum duration or, for `What::Clock`, the minimum size of the offset.
+    /// The minimum duration or, for `RandomFaultKind::Clock`, the minimum size of the offset.
     pub min: Ns,
-    /// The maximum duration; `None`: until the end of the run. For [`What::Clock`], the maximum size of the offset.
+    /// The maximum duration; `None`: until the end of the run. For [`RandomFaultKind::Clock`], the maximum size of the
+    /// offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max: Option<Ns>,
-    /// The duration of each step during the fault. Only for [`What::Slow`].
+    /// The duration of each step during the fault. Only for [`RandomFaultKind::Slow`].
     #[serde(skip_serializing_if = "is_zero")]
     pub step: Ns,
 }

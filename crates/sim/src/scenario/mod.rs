@@ -91,7 +91,6 @@ impl Scenario {
         }
     }
 
-    /// Servers and clients.
     pub fn node_set(&self) -> Nodes {
         Nodes { servers: self.nodes, clients: self.workload.clients }
     }
@@ -222,7 +221,6 @@ pub struct ClockSpec {
     pub uncertainty_ppm: u32,
 }
 
-/// The operations that clients call automatically.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Workload {
@@ -234,7 +232,6 @@ pub struct Workload {
     /// The time between calls (open loop), or from a reply to the next call (closed loop).
     #[serde(default, deserialize_with = "shorthand::deserialize_time")]
     pub every: Ns,
-    /// The time at which the workload starts.
     #[serde(default, deserialize_with = "shorthand::deserialize_time")]
     pub start: Ns,
     /// The number of operations per client; `None`: unlimited.
@@ -264,7 +261,6 @@ impl Default for Workload {
     }
 }
 
-/// Decides when a client makes its next call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorkloadMode {
@@ -277,7 +273,6 @@ pub enum WorkloadMode {
     Poisson(u32),
 }
 
-/// An operation and its relative frequency.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WeightedOp {

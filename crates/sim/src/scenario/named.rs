@@ -94,7 +94,6 @@ impl Description {
         all.into_iter().filter(|(label, _)| fits(label)).map(|(_, pending)| pending).collect()
     }
 
-    /// Builds the error for a description without a match, listing the alternatives.
     fn missing(&self, run: &dyn Session, at: Ns) -> String {
         let label = self.label.as_ref().map_or(String::new(), |label| format!(" `{}`", excerpt(label)));
         let nth = if self.nth > 1 { format!(" number {}", self.nth) } else { String::new() };

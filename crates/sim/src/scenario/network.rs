@@ -154,7 +154,6 @@ pub struct LinkSpec {
 }
 
 impl LinkSpec {
-    /// A link without overrides.
     pub fn usual(from: NodeId, to: NodeId) -> LinkSpec {
         LinkSpec {
             from,

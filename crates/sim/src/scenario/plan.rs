@@ -30,7 +30,6 @@ pub(crate) struct Plan {
     pub clocks: Vec<Clock>,
     /// Scheduled environment events: crashes, pauses, cuts and so on.
     pub environment: Map<(Instant, NodeId, EntryId), EventKind>,
-    /// Remarks, by the event they are pinned to.
     pub notes: Map<EventId, Vec<EntryId>>,
     /// Entries that act whatever happens in the run.
     pub acted: Vec<EntryId>,
@@ -46,7 +45,6 @@ pub(crate) struct Plan {
     pub byzantine: Map<NodeId, Vec<ByzantineSpan>>,
     /// The length of `Scenario::faults`.
     pub random_faults: usize,
-    /// Scripted client operations.
     pub ops: Map<EntryId, ScriptedOp>,
     /// The pace of the clients whose load changes.
     pub paces: Map<NodeId, Pace>,
@@ -73,7 +71,6 @@ pub(crate) enum TouchKind {
     Rewrite,
 }
 
-/// A scripted client operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ScriptedOp {
     pub at: Instant,
@@ -169,7 +166,6 @@ impl Plan {
         self.acted.push(entry);
     }
 
-    /// Cuts one direction of a link.
     pub fn cut(&mut self, entry: &Entry, sender: NodeId, receiver: NodeId, until: Option<Ns>) {
         let from = (entry.at, entry.rank);
         let exists = |node| self.nodes.index(node).is_some();
@@ -189,7 +185,6 @@ impl Plan {
         }
     }
 
-    /// Cuts the links between groups of nodes.
     pub fn part(&mut self, entry: &Entry, groups: &[Vec<NodeId>], one_way: bool, until: Option<Ns>) {
         // Insert the new keys in bulk: single out-of-order inserts into the sorted vector would be quadratic.
         let exists = |node| self.nodes.index(node).is_some();
@@ -269,7 +264,6 @@ impl Plan {
         spans.into_iter().flatten()
     }
 
-    /// Whether a node has been byzantine at any time up to this one.
     pub fn has_lied(&self, node: NodeId, by: Instant) -> bool {
         !self.byzantine.is_empty() && self.lying(node).any(|lying| lying.from <= by)
     }
@@ -323,7 +317,6 @@ impl Plan {
         due
     }
 
-    /// The hold-all period that contains `at`.
     pub fn held_at(&self, at: Instant) -> Option<(Instant, Instant)> {
         self.held.iter().find(|&&(from, to)| from <= at && at < to).copied()
     }
@@ -339,7 +332,6 @@ impl Plan {
     }
 }
 
-/// The directed links that a partition cuts.
 pub(crate) fn links_between(
     groups: &[Vec<NodeId>],
     one_way: bool,

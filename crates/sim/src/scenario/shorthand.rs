@@ -62,7 +62,6 @@ fn not_a_time(subject: &str, value: &Value) -> String {
     )
 }
 
-/// `time`, for `#[serde(deserialize_with)]`.
 pub(super) fn deserialize_time<'de, D: Deserializer<'de>>(from: D) -> Result<Ns, D::Error> {
     let value = Value::deserialize(from)?;
     time("", &value).map_err(|_| serde::de::Error::custom(not_a_time("a time", &value)))

@@ -39,7 +39,6 @@ const MAX_DRAWS: u64 = 400_000;
 /// The maximum length of a text field in a script entry, in bytes.
 pub const MAX_TEXT: usize = 1_000;
 
-/// A one-sentence error about an invalid scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadScenario(pub String);
 
@@ -161,7 +160,6 @@ fn refusal(error: BadParams) -> BadScenario {
     }
 }
 
-/// The type-erased version of `protocol`.
 pub(crate) fn any_protocol(
     factory: &Factory,
     scenario: &Scenario,
@@ -175,7 +173,6 @@ pub(crate) fn any_protocol(
     made.map_err(refusal)
 }
 
-/// Checks that every operation in the script and the workload parses.
 fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Result<(), BadScenario> {
     for entry in &scenario.script {
         if let Action::Op { op, .. } = &entry.action {
@@ -349,7 +346,6 @@ fn check_places(network: &super::Network) -> Result<(), BadScenario> {
     Ok(())
 }
 
-/// Validates the settings that the network and a single link have in common.
 fn check_line(
     name: &str,
     reorder: Option<Reorder>,

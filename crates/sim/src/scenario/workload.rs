@@ -39,7 +39,6 @@ impl Workload {
         plan.paces.get(&client).map_or(now + pause, |pace| pace.end_of(now, pause))
     }
 
-    /// Whether a client that has called `calls` times calls again.
     pub(crate) fn has_more(&self, calls: u32) -> bool {
         !self.ops.is_empty() && calls < self.count.unwrap_or(u32::MAX)
     }
@@ -110,7 +109,6 @@ fn zipf(draw: &mut Draw, count: u64) -> u64 {
     }
 }
 
-/// A script's change of a client's pace.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Change {
     pub from: Ns,

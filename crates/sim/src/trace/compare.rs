@@ -26,9 +26,7 @@ pub struct Common {
 pub struct Divergence {
     /// The earliest event that only one run has; `None` if the runs are equal.
     pub at: Option<Key>,
-    /// The number of events that only the first run has.
     pub only_first: usize,
-    /// The number of events that only the second run has.
     pub only_second: usize,
 }
 
@@ -99,12 +97,10 @@ impl Common {
         parting
     }
 
-    /// The number of a node's events that both runs have.
     pub fn count(&self, node: NodeId) -> u32 {
         self.counts.get(&node).copied().unwrap_or(0)
     }
 
-    /// Whether both runs have this event.
     pub fn has(&self, id: EventId) -> bool {
         id.index > 0 && id.index <= self.count(id.node)
     }
@@ -141,7 +137,6 @@ impl Divergence {
     }
 }
 
-/// The events of a node up to a time.
 fn line(trace: &Trace, node: NodeId, reached: Ns) -> &[EventRecord] {
     let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
     &events[..events.partition_point(|event| event.at() <= reached)]

@@ -11,9 +11,7 @@ use crate::trace::{Cause, EventKind, FateKind, OpRecord, Trace};
 pub enum Landmark {
     /// A node becomes leader (its lane turns thick), or leads a new epoch.
     Leader,
-    /// A monitor reports a violation.
     Violation,
-    /// Any event at this node.
     At(NodeId),
     /// An environment event, such as a crash, a cut or a clock change.
     Fault,
@@ -67,7 +65,6 @@ impl Trace {
         }
     }
 
-    /// The first event after `now` that satisfies `holds`.
     pub fn next_event(&self, now: Key, holds: impl Fn(&Trace, EventId) -> bool) -> Option<(EventId, Key)> {
         let found = self.order()[self.count_until(now)..].iter().copied().find(|&id| holds(self, id))?;
         self.event(found).map(|event| (found, event.key))
@@ -132,7 +129,6 @@ impl Trace {
     }
 }
 
-/// Whether the role changed, or the epoch of a leader or candidate.
 fn is_turn(before: Status, status: Status) -> bool {
     before.role != status.role || (status.weight != Weight::Thin && before.epoch != status.epoch)
 }

@@ -54,7 +54,6 @@ pub(crate) struct Mark {
 /// A true time and a rank.
 pub type Instant = (Ns, u32);
 
-/// After everything.
 pub(crate) const NEVER: Instant = (Ns::NEVER, u32::MAX);
 
 /// One node's worldline.
@@ -139,7 +138,6 @@ impl Trace {
             let tenths = at.0 / (crate::recorded::STEP.0 / 10);
             return format!("time {}.{}", tenths / 10, tenths % 10).replace(".0", "");
         }
-        // Clamp to the last event.
         let last = self.order.last().and_then(|&last| self.event(last)).map_or(Ns::ZERO, |last| last.at());
         format!("event {}", at.min(last).0 / crate::recorded::STEP.0)
     }
@@ -162,7 +160,6 @@ impl Trace {
         self.lane(id.node)?.events.get(id.index.checked_sub(1)? as usize)
     }
 
-    /// A message or a copy.
     pub fn message(&self, id: MsgId) -> Option<&MessageRecord> {
         self.lane(id.node)?.message(id)
     }
@@ -222,7 +219,6 @@ impl Trace {
         before + 1..event.sent + 1
     }
 
-    /// Whether a write to a slow disk begins at this event.
     pub fn begins_write(&self, id: EventId) -> bool {
         let writes = self.lane(id.node).map_or(&[][..], |lane| &lane.writes);
         writes.binary_search_by_key(&id.index, |write| write.event).is_ok()
@@ -287,7 +283,6 @@ impl Trace {
         also.chain(cause)
     }
 
-    /// The number of marks at or before `now`.
     pub(crate) fn marks_until(&self, now: Key) -> usize {
         self.marks.partition_point(|mark| mark.key <= now)
     }
@@ -326,7 +321,6 @@ impl Trace {
         sum
     }
 
-    /// The last event at or before `now`.
     pub fn last_event(&self, now: Key) -> Option<EventId> {
         self.count_until(now).checked_sub(1).map(|place| self.order[place])
     }

@@ -35,7 +35,6 @@ pub(crate) const OP: u8 = 4;
 pub(crate) const WAKE: u8 = 5;
 
 impl Key {
-    /// Before everything.
     pub const START: Key = Key { at: Ns::ZERO, rank: 0, node: 0, kind: 0, id: [0; 3], sub: 0 };
 
     /// The key after all events at time `at`, whatever their rank.

@@ -14,7 +14,6 @@ macro_rules! event_kinds {
         }
 
         impl EventKind {
-    /// Whether this can happen to a node in this condition.
     pub(crate) fn applies(self, is_up: bool, is_paused: bool) -> bool {
         match self {
             EventKind::Crash | EventKind::Amnesia => is_up,
@@ -123,7 +122,6 @@ impl EventKind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Cause {
-    /// The run began.
     Start,
     Message(MsgId),
     /// The sequence number of the timer that fired.
@@ -205,9 +203,7 @@ pub enum FateKind {
     Delivered,
     /// Lost at random, by a script entry, or to a full queue.
     Dropped,
-    /// Stopped by a cut of its link.
     Cut,
-    /// Arrived at a node that was down.
     ToCrashed,
 }
 
@@ -235,7 +231,6 @@ impl MessageRecord {
         (self.arrived != Ns::NEVER).then_some((self.arrived, 0))
     }
 
-    /// Whether the message is in flight at `now`: sent, and neither arrived nor lost.
     pub fn is_under_way(&self, now: Instant) -> bool {
         self.sent <= now && now < self.fate.lost.min(self.fate.at)
     }
@@ -277,7 +272,6 @@ pub struct WriteRecord {
     pub event: u32,
     /// The index of the event at which the write completed or was lost in a crash; 0 while in progress.
     pub over: u32,
-    /// Whether the write completed.
     pub is_done: bool,
 }
 

@@ -149,7 +149,6 @@ fn strip_word<'a>(line: &'a str, word: &str) -> Option<&'a str> {
     (head.eq_ignore_ascii_case(word) && is_whole).then(|| rest.trim())
 }
 
-/// A line without indentation, and without the marks of a Markdown quotation.
 fn unquoted(line: &str) -> &str {
     line.trim_start_matches(['>', ' ', '\t']).trim()
 }

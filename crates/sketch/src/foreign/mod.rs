@@ -30,7 +30,6 @@ pub(crate) fn has_diagram(text: &str) -> bool {
     !find::blocks(text).is_empty()
 }
 
-/// Whether a diagram begins the text, or has a fence or a tag around it.
 pub(crate) fn has_diagram_set_apart(text: &str) -> bool {
     find::blocks(text).iter().any(|block| block.is_set_apart)
 }
@@ -142,7 +141,6 @@ impl Sequence {
         Ok(lane)
     }
 
-    /// Declares a participant that is shown under another name.
     fn alias(&mut self, id: &str, name: &str) -> Result<usize, String> {
         let (lane, name) = (self.lane(id)?, self.plain(name));
         if !name.is_empty() {
@@ -187,7 +185,6 @@ impl Sequence {
         self.styling.insert(self.line, excerpt(text));
     }
 
-    /// Adds one warning for all skipped styling.
     fn warn_of_styling(&mut self) {
         let Some((line, first)) = self.styling.pop_first() else { return };
         let text = match self.styling.len() {
@@ -227,13 +224,11 @@ struct Arrow {
     is_lost: bool,
 }
 
-/// The first word of a line in lower case, and the rest.
 fn first_word(line: &str) -> (String, &str) {
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     (word.trim_end_matches(':').to_lowercase(), rest.trim())
 }
 
-/// Splits at ` as `, ignoring case.
 fn split_alias(text: &str) -> Option<(&str, &str)> {
     // Skip a quoted name, which may contain ` as `.
     let quoted = text.strip_prefix('"').and_then(|rest| rest.find('"')).map_or(0, |at| at + 1);

@@ -1,5 +1,3 @@
-//! Strokes change the text.
-
 use lightcone_sketch::{Point, Sketch, Time, Tool, add_node, draw, set_clocks};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;

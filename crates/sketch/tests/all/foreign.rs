@@ -74,7 +74,6 @@ fn other_kinds_of_diagrams_are_refused_at_their_line() {
     }
 }
 
-/// The messages of a text, as `A>B label; BxA lost`.
 fn messages(text: &str) -> String {
     let sketch = Sketch::read(text).unwrap();
     let message = |(_, item): &(usize, Item)| {

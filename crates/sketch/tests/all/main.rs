@@ -1,5 +1,3 @@
-//! Sketches: typed, drawn, and brought from other tools.
-
 #![allow(clippy::unwrap_used)]
 
 mod drawing;
@@ -16,7 +14,6 @@ fn run(text: &str) -> Box<dyn Session> {
     session
 }
 
-/// Parses a sketch and writes it back with explicit times, without the version line.
 fn written(text: &str) -> String {
     lightcone_sketch::Sketch::read(text).unwrap().to_text().replacen("sketch 1\n", "", 1)
 }

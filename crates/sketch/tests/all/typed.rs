@@ -1,5 +1,3 @@
-//! The text format, and the runs that it gives.
-
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::FateKind;
 use lightcone_sketch::{Sketch, is_sketch};

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use lightcone_check::{History, OpStatus};
 use serde_json::Value;
 
-/// Whether the graph of dependency and real-time edges is acyclic.
 pub fn is_strict_serializable(history: &History) -> bool {
     let operations = &history.operations;
     let mut writers: BTreeMap<(String, String), usize> = BTreeMap::new();

@@ -15,7 +15,6 @@ use lightcone_bench_check::{CASES, Judged, case, check, check_file};
 use lightcone_check::{Data, read};
 use serde_json::Value;
 
-/// Repetitions per measurement. The median is printed.
 const ROUNDS: usize = 5;
 
 fn clock() -> impl Fn() -> f64 {
@@ -87,7 +86,6 @@ fn main() -> Result<(), String> {
     etcd(script.as_deref())
 }
 
-/// Benchmarks the published etcd histories, if they are available.
 fn etcd(script: Option<&str>) -> Result<(), String> {
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/histories"));
     let Ok(index) = fs::read_to_string(folder.join("index.jsonl")) else {

@@ -16,7 +16,6 @@ const PATIENCE: Duration = Duration::from_secs(20);
 /// Applies an operation to a state. Returns `None` if the recorded result is impossible in that state.
 type Apply<S> = fn(&S, &Operation) -> Option<S>;
 
-/// Models a register with `read`, `write` and `cas`.
 pub fn register(state: &Value, one: &Operation) -> Option<Value> {
     match &*one.f {
         "read" => (one.outcome != OpStatus::Ok || one.told == *state).then(|| state.clone()),
@@ -26,7 +25,6 @@ pub fn register(state: &Value, one: &Operation) -> Option<Value> {
     }
 }
 
-/// Models a string with `get`, `put` and `append`.
 pub fn text(state: &String, one: &Operation) -> Option<String> {
     match &*one.f {
         "get" => (one.outcome != OpStatus::Ok || one.told == **state).then(|| state.clone()),

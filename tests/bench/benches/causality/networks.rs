@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 
 const PERIOD: Ns = Ns::ms(20);
 
-/// Defines a protocol from its boot, timer and message handlers.
 macro_rules! network {
     ($name:ident, $text:literal, $boot:expr, $timer:expr, $message:expr) => {
         #[doc = $text]

@@ -1,5 +1,3 @@
-//! Every run matches the golden file.
-
 use std::io::Write;
 
 use lightcone_determinism::{GOLDEN, cases, computed, differences, unrecorded, written};

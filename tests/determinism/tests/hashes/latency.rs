@@ -31,7 +31,6 @@ struct Model {
     hash: &'static str,
 }
 
-/// Takes the statistics from a `statrs` distribution, shifted by `min`.
 fn model(
     latency: Latency,
     min: f64,
@@ -130,7 +129,6 @@ fn a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Checks that the quantile tolerance is tight enough to catch a distribution that is off by 1 %.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_distribution_that_is_slightly_off_is_seen() {
     let theory = Exp::new(1.0 / 17.0e6).expect("a distribution");
@@ -140,7 +138,6 @@ fn a_distribution_that_is_slightly_off_is_seen() {
     assert!(draws[draws.len() / 2 - 1] as f64 > 3e6 + theory.inverse_cdf(0.5 + off));
 }
 
-/// Checks that real runs sample latencies in the same way as these tests.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_run_draws_the_same() {
     let scenario = (find("ping").expect("ping is registered").scenario)(None);

@@ -13,7 +13,6 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct PractisingProps {
     pub practice: Practice,
-    /// Whether the blanks are filled with the right answers.
     pub shows_key: bool,
 }
 

@@ -119,7 +119,6 @@ fn cell(name: &str, item: &Item, cell: &Cell, onclick: Callback<MouseEvent>) -> 
     html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }
 }
 
-/// A student's exercise, with their answers marked.
 fn answers(grader: &Grader, grades: &Grades, (row, item): (usize, usize)) -> Option<Html> {
     let (work, item) = (&grades.rows.get(row)?.work, grader.items.get(item)?);
     let (exercise, answers) =

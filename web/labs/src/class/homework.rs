@@ -25,15 +25,12 @@ use crate::course;
 use crate::progress::{Did, Progress};
 use crate::source::describe_refusal;
 
-/// The storage key of the open assignment.
 const KEPT: &str = "lightcone.homework.assignment";
-/// The storage key of the lecturer's draft assignment.
 const WRITTEN: &str = "lightcone.homework.written";
 const FORGET: &str = "Forget your name, your exercises, and your answers and solutions in all labs? The next student at this \
     browser starts afresh. To keep your work, cancel, hand in, and choose “Export progress” in the list of labs.";
 const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 
-/// An `Rc` that is compared by pointer.
 pub struct Shared<T>(Rc<T>);
 
 impl<T> Clone for Shared<T> {
@@ -278,7 +275,6 @@ async fn load(text: &str) -> Result<Shared<Grader>, String> {
 #[derive(Properties, PartialEq)]
 struct WritingProps {
     opened: Option<String>,
-    /// Whether any hand-ins are open.
     has_files: bool,
 }
 
@@ -346,7 +342,6 @@ struct LinkProps {
     text: String,
 }
 
-/// A link that holds the whole assignment.
 #[component]
 fn Link(props: &LinkProps) -> Html {
     let (field, status) = (use_node_ref(), use_state_eq(|| ""));

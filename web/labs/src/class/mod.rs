@@ -20,7 +20,6 @@ use yew::prelude::*;
 use crate::progress::Progress;
 use crate::source::{Opening, open_file};
 
-/// The URL fragment of the homework page.
 pub const ROUTE: &str = "homework";
 /// The window event that fires when files are added to `INBOX`.
 const ARRIVED: &str = "lightcone-homework";

@@ -7,7 +7,6 @@ use yew::prelude::*;
 use crate::progress::Progress;
 use crate::way::{Onward, is_through, onward};
 
-/// The last entry, which lists protocols.
 pub const SANDBOXES: &str = "Sandboxes";
 
 /// The chapter to show initially: that of the reader's current or next lab.

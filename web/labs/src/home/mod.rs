@@ -99,7 +99,6 @@ fn short(id: &str) -> String {
     id.chars().take(60).collect()
 }
 
-/// Renders a card for each lab. The first card's thumbnail is animated.
 fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     html! {
         <ul class="cards">

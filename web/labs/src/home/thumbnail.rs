@@ -21,7 +21,6 @@ use crate::home::viewport::use_in_sight;
 const ROOM: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
 /// The interval between animation frames, in ms.
 const EVERY: u32 = 100;
-/// The number of frames in one loop of the animation.
 const PICTURES: u64 = 90;
 
 #[derive(Properties, PartialEq)]

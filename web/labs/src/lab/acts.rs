@@ -21,11 +21,9 @@ pub struct Acts {
     /// Plays the reader's run, or the solution that was shown, to its goal.
     pub onplay: Callback<()>,
     pub onsolution: Callback<()>,
-    /// Receives the answer to the step's question, and whether it is right.
+    /// Receives the answer's text, and whether it is right.
     pub onanswer: Callback<(String, bool)>,
-    /// Replays the run that answers the step's question.
     pub onreplay: Callback<()>,
-    /// Shows the what-if run of one of the question's choices.
     pub onif: Callback<Choice>,
     /// Shows the whole run of another scenario.
     pub onrun: Callback<Scenario>,

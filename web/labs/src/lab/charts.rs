@@ -16,14 +16,11 @@ use crate::lab::controls::Controls;
 /// The font size of charts in px: (in the lab's text, when presenting).
 pub const TEXT_PX: (f64, f64) = (13.0, 18.0);
 
-/// Renders a step's charts for the current settings of its controls.
 pub struct Charts<'a> {
-    /// The step and its index.
     pub step: (&'a Step, usize),
     pub controls: &'a Controls,
     /// The playhead of the sandbox, if it shows a run.
     pub now: Option<Ns>,
-    /// Moves the sandbox's playhead.
     pub ongo: Callback<Ns>,
 }
 

@@ -30,9 +30,7 @@ const REST_WITH_CHARTS: u32 = 200;
 #[derive(Clone, Debug, PartialEq)]
 struct Moved {
     step: usize,
-    /// A setting for each control.
     settings: Vec<usize>,
-    /// The control that was moved last.
     last: usize,
     /// The point of a chart whose cause the sandbox shows.
     cause: Option<(Scenario, Cause)>,
@@ -57,7 +55,6 @@ pub struct Controls {
     pub scenario: Rc<Scenario>,
     /// Shows the cause of a chart's point in the sandbox. `None` returns to the run of the current settings.
     pub oncause: Callback<Option<(Scenario, Cause)>>,
-    /// Whether the sandbox shows the cause of a chart's point.
     pub shows_cause: bool,
 }
 
@@ -167,7 +164,6 @@ fn reports(controls: &[Control], scenario: &Scenario) -> Vec<Option<String>> {
 }
 
 impl Controls {
-    /// Renders the controls that match `is_here`, or `None` if none does.
     pub fn html(&self, is_here: impl Fn(&Control) -> bool) -> Option<Html> {
         let all = controls_of(&self.known, self.step).iter().zip(&self.settings).enumerate();
         let here = all.filter(|(_, (control, _))| is_here(control));

@@ -19,7 +19,6 @@ pub struct Props {
     pub has_navigated: bool,
 }
 
-/// Fetches a lab and renders it. Shows a loading notice meanwhile, and a retry button on failure.
 #[component]
 pub fn Fetching(props: &Props) -> Html {
     let Props { summary, step, progress, has_navigated } = props;

@@ -42,7 +42,6 @@ pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: boo
     });
 }
 
-/// Records the task as solved once `is_done` is true.
 #[hook]
 pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
     let progress = progress.dispatcher();

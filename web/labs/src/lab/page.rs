@@ -224,7 +224,6 @@ fn needs(known: &Known, progress: &Progress) -> Html {
     }
 }
 
-/// Renders the lab's recap and a link to the next lab.
 fn closing(known: &Known) -> Html {
     html! {
         <>

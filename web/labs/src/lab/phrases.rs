@@ -62,7 +62,6 @@ pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
     Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
-/// Returns a step's phrases without duplicates.
 fn of_step(known: &Known, step: usize) -> Vec<(Target, Vec<String>)> {
     let lab = &known.lab;
     let Some(of) = lab.steps.get(step) else { return Vec::new() };

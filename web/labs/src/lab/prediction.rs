@@ -26,7 +26,6 @@ pub struct Props {
     /// Receives the answer's text, and whether it is right.
     pub onanswer: Callback<(String, bool)>,
     pub onreplay: Callback<()>,
-    /// Shows a choice's what-if run.
     pub onif: Callback<Choice>,
 }
 
@@ -109,7 +108,6 @@ fn sign(right: Option<bool>) -> Html {
     }
 }
 
-/// Explains why a choice is right or wrong, with a button for its what-if run if it has one.
 fn because(right: bool, choice: &Choice, onif: &Callback<Choice>) -> Html {
     let word = if right { "Right. " } else { "Not so. " };
     let (onif, of) = (onif.clone(), choice.clone());

@@ -92,7 +92,6 @@ impl<'a> ProseRenderer<'a> {
         }
     }
 
-    /// Renders text, explaining each term at its first occurrence.
     fn text(&self, text: &str) -> Html {
         let found = {
             let terms = self.terms.borrow();
@@ -153,18 +152,15 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
     }
 }
 
-/// Prose for a slide, with its links as plain text.
 pub fn unlinked(blocks: &[Block]) -> Html {
     let onspot = Callback::noop();
     ProseRenderer { has_links: false, ..ProseRenderer::new(&onspot, &[]) }.blocks(blocks)
 }
 
-/// Shorthand for `ProseRenderer::marked` with no terms to explain.
 pub fn marked(text: &str) -> Html {
     explained(text, &[])
 }
 
-/// Like `marked`, but explains the given terms.
 pub fn explained(text: &str, terms: &[&'static Term]) -> Html {
     ProseRenderer::new(&Callback::noop(), terms).marked(text)
 }

@@ -48,7 +48,7 @@ pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHan
     state
 }
 
-/// Returns the playhead's time, if it `is_wanted`. It is not updated while the run plays.
+/// Returns the playhead's time, or `None` unless `is_wanted`. The time is not updated while the run plays.
 #[hook]
 pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
     let work = use_store_by(&sandbox.work, move |work| (is_wanted && !work.playing).then_some(work.now.at));

@@ -23,7 +23,6 @@ pub struct Props {
     pub solved: Option<Actions>,
 }
 
-/// The fragment that opens a step with this run.
 pub fn with_run(place: &Place, run: &Document) -> String {
     format!("{}?{}", place.fragment(), lightcone_web::link::fragment(run))
 }

@@ -40,7 +40,6 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     }
 }
 
-/// Renders a tick if the lab is finished, and otherwise the list of unfinished steps.
 pub fn tick(known: &Known, done: &Done) -> Html {
     let steps = &known.lab.steps;
     if done.unfinished(steps.len()).next().is_none() {

@@ -81,7 +81,6 @@ pub fn Table(props: &Props) -> Html {
     }
 }
 
-/// The rows as curves. A point opens its cell's run.
 fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>) -> Option<Html> {
     let plot = Rc::new(table.plot(answers)?);
     let runs: Vec<Scenario> =
@@ -97,7 +96,6 @@ fn table(known: &Known, step: usize, place: usize) -> Option<&Contents> {
     known.lab.steps.get(step)?.tables.get(place)
 }
 
-/// Renders a cell. Clicking it opens its first run.
 fn cell(
     key: usize,
     name: &str,

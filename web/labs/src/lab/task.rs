@@ -14,7 +14,6 @@ pub struct Props {
     /// The terms that first appear in the task's goal.
     pub terms: Vec<&'static Term>,
     pub verdict: Verdict,
-    /// Whether the solution was shown.
     pub shown: bool,
     /// Whether the reader has ever solved this task.
     pub solved: bool,

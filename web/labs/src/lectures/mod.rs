@@ -46,7 +46,6 @@ fn href(address: &str, spot: Option<Spot>) -> String {
     format!("#{ROUTE}{address}{spot}")
 }
 
-/// Returns the URL fragment of a lecture's outline, given any route of that lecture.
 pub fn outline_of(route: &str) -> Option<String> {
     parse(route).map(|(address, _)| href(address, None))
 }
@@ -97,7 +96,6 @@ struct Props {
     route: String,
 }
 
-/// The list of lectures, a lecture's outline, or its presentation.
 #[component]
 fn Lectures(props: &Props) -> Html {
     let route = parse(&props.route);

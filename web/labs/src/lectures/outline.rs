@@ -162,7 +162,6 @@ fn presenting(address: &str, spot: Spot) -> Callback<MouseEvent> {
     })
 }
 
-/// Renders the button that copies a lecture over the reader's own, with confirmation if work would be lost.
 fn copy(lecture: &Lecture, trouble: UseStateSetter<&'static str>) -> Html {
     let text = lecture.to_string();
     let onclick = Callback::from(move |_| {

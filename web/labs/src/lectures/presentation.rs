@@ -28,7 +28,6 @@ pub struct Props {
     pub lecture: Rc<Lecture>,
 }
 
-/// Loads the lecture's items, and then presents them.
 #[component]
 pub fn Loading(props: &Props) -> Html {
     let beats = use_state_eq(|| None);
@@ -114,7 +113,6 @@ fn place_of(player: &Player) -> String {
     }
 }
 
-/// Renders a link to the next lecture of the course, if there is one.
 fn next_lecture(address: &str) -> Option<Html> {
     let next = format!("course-{}", address.strip_prefix("course-")?.parse::<usize>().ok()? + 1);
     let title = Lecture::at_address(&next).ok()?.title;

@@ -25,7 +25,6 @@ pub struct Props {
     pub beat: LabBeat,
 }
 
-/// The charts and the text of a lab's beat.
 #[component]
 pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
     let (sandbox, lab, of, step, part) =
@@ -152,7 +151,6 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     }
 }
 
-/// Describes each script entry of a step's solution.
 fn deeds(known: &Known, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };

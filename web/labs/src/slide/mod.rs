@@ -34,7 +34,6 @@ impl SlideProps {
     }
 }
 
-/// Returns the classes of the element around the sandbox and the slide.
 pub fn classes(player: &Player) -> Option<Classes> {
     let lecture = player.actions.lecture.get();
     let has_no_run = matches!(player.beat().content, Content::Words { .. });

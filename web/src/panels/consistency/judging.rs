@@ -20,7 +20,6 @@ const BYTES: u64 = 400_000_000;
 /// The time between yields to the browser, in ms.
 const SLICE: f64 = 16.0;
 
-/// The verdicts on a history so far.
 #[derive(Clone, Debug, Default)]
 pub struct Judgement {
     about: Option<(SharedHistory, Data)>,
@@ -28,7 +27,6 @@ pub struct Judgement {
     pub verdicts: Vec<(Model, Rc<Verdict>)>,
     /// The reason that the history cannot be checked.
     pub refused: Option<String>,
-    /// Whether more verdicts are being computed.
     pub is_under_way: bool,
 }
 

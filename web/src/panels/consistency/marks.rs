@@ -121,7 +121,6 @@ pub struct MarksProps {
     pub window: Option<(f64, f64)>,
 }
 
-/// A verdict on the run's own diagram.
 #[component]
 pub fn Marks(props: &MarksProps) -> Html {
     let layout = &props.plan.0;

@@ -28,10 +28,8 @@ use crate::store::verdict;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));
 
-/// The components in this chunk.
 #[derive(Clone, PartialEq)]
 pub enum Consistency {
-    /// The panel beside the diagram.
     Panel(PanelProps),
     /// The selected verdict, drawn on the diagram.
     Marks(MarksProps),

@@ -16,7 +16,6 @@ use crate::store::verdict::{Chosen, SharedHistory};
 #[derive(Clone, Properties, PartialEq)]
 pub struct JudgedProps {
     pub observed: SharedHistory,
-    /// Receives the selected verdict.
     pub onchoose: Callback<Option<Chosen>>,
     /// Whether the first violated model is selected without a click.
     #[prop_or_default]

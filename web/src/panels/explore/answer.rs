@@ -118,12 +118,10 @@ pub fn Refusal(props: &RefusalProps) -> Html {
     }
 }
 
-/// Whether nothing could happen at all.
 fn is_idle(outcome: &Outcome) -> bool {
     outcome.story.is_none() && outcome.under.report.finished && outcome.under.report.distinct <= 1
 }
 
-/// Offers a question that is more likely to get an answer.
 fn offered(outcome: &Outcome, offers: &Offers) -> Html {
     let offer = match outcome.over {
         _ if outcome.story.is_some() => None,
@@ -174,7 +172,6 @@ fn growth(outcome: &Outcome) -> Html {
     }
 }
 
-/// Lists the "sometimes" properties that were never reached.
 fn unreached(outcome: &Outcome) -> Html {
     let names: Vec<&str> = outcome.under.report.never().collect();
     html! {
@@ -185,7 +182,6 @@ fn unreached(outcome: &Outcome) -> Html {
     }
 }
 
-/// Lists the "sometimes" properties that were reached.
 fn sometimes(outcome: &Outcome) -> Html {
     let all = outcome.under.report.sometimes.iter();
     let is_so: Vec<&str> = all.filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();

@@ -33,7 +33,6 @@ pub struct Form {
     por: bool,
 }
 
-/// The state from which the search starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum From {
     /// At the playhead.
@@ -161,7 +160,6 @@ impl Form {
         Ok(RunQuestion { at, calls, network, budgets, watched, limits, strategy })
     }
 
-    /// Whether delays are bounded.
     pub const fn is_synchronous(&self) -> bool {
         self.is_synchronous
     }
@@ -325,7 +323,6 @@ const fn network_words(network: Network) -> &'static str {
     }
 }
 
-/// Renders the inputs for the state field and value to search for.
 fn shown(
     form: &UseStateHandle<Form>,
     seen: &Situation,

@@ -42,7 +42,6 @@ pub struct Story {
     pub text: String,
     /// The violated property, or `ASKED_FOR` for a requested state.
     pub property: &'static str,
-    /// One line per step.
     pub steps: Vec<String>,
     /// A scenario that replays the run, or the reason that there is none.
     pub scenario: Result<Scenario, String>,
@@ -148,7 +147,6 @@ async fn search(
     })))
 }
 
-/// A part of the state that keeps growing, in words.
 fn growth(part: &Growing) -> String {
     match part {
         Growing::Messages { before, now, most } => {

@@ -95,7 +95,6 @@ fn progress(tally: &Tally, faults: Option<usize>) -> Html {
     }
 }
 
-/// Suggests what to try after a hunt that found nothing.
 fn nothing(hunted: &Hunted) -> Html {
     let scenario = &hunted.own.scenario;
     let usual = protocol(&scenario.protocol).and_then(|entry| (entry.default_params)().get(VARIANT).cloned());

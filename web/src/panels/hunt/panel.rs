@@ -100,7 +100,6 @@ pub fn Panel(props: &HuntProps) -> Html {
     }
 }
 
-/// Renders the protocol's promises, and those that the current run's faults void.
 fn promises(hunt: &Hunt, scenario: &Scenario) -> Html {
     let sentences = hunt.promises().sentences();
     let has_benign = sentences.iter().any(|sentence| sentence.contains("benign"));
@@ -115,7 +114,6 @@ fn promises(hunt: &Hunt, scenario: &Scenario) -> Html {
     }
 }
 
-/// Starts hunts, and shows what they report.
 #[derive(Clone)]
 struct Hunter {
     actions: Actions,

@@ -25,7 +25,6 @@ pub enum Stage {
     Found(Rc<Found>),
 }
 
-/// A hunt's stage and its runs so far.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Status {
     pub stage: Stage,
@@ -38,7 +37,6 @@ impl Status {
     }
 }
 
-/// A failing run, and its description.
 #[derive(Debug, PartialEq)]
 pub struct Found {
     pub scenario: Scenario,
@@ -131,7 +129,7 @@ struct Pace<'a> {
 }
 
 impl Pace<'_> {
-    /// Pauses if the slice is over. `None`: the hunt was abandoned.
+    /// Yields if the slice is over. Returns `None` if the hunt was abandoned.
     async fn keep(&mut self, status: impl FnOnce() -> Status) -> Option<()> {
         let now = dom::ms();
         if now - self.slice_began < SLICE_MS {

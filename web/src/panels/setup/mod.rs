@@ -33,7 +33,6 @@ lazy::chunk! {
 }
 
 lazy::chunk! {
-    /// The form for a system of services.
     static SYSTEM: system(SystemProps) = |props| html! { <System ..props.clone() /> };
 }
 

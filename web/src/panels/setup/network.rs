@@ -171,7 +171,6 @@ fn bounds(form: &Form<'_>) -> Html {
     }
 }
 
-/// Renders the latency between each pair of network locations.
 pub fn places(form: &Form<'_>) -> Html {
     let places = &form.scenario.network.places;
     let pairs = (0..places.len()).flat_map(|place| (0..place).map(move |before| (before, place)));
@@ -213,7 +212,6 @@ fn bound<T: TryFrom<u64>>(text: &str, most: T) -> Result<Option<T>, String> {
     }
 }
 
-/// Renders the settings for message loss, duplication, corruption, reordering and bandwidth.
 pub fn mishaps(form: &Form<'_>) -> Html {
     let network = &form.scenario.network;
     let reorder = network.reorder.unwrap_or_default();
@@ -256,7 +254,6 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     }
 }
 
-/// Renders the frequency and duration settings for each kind of random fault.
 pub fn faults(form: &Form<'_>) -> Html {
     const KINDS: [(What, &str, &str, &str); 8] = [
         (What::Crash, "a crash every", "a crash lasts up to", "at one server; it starts again from its disk"),

@@ -21,7 +21,6 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
     params.iter().map(one).collect()
 }
 
-/// Renders a parameter as a checkbox, dropdown or text field, depending on its type.
 fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'static str) -> Html {
     let Form { actions, scenario, .. } = *form;
     let value = scenario

@@ -15,14 +15,12 @@ const DRAWS: u32 = 4_000;
 /// (number of bars, height of the tallest)
 const BARS: (usize, f64) = (48, 40.0);
 
-/// A sampled latency histogram.
 #[derive(Debug, PartialEq)]
 struct Spread {
     median: Ns,
     p99: Ns,
     /// The end of the axis: just past the longest sample, unless a heavy tail has to be cut off.
     end: Ns,
-    /// The number of samples in each bar.
     counts: Vec<u32>,
 }
 

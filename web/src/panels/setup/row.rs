@@ -15,7 +15,6 @@ use crate::store::run::{fitted, protocol};
 /// A rejected input: (field name, entered text, error).
 pub type Wrong = (AttrValue, String, String);
 
-/// The context shared by all set-up fields.
 pub struct Form<'a> {
     pub actions: &'a Actions,
     pub scenario: &'a Rc<Scenario>,
@@ -90,7 +89,6 @@ pub struct Row {
     /// Identifies the field in tests and in `Form::wrong`.
     pub name: AttrValue,
     pub label: String,
-    /// The tooltip.
     pub hint: &'static str,
     pub text: String,
     pub put: Rc<Put>,

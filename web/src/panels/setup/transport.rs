@@ -15,7 +15,6 @@ use crate::store::work::WorkAction;
 const DATAGRAMS: &str = "datagrams";
 const CONNECTIONS: &str = "connections";
 
-/// Renders the transport dropdown if the protocol supports connections, and their parameters if they are selected.
 pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
     let Form { actions, scenario, .. } = *form;
     let Some(connected) = entry.connected else { return vec![] };
@@ -48,7 +47,6 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
     rows
 }
 
-/// Applies a scenario, first loading its code if needed.
 fn apply(actions: &Actions, scenario: Scenario) {
     if chunk::is_here(&scenario) {
         return actions.apply(scenario);

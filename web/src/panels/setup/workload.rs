@@ -22,7 +22,6 @@ const KEYS: [(&str, &str); 4] = [
     ("hot", "one hot key"),
 ];
 
-/// The rows of the workload. A protocol without operations has none.
 pub fn workload(form: &Form<'_>, entry: &'static ProtocolEntry) -> Html {
     let workload = &form.scenario.workload;
     if entry.ops.is_empty() && workload.ops.is_empty() {

@@ -39,7 +39,6 @@ impl Branches {
         self.list.iter().find(|branch| branch.id == id)
     }
 
-    /// The active branch's name.
     pub fn name(&self) -> &str {
         self.get(self.current).map_or("at work", |branch| &branch.name)
     }
@@ -97,7 +96,6 @@ impl Work {
         self.say(format!("{} is shown beside it.", names[1]));
     }
 
-    /// Compares the run with its version before the last edit.
     pub(super) fn compare_before(&mut self) {
         match self.history().past.last().map(|before| (*before.scenario).clone()) {
             Some(before) => self.compare_with(["After the edit", "Before the edit"], before),

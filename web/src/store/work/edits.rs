@@ -196,7 +196,6 @@ fn befalls(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)
     }
 }
 
-/// Removes the scripted deliveries of a message at or after `from`.
 fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
     let concerns = |entry: &Entry| entry.action == Action::Deliver { message } && entry.at >= from;
     scenario.script.retain(|entry| !concerns(entry));

@@ -177,7 +177,6 @@ pub enum WorkAction {
     Redo,
     /// Creates a branch, and switches to it.
     Branch,
-    /// Switches to the branch with this id.
     Switch(u32),
     RenameBranch(u32, String),
     /// Replaces the scenario of an inactive branch.
@@ -226,7 +225,6 @@ pub enum WorkAction {
 }
 
 impl Work {
-    /// Starts a document's run. Fails if the scenario is invalid.
     pub fn open(number: u32, scenario: Scenario, now: Option<Key>, quiz: bool) -> Result<Work, String> {
         let scenario = fitted(scenario);
         let mut run = Run::start(&scenario)?;

@@ -102,7 +102,6 @@ impl Work {
         find(session.trace())
     }
 
-    /// Goes to the previous notable event, or to the start.
     pub(super) fn previous_highlight(&mut self) {
         let notable = self.highlights();
         if notable.is_empty() {

@@ -38,7 +38,7 @@ impl Work {
         self.story().map_or(first.is_some_and(|first| self.now > first.0), |story| self.now >= story.answered)
     }
 
-    /// The scene of the story's next stop, once the playhead has come to its span.
+    /// Returns the scene of the story's next stop, once the playhead has entered that scene's time span.
     pub fn scene(&self) -> Option<&Scene> {
         let story = self.story()?;
         let next = story.stops.partition_point(|(stop, _)| *stop < self.now);
@@ -51,7 +51,6 @@ impl Work {
         self.story.as_deref().filter(|story| Scenario { until, ..story.scenario.clone() } == *self.scenario)
     }
 
-    /// Returns the story's caption if it has a stop at `moment`.
     pub fn story_at(&self, moment: Key) -> Option<&str> {
         let (_, sentence) = self.story()?.stops.iter().find(|(stop, _)| *stop == moment)?;
         Some(sentence)

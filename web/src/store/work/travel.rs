@@ -7,7 +7,6 @@ use lightcone_sim::scenario::Scenario;
 use crate::store::work::{History, Moment, Work};
 
 impl History {
-    /// Compares by pointer.
     pub fn is_same(&self, other: &History) -> bool {
         Rc::ptr_eq(&self.past, &other.past) && Rc::ptr_eq(&self.future, &other.future)
     }
@@ -18,7 +17,6 @@ impl Work {
         &self.history
     }
 
-    /// Restores a saved undo history.
     pub fn remember(&mut self, history: History) {
         let scenarios = history.past.iter().chain(&*history.future);
         let numbers = scenarios.map(|moment| moment.scenario.next_entry().0 - 1);

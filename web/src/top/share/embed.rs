@@ -126,7 +126,6 @@ pub struct CodeProps {
     pub title: String,
 }
 
-/// Shows the embed code for the selected kind of page.
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
     let host = use_state_eq(|| Host::Html);

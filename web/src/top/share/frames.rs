@@ -9,7 +9,6 @@ use super::browser::pen;
 use crate::diagram::canvas::{Paints, paint_on};
 use crate::hooks::media::{DARK, matches};
 
-/// A canvas for frames of one size.
 pub struct Frames {
     pen: CanvasRenderingContext2d,
     paints: Paints,

@@ -44,7 +44,6 @@ lazy::chunk! {
     };
 }
 
-/// (icon, label, content)
 type Section = (Sign, &'static str, fn(ShareProps) -> Html);
 
 /// The sections, the most usual first.

@@ -285,7 +285,6 @@ fn file(data: &str, kind: &str) -> Blob {
 }
 
 impl Saving {
-    /// Spawns an export, and shows an error if it fails.
     fn go<F: Future<Output = Result<(), JsValue>> + 'static>(self, work: impl FnOnce(Saving) -> F + 'static) {
         spawn_local(async move {
             let status = self.status.clone();
@@ -322,7 +321,6 @@ impl Saving {
         Ok(true)
     }
 
-    /// Downloads a ZIP with one SVG per step.
     async fn archive(&self) -> Result<(), JsValue> {
         let mut archive = Archive::new();
         let add = |number: usize, svg: String| {
@@ -336,7 +334,6 @@ impl Saving {
         Ok(())
     }
 
-    /// Renders and downloads an animated GIF, reporting progress.
     async fn film(&self) -> Result<(), JsValue> {
         let moments = self.laid.film();
         let (Some(&last), half) = (moments.last(), moments[moments.len() / 2]) else { return Ok(()) };

@@ -63,7 +63,6 @@ impl Protocol for Broadcast {
         Ok(Broadcast { params })
     }
 
-    /// Two broadcasts, among five servers by default.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
         scenario.network.latency = Latency::Constant(Ns::ms(20));

@@ -6,7 +6,6 @@ use super::program::{Fact, Program};
 use super::{Msg, Ret, State};
 
 impl Program {
-    /// Describes a conclusion about `object`.
     pub(super) fn sentence(self, object: &str) -> String {
         match self {
             Program::Reachable => format!("The root leads to {object}."),

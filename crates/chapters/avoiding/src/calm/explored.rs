@@ -13,7 +13,6 @@ use super::{Calm, Name, Params};
 
 /// Servers that have the same facts have drawn the same conclusions, in whatever order the facts came (*confluence*).
 const ONE_ANSWER: &str = "one answer";
-/// The balance is never negative.
 const MINIMUM: &str = "minimum balance";
 const HEARD: &str = "a server has heard every client";
 

@@ -61,12 +61,10 @@ pub type Name = (NodeId, u32);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client submits a fact.
     Tell(Name, Fact),
     Read(OpId),
     /// The reply to `Tell`.
     Answer(Option<Name>, Ret),
-    /// A server replicates a fact to a peer.
     Spread(Name, Fact),
     /// Acknowledges `Spread`.
     Heard(Name),
@@ -91,7 +89,6 @@ impl fmt::Display for Ret {
     }
 }
 
-/// A node's volatile state. Servers keep everything on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     Server,

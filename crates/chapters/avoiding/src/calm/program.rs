@@ -13,12 +13,9 @@ const ROOT: &str = "root";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Program {
-    /// Finds the objects that are reachable from the root.
     #[default]
     Reachable,
-    /// Finds the objects on a cycle of wait-for links.
     Deadlock,
-    /// Finds the objects that are unreachable from the root.
     Garbage,
     Balance,
 }

@@ -113,7 +113,6 @@ impl Calm {
         }
     }
 
-    /// Stores and replicates a client's fact, unless it would overdraw the account.
     fn on_tell(&self, name: Name, fact: &Fact, ctx: &mut Ctx<'_, Calm>) -> Ret {
         let disk = ctx.stable();
         if disk.facts.contains_key(&name) {
@@ -164,7 +163,6 @@ impl Calm {
     }
 }
 
-/// Records that `peer` has acknowledged a fact.
 fn heard(peer: NodeId, name: Name, ctx: &mut Ctx<'_, Calm>) {
     if !ctx.stable().unheard.get(&name).is_some_and(|peers| peers.contains(&peer)) {
         return;

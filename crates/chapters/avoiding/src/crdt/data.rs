@@ -22,7 +22,6 @@ pub enum Type {
     TwoPhase,
     /// A register that keeps the values of all concurrent writes.
     MultiValue,
-    /// A register that keeps the latest value.
     LastWriterWins,
     /// A map of multi-value registers.
     Map,
@@ -80,7 +79,6 @@ pub enum Change {
 }
 
 impl Change {
-    /// Returns the timestamp, if this kind of change has one.
     pub fn time_mut(&mut self) -> Option<&mut u64> {
         match self {
             Change::Write(time, _) | Change::Set(time, ..) => Some(time),
@@ -128,7 +126,6 @@ impl Data {
         }
     }
 
-    /// The updates whose entries have this key.
     pub fn entries_of(&self, key: &str) -> Set<Dot> {
         match self {
             Data::Entries(entries) => {
@@ -138,7 +135,6 @@ impl Data {
         }
     }
 
-    /// Returns the latest timestamp, or 0 if there is none.
     pub fn time(&self) -> u64 {
         match self {
             Data::Latest(Some((time, ..))) => *time,

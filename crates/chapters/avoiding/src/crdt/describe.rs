@@ -91,7 +91,6 @@ fn view(kind: &'static str, label: String, sentence: String) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine: false }
 }
 
-/// Returns a short label such as `+milk`.
 fn update(update: &Update) -> String {
     match &update.change {
         Change::Count(by) => format!("{by:+}"),

@@ -70,7 +70,6 @@ impl Modelled for Crdt {
         (&[("type", 8), ("form", 0)], CONVERGENCE),
     ];
 
-    /// One client adds and removes, the other one adds.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Crdt>, String> {
         let kind = *TYPES.get(set("type") as usize).ok_or("there are types 0 to 12")?;
         let form = numbered("forms", set("form"), &[Form::States, Form::Deltas, Form::Operations])?;

@@ -22,7 +22,6 @@ pub struct LatestMap {
 }
 
 impl LatestMap {
-    /// Stores `cell` unless the key already has a later change.
     pub fn set(&mut self, key: &EcoString, cell: &Cell) {
         if self.cells.get(key).is_none_or(|known| cell > known) {
             self.cells.insert(key.clone(), cell.clone());

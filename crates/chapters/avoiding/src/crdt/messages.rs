@@ -20,7 +20,6 @@ pub enum Msg {
     /// The updates that the sender has seen. If the flag is set and the receiver lacks some, it replies with its own
     /// `Seen`.
     Seen(Set<Dot>, bool),
-    /// A full state or a delta.
     Merge(News),
     Updates(Vec<Update>),
 }

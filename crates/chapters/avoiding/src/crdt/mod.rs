@@ -49,7 +49,6 @@ use self::replica::Replica;
 pub use self::messages::{Msg, Op, Ret};
 pub use self::params::{Clock, Form, Params, Variant};
 
-/// The client's request timeout.
 const PATIENCE: Ns = Ns::ms(500);
 
 #[derive(Clone, Debug)]
@@ -57,7 +56,6 @@ pub struct Crdt {
     params: Params,
 }
 
-/// A node's volatile state. A replica keeps its data on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A replica, with the peer for its next anti-entropy round.
@@ -72,7 +70,6 @@ pub enum Timer {
     Patience,
 }
 
-/// The replica's event handlers.
 impl Crdt {
     fn replica(&self, ctx: &Ctx<'_, Crdt>) -> Replica {
         ctx.stable().clone().unwrap_or_else(|| Replica::new(self.params.kind))
@@ -108,7 +105,6 @@ impl Crdt {
         }
     }
 
-    /// Executes a client's operation locally, and sends any resulting update to all peers.
     fn on_ask(&self, client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Crdt>) {
         let mut replica = self.replica(ctx);
         if *op == Op::Read {
@@ -186,7 +182,6 @@ impl Crdt {
         }
     }
 
-    /// Persists `replica` if it has changed.
     fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
         if ctx.stable().as_ref() == Some(&replica) {
             let me = ctx.me();
@@ -201,13 +196,11 @@ fn wall(ctx: &Ctx<'_, Crdt>) -> u64 {
     ctx.now().max(0).unsigned_abs()
 }
 
-/// Returns the peer after `node` in round-robin order.
 fn after(node: NodeId, ctx: &Ctx<'_, Crdt>) -> NodeId {
     let later = ctx.peers().find(|peer| *peer > node);
     later.or_else(|| ctx.peers().next()).unwrap_or(node)
 }
 
-/// The client's event handler.
 impl Crdt {
     fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
         let pending_id = calls.current().map(|call| call.id);

@@ -23,7 +23,6 @@ params! {
     }
 }
 
-/// Whether replication is state-based, delta-based or operation-based.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Form {
@@ -34,9 +33,7 @@ pub enum Form {
 }
 
 variants! {
-    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
-        /// As in the papers.
         Correct,
         /// Operations are applied on arrival instead of in causal order.
         AnyOrder,
@@ -59,7 +56,6 @@ pub enum Clock {
 }
 
 impl Clock {
-    /// Returns a write's timestamp, given the logical and the wall-clock time.
     pub(super) fn time(self, counter: u64, wall: u64) -> u64 {
         match self {
             Clock::Logical => counter,

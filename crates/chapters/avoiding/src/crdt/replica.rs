@@ -10,7 +10,6 @@ use super::{Clock, Form, Op, Params, Variant};
 
 const TEXT: &str = "a text knows `type 0 hello`, `erase 0 5` and `read`";
 
-/// An update, as sent in operation-based replication.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Update {
     pub dot: Dot,
@@ -25,7 +24,6 @@ pub struct News {
     /// The updates that the receiver must have seen before it merges this delta (the causal delta-merging condition).
     /// Empty for a full state.
     pub since: Set<Dot>,
-    /// All updates that the sender has seen.
     pub seen: Set<Dot>,
     /// The updates in `since` whose entries are still live at the sender.
     pub kept: Set<Dot>,
@@ -33,7 +31,6 @@ pub struct News {
     pub data: Data,
 }
 
-/// A replica's durable state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
     pub seen: Set<Dot>,
@@ -103,7 +100,6 @@ impl Replica {
         }
     }
 
-    /// Creates and applies a local update.
     pub fn update(&mut self, me: NodeId, params: &Params, change: Change) -> Update {
         let seen = &self.seen;
         let count = seen.iter().filter(|dot| dot.by == me).map(|dot| dot.count).max().unwrap_or(0) + 1;

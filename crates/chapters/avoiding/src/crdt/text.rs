@@ -21,7 +21,6 @@ use super::data::Type;
 /// Identifies a character by the update that inserted it and its offset in that update.
 pub type Id = (Dot, u32);
 
-/// A text, including its erased characters.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Text {
     letters: Map<Id, Letter>,
@@ -124,7 +123,6 @@ impl Text {
         order
     }
 
-    /// Returns the visible characters in document order.
     fn shown(&self) -> Vec<Id> {
         let mut order = self.order();
         order.retain(|id| !self.erased.contains_key(id));

@@ -62,7 +62,6 @@ pub enum Direction {
     Push,
     /// Every site asks another one for its hot rumours.
     Pull,
-    /// Both: a site tells its partner its hot rumours, and asks for the partner's.
     PushPull,
 }
 
@@ -77,9 +76,7 @@ pub enum Interest {
 }
 
 variants! {
-    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// A site forgets an item that is deleted.
         NoCertificates,
@@ -90,7 +87,6 @@ pub type Items = Map<EcoString, Item>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// The sender's hot rumours.
     Rumours(Items),
     /// The reply to `Rumours`.
     Feedback {
@@ -149,7 +145,6 @@ impl Protocol for Epidemic {
         }
     }
 
-    /// One update among twenty sites.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario =
             Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(20)) };

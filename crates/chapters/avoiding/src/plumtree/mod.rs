@@ -52,9 +52,7 @@ params! {
 }
 
 variants! {
-    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// All links stay eager: every message floods the network.
         NoPrune,
@@ -317,7 +315,6 @@ impl Protocol for Plumtree {
         describe::message(msg)
     }
 
-    /// Payloads are large, and control messages are small.
     fn size(&self, msg: &Msg) -> u32 {
         if matches!(msg, Msg::Begin(_) | Msg::Gossip(..)) { 1_000 } else { 40 }
     }

@@ -5,7 +5,6 @@ use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-/// The maximum number of attempts to draw links that duplicate no existing link.
 const TRIES: u32 = 200;
 
 /// Returns each server's neighbours: a ring, then random rings, and random pairs if `links` is odd. Deterministic.

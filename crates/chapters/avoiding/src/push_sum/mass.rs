@@ -30,7 +30,6 @@ impl Mass {
         self.weight.unsigned_abs()
     }
 
-    /// Returns the sum divided by the weight, or `None` if the weight is zero.
     pub fn estimate(self) -> Option<f64> {
         (self.weight > 0).then(|| self.sum as f64 / self.weight as f64)
     }
@@ -48,7 +47,6 @@ impl Mass {
     }
 }
 
-/// Formats with at most two decimals and no trailing zeros.
 fn short(number: f64) -> String {
     let text = format!("{number:.2}");
     let text = text.trim_end_matches('0').trim_end_matches('.');

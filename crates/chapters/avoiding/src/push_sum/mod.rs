@@ -51,7 +51,6 @@ params! {
     }
 }
 
-/// The aggregate to compute.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Wanted {
@@ -86,7 +85,6 @@ pub struct Node {
     taken: Map<NodeId, (u32, Mass)>,
 }
 
-/// Adds an amount to a node's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Op(pub i32);
 
@@ -166,7 +164,6 @@ impl Protocol for PushSum {
         }
     }
 
-    /// Six nodes with the values 10, 20, … 60.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::ms(2_050), ..Scenario::new(Self::NAME, nodes.unwrap_or(6)) };
         scenario.network.latency = Latency::Constant(Ns::ms(10));

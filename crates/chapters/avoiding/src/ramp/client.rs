@@ -43,9 +43,7 @@ pub struct Client {
 enum Phase {
     #[default]
     Idle,
-    /// The first round of a read.
     First,
-    /// The second round of a read.
     Second,
     Prepare,
     Commit,
@@ -144,7 +142,6 @@ impl Client {
         ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
-    /// Resends the requests in flight, or aborts after `TRIES` timeouts.
     fn ask_again(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         self.tries += 1;
@@ -170,7 +167,6 @@ impl Client {
         }
     }
 
-    /// Fetches the versions that the first round missed.
     fn second_round(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let missed: Vec<(Key, ItemRequest)> = match params.algorithm {
             _ if params.variant == Variant::OneRound => Vec::new(),
@@ -239,7 +235,6 @@ impl Client {
         self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect_vec(), params, ctx);
     }
 
-    /// The second round of the write: makes the prepared versions visible.
     fn commit(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some((stamp, writes)) = self.written.clone().filter(|_| params.variant != Variant::CommitAtOnce)
         else {

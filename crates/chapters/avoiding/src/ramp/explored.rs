@@ -77,7 +77,6 @@ impl Modelled for Ramp {
         (&[("variant", 3), ("reads", 2)], ATOMIC_READS),
     ];
 
-    /// Two clients write x and y, and a third one reads both.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Ramp>, String> {
         let algorithm = numbered("algorithms", set("algorithm"), &[Algorithm::Fast, Algorithm::Small])?;
         let variant = numbered("variants", set("variant"), &Variant::ALL)?;

@@ -77,9 +77,7 @@ pub enum Algorithm {
 }
 
 variants! {
-    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// A reader skips the second round.
         OneRound,
@@ -190,7 +188,6 @@ impl fmt::Display for Op {
     }
 }
 
-/// A node's volatile state. Servers keep everything on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     Server,

@@ -38,7 +38,6 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine: is_quiet }
 }
 
-/// Returns a label such as `C suspected`.
 fn news((member, standing): &MemberUpdate) -> String {
     match standing.health {
         Health::Alive => format!("{member} alive"),

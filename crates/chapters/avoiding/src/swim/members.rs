@@ -20,7 +20,6 @@ pub enum Health {
     Dead,
 }
 
-/// An entry of the membership list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Standing {
     /// Raised each time that the member rejoins, so that an earlier death does not apply to it.
@@ -83,13 +82,11 @@ impl Members {
         self.untold.insert(me, 0);
     }
 
-    /// Returns the members with the given health, excluding `but`.
     pub fn with(&self, health: Health, but: NodeId) -> Vec<NodeId> {
         let found = self.known.iter().filter(|(member, known)| **member != but && known.health == health);
         found.map(|(member, _)| *member).collect_vec()
     }
 
-    /// Returns the alive and suspected members, excluding `but`.
     pub fn living(&self, but: NodeId) -> Vec<NodeId> {
         let found =
             self.known.iter().filter(|(member, known)| **member != but && known.health != Health::Dead);

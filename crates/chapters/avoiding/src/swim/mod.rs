@@ -65,9 +65,7 @@ params! {
 }
 
 variants! {
-    /// The correct protocol, or a deliberately broken version.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// A suspect refutes without raising its incarnation number, so the suspicion still takes precedence.
         SameIncarnation,
@@ -121,7 +119,6 @@ struct Unanswered {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
     Period,
-    /// The direct ping of this period has timed out.
     NoAnswer,
     /// This suspect has not refuted in time.
     Suspicion(NodeId),
@@ -171,7 +168,6 @@ impl Swim {
         }
     }
 
-    /// Picks the next ping target, round-robin (§4.3) or at random.
     fn next_target(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) -> Option<NodeId> {
         let living = member.members.living(member.me);
         if !self.params.round_robin {
@@ -233,7 +229,6 @@ impl Swim {
 
 /// Suspicion, refutation and death (§4.2).
 impl Swim {
-    /// Suspects the target of a ping that got no ack, directly or through helpers.
     fn suspect(&self, member: &mut Member, ping: Unanswered, ctx: &mut Ctx<'_, Swim>) {
         let Unanswered { to: silent, known, .. } = ping;
         if known.health != Health::Alive || member.members.of(silent) != known {
@@ -257,7 +252,6 @@ impl Swim {
         }
     }
 
-    /// Applies a membership update, and starts or cancels the suspicion timer.
     fn hear(&self, member: &mut Member, news: MemberUpdate, ctx: &mut Ctx<'_, Swim>) {
         let (about, standing) = news;
         if about == member.me {
@@ -345,7 +339,6 @@ impl Protocol for Swim {
         }
     }
 
-    /// Five members, of which one crashes for good.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let servers = nodes.unwrap_or(MEMBERS);
         let suspicion = suspicion(servers);

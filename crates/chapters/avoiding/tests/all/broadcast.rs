@@ -1,5 +1,3 @@
-//! Tests of best-effort broadcast, reliable broadcast and Plumtree.
-
 use lightcone_avoiding::broadcast::Broadcast;
 use lightcone_avoiding::plumtree::Plumtree;
 use lightcone_sim::ids::{EventId, NodeId};

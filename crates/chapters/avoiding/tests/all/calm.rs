@@ -1,5 +1,3 @@
-//! CALM tests: monotone programs agree in any order of facts, and the others need coordination.
-
 use lightcone_avoiding::calm::Calm;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -1,5 +1,3 @@
-//! CRDT tests: convergence in all three forms, the merge laws, and the broken variants.
-
 use lightcone_avoiding::crdt::data::Type;
 use lightcone_avoiding::crdt::replica::Replica;
 use lightcone_avoiding::crdt::{Crdt, Op, Params};
@@ -19,7 +17,6 @@ const FORMS: [&str; 3] = ["states", "deltas", "operations"];
 
 const TYPING: &[&str] = &["type 0 ab", "type 1 xyz", "type 9 q", "erase 0 1", "erase 1 2"];
 
-/// The types that obey the merge laws, with sample operations.
 const LAWFUL: [(&str, Type, &[&str]); 10] = [
     ("add-wins", Type::AddWins, &["add x", "add y", "remove x", "remove y"]),
     ("two-phase", Type::TwoPhase, &["add x", "add y", "add z", "remove x"]),
@@ -77,7 +74,6 @@ fn all_forms_give_the_same_values_for_the_same_operations() {
     }
 }
 
-/// Returns three replicas after random operations and merges.
 fn replicas(kind: Type, ops: &[&str], seed: u64) -> [Replica; 3] {
     let params = Params { kind, ..Params::default() };
     let mut dice = Dice::new(seed);

@@ -1,5 +1,3 @@
-//! Tests of epidemic replication, including a comparison with the paper's tables.
-
 use lightcone_avoiding::epidemic::Epidemic;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -24,7 +22,6 @@ fn change(ms: u64, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(node) })
 }
 
-/// Averages the metrics over `runs` runs with 1,000 sites.
 fn spread(runs: u64, set: impl Fn(Scenario) -> Scenario) -> Spread {
     let sites = 1_000_u16;
     let mut mean = Spread::default();

@@ -1,5 +1,3 @@
-//! Tests of `gossip`, the example protocol.
-
 use lightcone_avoiding::gossip::Gossip;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;

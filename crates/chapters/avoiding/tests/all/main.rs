@@ -1,5 +1,3 @@
-//! This chapter's integration tests, in one binary.
-
 #![allow(clippy::unwrap_used)]
 
 mod broadcast;

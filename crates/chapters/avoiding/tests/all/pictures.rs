@@ -1,5 +1,3 @@
-//! Tests that state pictures match the protocols' behaviour.
-
 use lightcone_avoiding::crdt::Crdt;
 use lightcone_avoiding::swim::Swim;
 use lightcone_sim::ids::NodeId;

@@ -1,5 +1,3 @@
-//! Push-Sum tests: estimates converge exponentially, and only running sums tolerate message loss.
-
 use lightcone_avoiding::push_sum::PushSum;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -9,7 +7,6 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// Returns the nodes' estimates at time `at`, skipping nodes that have none.
 fn estimates(run: &Run<PushSum>, at: Ns) -> Vec<f64> {
     let mut cursor = Cursor::new(run);
     cursor.seek(run, Key::end_of(at));

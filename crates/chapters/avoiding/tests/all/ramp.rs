@@ -1,5 +1,3 @@
-//! RAMP tests: readers see all of a transaction or nothing, and wait for nobody.
-
 use lightcone_avoiding::ramp::Ramp;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Action;

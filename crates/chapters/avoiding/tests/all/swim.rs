@@ -1,5 +1,3 @@
-//! SWIM tests: crashes are detected, slow members can refute suspicion, and the load per member stays constant.
-
 use lightcone_avoiding::swim::Swim;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -15,14 +13,12 @@ fn at(ms: u64, action: Action) -> (Ns, Action) {
     (Ns::ms(ms), action)
 }
 
-/// Returns each running member's list of dead members at the end of the run.
 fn dead(story: &Story) -> Vec<String> {
     let scenario = story.session().scenario();
     let nodes = 0..scenario.nodes;
     nodes.flat_map(|node| story.field(NodeId::server(node), scenario.until, "dead")).collect()
 }
 
-/// B pauses for two seconds.
 fn slow(variant: &str) -> Scenario {
     let pause = [at(2_000, Action::Pause { node: B, vm: false }), at(4_000, Action::Resume { node: B })];
     let scenario = Scenario { until: Ns::s(12), ..with_script(quiet::<Swim>(), pause) };

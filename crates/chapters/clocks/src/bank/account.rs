@@ -123,7 +123,6 @@ impl Account {
         }
     }
 
-    /// Starts a snapshot if a request is queued and this account has none in progress.
     fn begin(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         if self.callers.is_empty() {
@@ -185,7 +184,6 @@ impl Account {
         }
     }
 
-    /// Reports this account's part to the initiator once all markers have arrived.
     fn finish_part(&mut self, bank: &Bank, snapshot: Snapshot, ctx: &mut Ctx<'_, Bank>) {
         let me = ctx.me();
         let Some(recording) = self.recordings.get(&snapshot.initiator) else { return };

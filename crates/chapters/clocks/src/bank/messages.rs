@@ -10,7 +10,6 @@ use lightcone_sim::sorted::Map;
 #[doc(hidden)]
 pub use crate::compat::bank_messages::*;
 
-/// Identifies a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Snapshot {
     /// The initiator's sequence number, from 1.
@@ -24,7 +23,6 @@ impl fmt::Display for Snapshot {
     }
 }
 
-/// The number and total amount of payments from one account to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Flow {
     pub payments: u32,
@@ -38,7 +36,6 @@ impl Flow {
     }
 }
 
-/// The account state that a snapshot records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ledger {
     pub balance: u64,
@@ -69,11 +66,9 @@ pub enum Body {
     Marker(Snapshot),
     /// Naive method only: asks the receiver to record its balance.
     WriteDown(Snapshot),
-    /// Account to the initiator: its part.
     Report(Snapshot, Part),
     /// Client to account: take a snapshot.
     Take(OpId),
-    /// Account to client: the snapshot's result.
     Counted(OpId, Total),
 }
 

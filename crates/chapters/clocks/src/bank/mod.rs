@@ -62,10 +62,8 @@ params! {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Method {
-    /// Uses markers to record both balances and channels.
     #[default]
     ChandyLamport,
-    /// Records only the balances.
     Naive,
 }
 

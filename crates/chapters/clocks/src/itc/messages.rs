@@ -32,7 +32,6 @@ pub struct Gift {
     pub number: u32,
 }
 
-/// A process's causal knowledge, both as an interval tree stamp and as a vector clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Knowledge {
     pub stamp: Stamp,
@@ -128,7 +127,6 @@ impl FromStr for Op {
 pub enum Ret {
     /// The process's stamp after the operation.
     Stamp(Stamp),
-    /// The process has retired.
     Ended,
     Refused(&'static str),
 }

@@ -52,7 +52,6 @@ pub struct Itc {
 /// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Home {
-    /// The process on this server, if any.
     pub life: Option<ProcessState>,
     /// The number of ID transfers sent from this server.
     pub gifts: u32,
@@ -253,7 +252,6 @@ fn somebody(nodes: impl Iterator<Item = NodeId>, ctx: &mut Ctx<'_, Itc>) -> Opti
     if nodes.is_empty() { None } else { Some(nodes[ctx.pick(nodes.len() as u64) as usize]) }
 }
 
-/// Returns an arrow label: `word`, followed by `tree` if that is short enough.
 fn short(word: &str, tree: &impl std::fmt::Display) -> String {
     const CHARS_MAX: usize = 20;
     let tree = tree.to_string();

@@ -66,7 +66,6 @@ fn word(relation: Relation) -> &'static str {
     }
 }
 
-/// Checks that the IDs of live processes do not overlap.
 #[derive(Clone, Debug, Default)]
 pub struct OneOwner {
     alive: Latest,

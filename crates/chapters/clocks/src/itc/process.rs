@@ -24,7 +24,6 @@ impl ProcessState {
         self.knows.vector.increment(self.process);
     }
 
-    /// Merges another process's knowledge.
     fn hear(&mut self, other: &Knowledge) {
         self.knows.stamp = self.knows.stamp.join(&other.stamp);
         self.knows.vector.merge(&other.vector);
@@ -116,7 +115,6 @@ fn anybody(ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
     if peers.is_empty() { None } else { Some(peers[ctx.pick(peers.len() as u64) as usize]) }
 }
 
-/// Merges the sender's knowledge, then records the receive event.
 pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     let me = ctx.me();
     let Some(mut life) = ctx.stable().life.clone() else {
@@ -130,7 +128,6 @@ pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) 
     ctx.persist(|disk| disk.life = Some(life));
 }
 
-/// Accepts a transferred ID: joins it with the local process's, or starts a process with it.
 pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     let me = ctx.me();
     if params.remember && ctx.stable().taken.contains(&gift) {

@@ -73,7 +73,6 @@ impl Client {
         ctx.set_timer_after(Timer::Ask, ASK_AGAIN);
     }
 
-    /// Checks the lease and prepares the next write, or finishes the operation.
     fn look(&mut self, params: &Params, now: LocalNs, ctx: &mut Ctx<'_, Lease>) {
         let me = ctx.me();
         let Some(held) = self.held else { return };

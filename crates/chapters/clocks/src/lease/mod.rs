@@ -63,7 +63,6 @@ pub enum Msg {
     Acquire(OpId, LocalNs),
     /// Grants the lock, with the token and the clock reading from `Acquire`.
     Granted(OpId, u32, LocalNs),
-    /// Denies the request because the lock is held.
     Held(OpId),
     Release(u32),
     Write(u32),
@@ -78,7 +77,6 @@ pub enum Timer {
     End,
     /// Client: retries the lock request or the write.
     Ask,
-    /// Client: the write is ready to send.
     Prepared,
 }
 
@@ -115,7 +113,6 @@ pub enum Ret {
     Done(u32),
     /// The lease expired before all writes were done.
     TooLate(u32),
-    /// The storage refused a write.
     Refused(u32),
 }
 

@@ -24,21 +24,25 @@ impl fmt::Display for Request {
 /// Messages between processes carry the sender's Lamport time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// A client asks a process to enter the critical section.
     Enter(OpId),
     /// Tells the client that this request was granted and released.
     Done(OpId, Request),
     /// Rule 1: a process requests the resource.
     Request(Request),
     /// Rule 2: the sender has queued the request.
-    Acknowledge { time: u64, of: Request },
+    Acknowledge {
+        time: u64,
+        of: Request,
+    },
     /// Rule 3: a process releases the resource.
-    Release { time: u64, of: Request },
+    Release {
+        time: u64,
+        of: Request,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Ends the critical section.
     Leave,
     /// Retransmits unacknowledged messages.
     Again,
@@ -59,7 +63,6 @@ operations! {
     usage: "write `enter`: there is nothing else to ask for",
 }
 
-/// The response to a client: the request with which it was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Served(pub Request);
 

@@ -59,9 +59,7 @@ params! {
 }
 
 variants! {
-    /// The correct algorithm, or a deliberately broken version.
     pub enum Variant {
-        /// As in the paper.
         Correct,
         /// A process enters as soon as its own request is the first in its own queue (rule 5 without its second half).
         NoAcknowledgement,
@@ -91,7 +89,6 @@ impl Mutex {
     fn client(&self, channels: &mut Channels<Body>, event: Event<'_, Mutex>, ctx: &mut Ctx<'_, Mutex>) {
         match event {
             Event::Op { id, at, .. } => {
-                // By default, c1 asks A, c2 asks B, and so on.
                 let own = NodeId::server(ctx.me().number() % self.servers);
                 channels.send(at.unwrap_or(own), Body::Enter(id), ctx);
             }

@@ -7,7 +7,6 @@ use lightcone_sim::sorted::Map;
 use super::messages::Request;
 use super::{Mutex, State};
 
-/// Returns the node's request if the node is in the critical section.
 fn granted(seen: &Seen<'_, Mutex>) -> Option<Request> {
     match seen.state {
         Some(State::Process(process)) if process.inside => process.mine,
@@ -48,7 +47,6 @@ impl Monitor<Mutex> for MutualExclusion {
 /// is the total order ⇒: by timestamp, then by process.
 #[derive(Clone, Debug, Default)]
 pub struct Order {
-    /// Each process's last granted request.
     granted: Map<NodeId, Request>,
     /// The greatest request granted so far, and the event that granted it.
     latest: Option<(Request, EventId)>,

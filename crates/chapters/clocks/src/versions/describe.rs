@@ -9,7 +9,6 @@ use super::messages::Msg;
 use super::object::{Object, listed};
 use super::{Disk, State};
 
-/// Returns the largest number of siblings of any key.
 fn siblings(disk: &Disk) -> usize {
     disk.store.values().map(|object| object.values().len()).max().unwrap_or(0)
 }
@@ -52,7 +51,6 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 }
 
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-    // Show the key only if there are several keys.
     let named = |key: &str, keys: usize, text: String| {
         Item::new(if keys > 1 { format!("{key}: {text}") } else { text })
     };
@@ -103,7 +101,6 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     MsgView { kind, label, sentence, epoch: None, routine }
 }
 
-/// Returns an arrow label: the values, or just their count if there are many.
 fn short(count: usize, listed: impl FnOnce() -> String) -> String {
     if count > 3 { format!("{count} values") } else { listed() }
 }

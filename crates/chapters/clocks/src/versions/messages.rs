@@ -35,7 +35,6 @@ impl Hash for Written {
     }
 }
 
-/// The result of reading a key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Read {
     /// Empty if the key was never written. Several values are conflicting siblings.
@@ -51,7 +50,6 @@ pub enum Msg {
         number: u64,
         key: EcoString,
     },
-    /// The reply to `Get`.
     Values {
         number: u64,
         key: EcoString,
@@ -65,11 +63,9 @@ pub enum Msg {
         /// The context from the client's last read. Empty for a blind write.
         context: Clock,
     },
-    /// The reply to `Put`.
     Done {
         number: u64,
     },
-    /// Sends a server's versions of a key to a peer.
     Replicate {
         key: EcoString,
         object: Object,
@@ -142,7 +138,6 @@ impl FromStr for Op {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// All siblings of the key.
     Values(Vec<EcoString>),
     Ok,
     /// No answer came in time: whether a write was stored is not known.

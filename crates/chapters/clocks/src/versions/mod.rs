@@ -55,7 +55,6 @@ params! {
     }
 }
 
-/// The minimum for `patience` and for a non-zero `exchange`.
 const SHORTEST: Ns = Ns::ms(1);
 
 #[derive(Clone, Debug)]
@@ -175,7 +174,7 @@ impl Protocol for Versions {
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        // The number of siblings. The role `single` needs none.
+        // The epoch is the number of siblings. A single value gets no label.
         if epoch == 1 { String::new() } else { epoch.to_string() }
     }
 

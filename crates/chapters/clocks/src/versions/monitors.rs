@@ -67,7 +67,6 @@ struct StoredVersions {
     held: Map<NodeId, Map<EcoString, Set<OpId>>>,
 }
 
-/// The writes that a server stored for a key before and after an event.
 struct Change<'a> {
     key: &'a EcoString,
     was: Set<OpId>,

@@ -117,7 +117,6 @@ impl Object {
         Read { values: self.values().into_iter().cloned().collect_vec(), context }
     }
 
-    /// Returns the number of entries in the largest clock.
     pub fn entries(&self) -> usize {
         match self {
             Object::Dotted(set) => set.context().len(),
@@ -200,10 +199,8 @@ impl Version {
     }
 }
 
-/// The maximum number of values listed in display text.
 const SHOWN: usize = 6;
 
-/// Joins the first `SHOWN` words, and summarises the rest as "and N more".
 fn few(mut words: Vec<String>, between: &str) -> String {
     let more = words.len().saturating_sub(SHOWN);
     words.truncate(SHOWN);
@@ -211,7 +208,6 @@ fn few(mut words: Vec<String>, between: &str) -> String {
     if more == 0 { shown } else { format!("{shown} and {more} more") }
 }
 
-/// Lists the first few values, and summarises the rest as "and N more".
 pub fn listed<'a>(values: impl IntoIterator<Item = &'a Written>) -> String {
     let shown = few(values.into_iter().map(|written| written.value.to_string()).collect_vec(), ", ");
     if shown.is_empty() { "nothing".to_owned() } else { shown }

@@ -1,5 +1,3 @@
-//! Snapshot tests, including thousands of random runs whose cuts are checked independently from the trace.
-
 use std::collections::BTreeMap;
 
 use lightcone_clocks::bank::Bank;

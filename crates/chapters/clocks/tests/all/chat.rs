@@ -1,5 +1,3 @@
-//! Tests of the chat: who answers what, and when an answer comes before its question.
-
 use lightcone_clocks::chat::Chat;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -10,7 +8,6 @@ use lightcone_story::{A, B, C, Story, example, play};
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use lightcone_kit::chapter::Registered;
 
-/// A scenario with no workload and a constant latency of 20 ms.
 fn quiet() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Chat::scenario(None) };
     scenario.workload.ops.clear();

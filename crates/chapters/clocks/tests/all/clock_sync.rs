@@ -1,5 +1,3 @@
-//! Clock synchronization tests: error bounds and their causes.
-
 use lightcone_clocks::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_clocks::cristian::{Cristian, Params, TIME_SERVER};
 use lightcone_kit::chapter::Registered;

@@ -1,5 +1,3 @@
-//! Tests of protocols that trust clocks: their assumptions, and the effect of a wrong clock.
-
 use lightcone_clocks::last_write_wins::LastWriteWins;
 use lightcone_clocks::lease::Lease;
 use lightcone_clocks::stopwatch::Stopwatch;

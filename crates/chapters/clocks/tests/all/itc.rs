@@ -1,5 +1,3 @@
-//! Tests of interval tree clocks.
-
 use lightcone_clocks::itc::Itc;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -7,7 +5,6 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
-/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet() -> Scenario {
     let mut scenario = Itc::scenario(None);
     scenario.workload.ops.clear();

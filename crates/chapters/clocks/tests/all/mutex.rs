@@ -1,5 +1,3 @@
-//! Tests of Lamport's mutual exclusion.
-
 use lightcone_clocks::mutex::Mutex;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};

@@ -1,5 +1,3 @@
-//! Tests of the sibling store: lost updates and false conflicts under each kind of clock.
-
 use lightcone_clocks::versions::Versions;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
@@ -11,7 +9,6 @@ use lightcone_story::*;
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
-/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet(servers: u16, clock: &str) -> Scenario {
     let mut scenario = with(Versions::scenario(Some(servers)), "clock", clock);
     scenario.workload.ops.clear();

@@ -36,14 +36,12 @@ pub(super) enum Waits {
     Recovery,
     /// The answer to a call, with the call's purpose and the callee.
     Answer(Step, NodeId),
-    /// The coordinator's next periodic check.
     Check,
     /// A call from the coordinator.
     Coordinator,
 }
 
 impl Bully {
-    /// Election: tries to become the coordinator.
     fn election(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
         self.proceed(server, Step::LookAbove, None, ctx);
     }
@@ -67,7 +65,6 @@ impl Bully {
         }
     }
 
-    /// Moves on after the loop `step` has called all its nodes.
     fn finish(&self, server: &mut Server, step: Step, ctx: &mut Ctx<'_, Bully>) {
         let me = ctx.me();
         match step {
@@ -229,7 +226,6 @@ impl Bully {
         self.wait(server, if leads { Waits::Check } else { Waits::Coordinator }, ctx);
     }
 
-    /// Replaces the current wait and its timer.
     pub(super) fn wait(&self, server: &mut Server, waits: Waits, ctx: &mut Ctx<'_, Bully>) {
         let (before, after) = (server.waits.timer(), waits.timer());
         if let Some(timer) = before.filter(|_| before != after) {
@@ -271,7 +267,6 @@ impl Bully {
     }
 }
 
-/// Returns the node to call after `last` in the loop `step`.
 fn next(step: Step, last: Option<NodeId>, ctx: &Ctx<'_, Bully>) -> Option<NodeId> {
     let from = last.unwrap_or(ctx.me());
     match step {

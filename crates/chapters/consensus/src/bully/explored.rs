@@ -81,7 +81,6 @@ fn common(property: &str, vector: &StateVector) -> Option<Set<NodeId>> {
     }
 }
 
-/// Describes the violation if two live nodes disagree on `property`.
 fn difference(
     property: &str,
     (one, its): (NodeId, &StateVector),

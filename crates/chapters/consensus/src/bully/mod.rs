@@ -54,7 +54,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A node follows any node that calls itself coordinator, even if another node has halted it since.
@@ -97,13 +96,10 @@ pub struct StateVector {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Procedure {
     AreYouThere,
-    /// Asks whether the callee is working on its task.
     AreYouNormal,
     /// Stops the callee's work, because the caller intends to become the coordinator.
     Halt(NodeId),
-    /// Announces the caller as the coordinator.
     NewCoordinator(NodeId),
-    /// Assigns the callee its task.
     Ready(NodeId, Set<NodeId>),
 }
 
@@ -112,9 +108,7 @@ pub enum Msg {
     Call(Procedure),
     /// The reply to a call, and whether the callee's status was `Normal`.
     Return(Procedure, bool),
-    /// A client asks who the coordinator is.
     Who(OpId),
-    /// The reply to `Who`: the server's coordinator, if it has one.
     Follows(OpId, Option<NodeId>),
 }
 
@@ -136,13 +130,11 @@ pub enum Timer {
     Recovery,
     /// A call got no answer within T.
     NoAnswer,
-    /// The coordinator checks the others.
     Check,
     /// The coordinator has been silent for `Params::silence`.
     Timeout,
 }
 
-/// The only client operation: asks a server for its coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Who;
 
@@ -151,7 +143,6 @@ operations! {
     usage: "the one operation is `who`: who is the coordinator?",
 }
 
-/// The response to a client: the coordinator of the node that it asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Coordinator(pub Option<NodeId>);
 

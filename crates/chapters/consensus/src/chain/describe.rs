@@ -12,7 +12,6 @@ use lightcone_sim::time::Ns;
 use super::{Chain, Config, Msg, Stable, State, Update};
 use crate::drawn::ITEMS_SHOWN;
 
-/// The maximum number of history entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -24,7 +23,6 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
     Status { role, weight, epoch: Some(stable.config.epoch) }
 }
 
-/// Returns a server's role according to its stored configuration.
 fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
     let config = &stable.config;
     match config.place(me) {
@@ -37,7 +35,6 @@ fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
     }
 }
 
-/// Formats the chain as `A → B → C`.
 pub(super) fn chain(config: &Config) -> String {
     config.chain.iter().map(|member| member.node).join(" → ")
 }
@@ -77,7 +74,6 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     LogView { items, length: stable.history.len() as u64, shared }
 }
 
-/// The last update of each key.
 fn latest(stable: &Stable) -> Map<&str, &Update> {
     let mut latest = Map::new();
     for update in stable.history.span(0, usize::MAX) {

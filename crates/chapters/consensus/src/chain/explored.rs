@@ -15,9 +15,7 @@ const PROPAGATION: &str = "update propagation";
 /// An acknowledged write is permanent: all histories agree on it.
 const ACKNOWLEDGED: &str = "one history";
 
-/// A write reaches the tail.
 const WRITTEN: &str = "a write is done";
-/// The chain changes.
 const CHANGED: &str = "the chain is mended";
 
 impl Explored for Chain {

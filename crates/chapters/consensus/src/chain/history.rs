@@ -8,19 +8,16 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::stack::Stack;
 use lightcone_sim::ids::OpId;
 
-/// A write with its sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Update {
     /// The head numbers updates from 1.
     pub number: u64,
-    /// The client's call.
     pub id: OpId,
     pub key: EcoString,
     pub value: EcoString,
 }
 
 impl Update {
-    /// Formats the update as `x=1`.
     pub fn short(&self) -> String {
         format!("{}={}", self.key, self.value)
     }
@@ -61,7 +58,6 @@ impl History {
         self.updates.push((update, digest));
     }
 
-    /// Returns the updates numbered above `number`.
     pub fn after(&self, number: u64) -> Vec<Update> {
         // Numbers have gaps only in a broken variant.
         let mut place = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
@@ -78,13 +74,11 @@ impl History {
         Some(update).filter(|update| update.number == number)
     }
 
-    /// The last update of a key.
     pub fn newest(&self, key: &str) -> Option<&Update> {
         let updates = (0..self.len()).rev().filter_map(|place| self.updates.get(place));
         updates.map(|(update, _)| update).find(|update| update.key == key)
     }
 
-    /// Whether a client's call is among the updates.
     pub fn has(&self, id: OpId) -> bool {
         (0..self.len()).rev().filter_map(|place| self.updates.get(place)).any(|(update, _)| update.id == id)
     }
@@ -93,7 +87,6 @@ impl History {
         self.updates.span(from, to).into_iter().map(|(update, _)| update)
     }
 
-    /// Returns the digest of the first `len` updates.
     pub fn digest_at(&self, len: usize) -> Digest {
         len.checked_sub(1).and_then(|place| self.updates.get(place)).map_or(Digest(0), |(_, digest)| *digest)
     }

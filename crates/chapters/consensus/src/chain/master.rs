@@ -8,7 +8,6 @@ use lightcone_sim::protocol::{Ctx, Event};
 use super::{Chain, Config, Member, Msg, Timer};
 
 impl Chain {
-    /// Starts a full failure timeout for every member.
     pub(super) fn boot_master(&self, ctx: &mut Ctx<'_, Chain>) {
         for member in ctx.stable().config.chain.clone() {
             self.watch(member.node, ctx);
@@ -92,7 +91,6 @@ impl Chain {
         }
     }
 
-    /// Persists `chain` under the next epoch, then broadcasts it.
     fn decide(&self, chain: Vec<Member>, ctx: &mut Ctx<'_, Chain>) {
         let epoch = ctx.stable().config.epoch + 1;
         let config = Config { epoch, chain };

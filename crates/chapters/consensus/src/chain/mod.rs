@@ -93,7 +93,6 @@ params! {
     }
 }
 
-/// The servers that answer reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
@@ -105,7 +104,6 @@ pub enum Reads {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// When a middle server is gone, its predecessor sends only new updates to the next one.
@@ -157,12 +155,10 @@ impl Config {
         self.chain.last().map(|member| member.node)
     }
 
-    /// The next server towards the head.
     pub fn predecessor(&self, node: NodeId) -> Option<NodeId> {
         self.chain.get(self.place(node)?.checked_sub(1)?).map(|member| member.node)
     }
 
-    /// The next server towards the tail.
     pub fn successor(&self, node: NodeId) -> Option<NodeId> {
         self.chain.get(self.place(node)? + 1).map(|member| member.node)
     }
@@ -204,7 +200,6 @@ pub enum Msg {
         epoch: u64,
         number: u64,
     },
-    /// The sender lacks updates.
     Missing {
         epoch: u64,
         /// The number of the sender's last update.
@@ -236,9 +231,7 @@ pub enum Msg {
 pub enum Timer {
     /// A client's request timeout.
     Patience,
-    /// Triggers a heartbeat to the master.
     Beat,
-    /// Resends unacknowledged updates.
     Resend,
     /// The master has had no heartbeat from this server for `Params::fail_after`.
     Silent(NodeId),
@@ -258,7 +251,6 @@ impl Chain {
         self.params.variant == variant
     }
 
-    /// The master is always the last server.
     pub fn master(&self) -> NodeId {
         NodeId::server(self.servers.saturating_sub(1))
     }

@@ -49,7 +49,6 @@ impl Step<'_, '_> {
         let me = self.ctx.me();
         let newest = self.disk().history.newest(key).cloned();
         let is_dirty = newest.as_ref().is_some_and(|update| update.number > self.disk().acked);
-        // The broken variant never asks the tail.
         if !is_dirty || self.chain.is(Variant::DirtyReads) {
             return self.answer(id, newest.as_ref());
         }

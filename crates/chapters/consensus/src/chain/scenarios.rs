@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 
 use super::Chain;
 
-/// Three servers, their master, and two clients.
 pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     let mut scenario = register::usual_scenario(Chain::NAME, Some(nodes.unwrap_or(4)), 2);
     scenario.workload.start = Ns::ms(200); // The master has confirmed the chain by then.

@@ -20,7 +20,6 @@ pub struct Server {
     pub skipped: u64,
 }
 
-/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub chain: &'a Chain,
     pub server: &'a mut Server,
@@ -167,7 +166,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Handles updates from the predecessor.
     fn take(&mut self, from: NodeId, before: u64, updates: &[Update]) {
         let (me, last, epoch) = (self.ctx.me(), self.disk().history.last(), self.config().epoch);
         if self.config().predecessor(me) != Some(from) {

@@ -11,7 +11,6 @@ use super::messages::{Msg, Ret, Timer, Txn};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The transaction in progress.
     pub txn: Option<Txn>,
 }
 

@@ -36,7 +36,6 @@ fn list(votes: &Votes) -> String {
     votes.iter().map(|(manager, vote)| format!("{manager} {vote}")).join_or(", ", "nothing")
 }
 
-/// The number of recent transactions to show.
 const SHOWN: usize = 5;
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
@@ -52,7 +51,6 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     }
 }
 
-/// The last few transactions, the latest first.
 fn latest<V>(all: &TreeMap<Txn, V>) -> impl Iterator<Item = (&Txn, &V)> {
     let all = all.iter().collect_vec();
     all.into_iter().rev().take(SHOWN)
@@ -82,7 +80,6 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     view
 }
 
-/// Draws the stored vote and the accepted votes of the latest transaction.
 pub(super) fn pictures(stable: &Stable) -> Vec<Picture> {
     let vote = stable.votes.get_max().map(|(_, vote)| Picture::value("vote", Item::new(vote)));
     let accepted = stable.instances.get_max().and_then(|(_, acceptor)| acceptor.accepted.as_ref());

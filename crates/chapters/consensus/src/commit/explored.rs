@@ -14,7 +14,6 @@ const ATOMICITY: &str = "atomicity";
 /// A transaction commits only if all managers were prepared (*stability* and the rules of §2).
 const UNANIMITY: &str = "unanimity";
 
-/// Some schedule commits.
 const COMMITTED: &str = "a transaction commits";
 /// Some schedule aborts, although no manager voted no.
 const ABORTED: &str = "a transaction aborts";

@@ -11,7 +11,6 @@ use super::{Commit, Step, Variant};
 /// A leader's progress on a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ballots {
-    /// Ballot 0 is under way.
     Zero,
     /// Collects promises (phase 1).
     Preparing {
@@ -19,12 +18,10 @@ pub enum Ballots {
         /// The acceptors that have promised, each with its last accepted ballot and votes.
         promises: Map<NodeId, Option<(Ballot, Votes)>>,
     },
-    /// Has proposed in this ballot.
     Proposed(Ballot),
 }
 
 impl Step<'_, '_> {
-    /// Handles `Begin` from the first manager: asks the other managers to prepare.
     pub(super) fn begin(&mut self, from: NodeId, txn: Txn, no: &[NodeId]) {
         if let Some(&decision) = self.server.known.get(&txn) {
             return self.send(from, Msg::Outcome { txn, decision });
@@ -46,7 +43,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Handles a manager's query for the outcome of `txn`.
     pub(super) fn on_ask(&mut self, from: NodeId, txn: Txn) {
         match self.server.known.get(&txn) {
             Some(&decision) => self.send(from, Msg::Outcome { txn, decision }),

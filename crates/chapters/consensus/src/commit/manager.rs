@@ -68,7 +68,6 @@ impl Step<'_, '_> {
         self.send(leader, Msg::Ask { txn });
     }
 
-    /// Records the outcome of `txn`, cancels its timers and replies to a waiting client.
     pub(super) fn end(&mut self, txn: Txn, decision: Decision) {
         self.server.known.insert(txn, decision);
         let me = self.ctx.me();

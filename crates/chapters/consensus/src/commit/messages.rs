@@ -33,12 +33,10 @@ pub struct Txn {
 const CLIENT_BITS: u32 = 32;
 
 impl Txn {
-    /// Packs the client and the sequence number into one integer.
     pub fn as_number(self) -> u64 {
         u64::from(self.client.number()) << CLIENT_BITS | u64::from(self.number)
     }
 
-    /// The inverse of `as_number`.
     pub fn of_number(number: u64) -> Txn {
         Txn { number: number as u32, client: NodeId::client((number >> CLIENT_BITS) as u16) }
     }
@@ -52,7 +50,6 @@ impl fmt::Display for Txn {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to manager: run a transaction.
     Run {
         txn: Txn,
         /// The managers that will vote no.
@@ -64,7 +61,6 @@ pub enum Msg {
         /// The managers that will vote no.
         no: Vec<NodeId>,
     },
-    /// Leader to manager: can you commit?
     Prepare {
         txn: Txn,
         /// The managers that will vote no.
@@ -82,18 +78,12 @@ pub enum Msg {
     /// Phase 1b, for all instances of a transaction.
     Promise {
         txn: Txn,
-        /// The ballot that this answers.
         ballot: Ballot,
         /// The acceptor's last accepted ballot and votes.
         accepted: Option<(Ballot, Votes)>,
     },
     /// Phase 2a of a ballot above 0, for all instances of a transaction.
-    Accept {
-        txn: Txn,
-        ballot: Ballot,
-        /// A value for each instance.
-        votes: Votes,
-    },
+    Accept { txn: Txn, ballot: Ballot, votes: Votes },
     /// Phase 2b, for all instances of a transaction.
     Accepted { txn: Txn, ballot: Ballot, votes: Votes },
     /// Rejects a phase 1a or 2a message, because the acceptor has promised a higher ballot.
@@ -128,7 +118,6 @@ pub enum Timer {
     Decide(Txn),
     /// Manager: no outcome has arrived since voting, so ask a leader.
     Uncertain(Txn),
-    /// Client: the request timed out.
     Retry,
 }
 

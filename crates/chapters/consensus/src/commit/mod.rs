@@ -73,11 +73,11 @@ params! {
         /// The paper's N.
         pub managers: u16 = 0
             => "how many servers manage resources, the first ones; 0: all that have no other part",
-        /// There are then 2F + 1 acceptors and F + 1 leaders.
+        /// If set, 2F + 1 servers are acceptors and another F + 1 are leaders.
         pub apart: bool = false
             => "whether acceptors and leaders have machines of their own, after the managers",
         pub faster: bool = false => "whether acceptors tell all managers, and not just the leader",
-        /// The shortest wait.
+        /// Each wait is random, between this and twice this.
         pub timeout: Ns = Ns::ms(200)
             => "how long servers wait before they ask or take over, in ns of local time",
         pub client_timeout: Ns = Ns::s(1)
@@ -86,7 +86,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A leader that takes over proposes *abort*, whatever acceptors tell it.
@@ -133,7 +132,6 @@ pub struct Server {
     pub ballots: Map<Txn, Ballots>,
     /// The votes reported in `Accepted` messages, by ballot and acceptor.
     pub heard: Map<(Txn, Ballot), Map<NodeId, Votes>>,
-    /// The transaction outcomes that this server knows.
     pub known: TreeMap<Txn, Decision>,
     /// The highest round that this server has seen.
     pub round: u32,
@@ -141,12 +139,10 @@ pub struct Server {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server, in one, two or three roles.
     Server(Server),
     Client(Client),
 }
 
-/// The context in which a server handles one event.
 struct Step<'a, 'c> {
     commit: &'a Commit,
     server: &'a mut Server,
@@ -166,13 +162,11 @@ impl Commit {
         !node.is_client() && role.contains(&node.number())
     }
 
-    /// Returns the quorum size: F + 1 in the correct protocol.
     pub fn quorum(&self) -> usize {
         let faults = usize::from(self.params.faults);
         if self.is(Variant::QuorumTooSmall) { faults.max(1) } else { faults + 1 }
     }
 
-    /// Returns the leader at index `place`, wrapping around.
     fn leader(&self, place: u16) -> NodeId {
         NodeId::server(self.leaders.start + place % self.leaders.len().max(1) as u16)
     }
@@ -199,7 +193,6 @@ impl Commit {
 }
 
 impl Step<'_, '_> {
-    /// Sends `msg`, or handles it directly if `to` is this server.
     fn send(&mut self, to: NodeId, msg: Msg) {
         if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
     }

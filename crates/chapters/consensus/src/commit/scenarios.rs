@@ -36,7 +36,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// A leads, and crashes when all managers are prepared.
+/// Server A is the leader, and crashes once all managers are prepared.
 fn leader_crashes() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(2), ..usual(None) };
     scenario.workload.ops.clear();

@@ -16,7 +16,6 @@ use super::{Corfu, Reads};
 pub enum Phase {
     #[default]
     Idle,
-    /// Waiting for a position from the sequencer.
     Position,
     /// Waiting for a storage node to confirm a write.
     Write {
@@ -52,7 +51,6 @@ pub enum Phase {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The request in progress.
     pub request: Option<Arc<Request>>,
     /// The position up to which the client must replay before it can reply.
     pub goal: Option<Index>,
@@ -64,9 +62,7 @@ pub struct Client {
     pub projection: Projection,
     /// The highest epoch that this client has seen.
     pub heard: u64,
-    /// The entries replayed so far.
     pub played: Log,
-    /// The state machine built from the replayed entries.
     pub machine: Machine,
 }
 
@@ -88,7 +84,6 @@ impl Client {
     }
 }
 
-/// The context in which a client handles one event.
 pub(super) struct Step<'a, 'c> {
     pub corfu: &'a Corfu,
     pub client: &'a mut Client,
@@ -244,7 +239,6 @@ impl Step<'_, '_> {
         self.proceed();
     }
 
-    /// Requests the next entries to replay, or finishes the request if the goal is reached.
     fn play(&mut self) {
         let next = self.client.played.last_index().next();
         if self.client.goal.is_none_or(|goal| goal < next) {
@@ -288,7 +282,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Completes the request once the log is replayed up to the goal.
     fn finish(&mut self) {
         let Some(request) = self.client.request.take() else { return };
         let ret = if self.is_quick(&request) {

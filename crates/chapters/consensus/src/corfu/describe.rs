@@ -10,7 +10,6 @@ use super::messages::{Msg, Projection};
 use super::{Client, Phase, Stable, State};
 use crate::drawn;
 
-/// The maximum number of log entries to show.
 const SHOWN: u64 = 20;
 
 /// The number of positions to draw, counted from the end of the log.

@@ -12,7 +12,6 @@ use super::{Corfu, Params, State, Variant};
 /// All clients find the same entry at a position.
 const ONE_COMMAND: &str = "one command a slot";
 
-/// Some schedule appends an entry.
 const APPENDED: &str = "a client plays an entry";
 
 impl Explored for Corfu {

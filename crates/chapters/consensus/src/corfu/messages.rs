@@ -11,7 +11,6 @@ use lightcone_sim::ids::NodeId;
 pub struct Projection {
     /// Starts at 1.
     pub epoch: u64,
-    /// The server that hands out log positions.
     pub sequencer: NodeId,
     /// The storage nodes. Each entry is written to all of them, in this order.
     pub storage: Vec<NodeId>,
@@ -36,7 +35,6 @@ pub enum Msg {
         /// Whether to reserve a position. If false, the sequencer returns the last reserved one.
         takes: bool,
     },
-    /// The reply to `Next`.
     Position {
         epoch: u64,
         position: Index,
@@ -52,7 +50,6 @@ pub enum Msg {
         position: Index,
         command: Command,
     },
-    /// Requests the entries from `position` on.
     Read {
         epoch: u64,
         position: Index,
@@ -76,7 +73,6 @@ pub enum Msg {
     Kept(Option<Projection>),
     /// Tells a server to reject all requests with a lower epoch than this.
     Seal(u64),
-    /// The reply to `Seal`.
     Sealed {
         epoch: u64,
         /// The last position with an entry.
@@ -95,11 +91,9 @@ pub enum Msg {
         /// Identifies the client's request. Using the reply to an earlier request would make the read stale.
         serial: Serial,
     },
-    /// The reply to `Tail`.
     TailIs {
         epoch: u64,
         position: Index,
-        /// The serial of the request that this answers.
         serial: Serial,
     },
 }

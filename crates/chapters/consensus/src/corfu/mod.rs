@@ -87,7 +87,6 @@ pub enum Reads {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A position can be written again.
@@ -105,7 +104,6 @@ pub struct Corfu {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Storage, sequencer or auxiliary.
     Server(Server),
     Client(Box<Client>),
 }
@@ -115,8 +113,6 @@ impl Corfu {
         self.params.variant == variant
     }
 
-    /// Returns the initial projection: A is the sequencer, and all other servers except the auxiliary are storage
-    /// nodes.
     fn first(&self) -> Projection {
         let storage = (1..self.servers - 1).map(NodeId::server).collect_vec();
         Projection { epoch: 1, sequencer: NodeId::server(0), storage, start: Index(0) }

@@ -11,11 +11,9 @@ use super::messages::{Msg, Projection, Timer};
 
 /// The number of retries before a client presumes a server down.
 const REPEATS: u8 = 2;
-/// The maximum number of times that the backoff doubles.
 const MOST_DOUBLINGS: u32 = 4;
 
 impl Step<'_, '_> {
-    /// Asks the auxiliary for the current projection.
     pub(super) fn ask(&mut self) {
         self.client.phase = Phase::Ask { is_known: false };
         self.ctx.send(self.corfu.auxiliary(), Msg::Which);
@@ -26,7 +24,6 @@ impl Step<'_, '_> {
         self.client.attempts += 1;
     }
 
-    /// Handles a reply timeout.
     pub(super) fn on_silence(&mut self) {
         let me = self.ctx.me();
         match self.client.phase.clone() {
@@ -110,7 +107,6 @@ impl Step<'_, '_> {
         self.wait();
     }
 
-    /// Handles the auxiliary's current projection.
     pub(super) fn on_kept(&mut self, projection: &Projection) {
         let is_newer = projection.epoch > self.client.projection.epoch;
         match &mut self.client.phase {

@@ -121,7 +121,6 @@ impl Corfu {
         ctx: &mut Ctx<'_, Corfu>,
     ) {
         let known = ctx.stable().entries.get(&position).cloned();
-        // The broken variant overwrites an existing entry.
         let known = known.filter(|known| known == command || !self.is(Variant::Overwrite));
         if known.is_none() {
             ctx.persist(|disk| _ = disk.entries.insert(position, command.clone()));

@@ -12,7 +12,6 @@ use crate::paxos::messages::{Op, Ret, Value};
 pub struct Client {
     pub calls: Calls<Op>,
     pub votes: Votes,
-    /// The chosen value, once known.
     pub learned: Option<Value>,
 }
 
@@ -59,7 +58,6 @@ impl Client {
         }
     }
 
-    /// Answers all pending calls with the one chosen value.
     fn answer(&mut self, ctx: &mut Ctx<'_, Fast>) {
         let Some(value) = self.learned.clone() else { return };
         self.calls.start_next();

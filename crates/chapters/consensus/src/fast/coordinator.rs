@@ -58,7 +58,6 @@ impl Step<'_, '_> {
         self.broadcast(&Msg::Prepare { round });
     }
 
-    /// Records a promise, and starts phase 2a once a quorum has promised.
     pub(super) fn promise(&mut self, from: NodeId, round: Round, vote: &Option<Vote>) {
         let Coordinator::Preparing { round: mine, promises } = &mut self.server.coordinator else { return };
         if *mine != round || from.is_client() {
@@ -79,7 +78,6 @@ impl Step<'_, '_> {
         self.broadcast(&Msg::Accept { vote });
     }
 
-    /// Proposes the client's value if a classic round was waiting for one.
     pub(super) fn propose_if_free(&mut self) {
         if let (&Coordinator::Free(round), Some(value)) = (&self.server.coordinator, &self.server.proposal) {
             let value = value.clone();

@@ -18,11 +18,9 @@ const ONE_VOTE: &str = "one vote a round";
 /// The `Milestone::about` key for learned values. All other `AGREEMENT` milestones are votes.
 const LEARNED: u64 = 0;
 
-/// Some schedule lets a node learn a value.
 const CHOSEN: &str = "a value is learned";
 
 impl State {
-    /// Returns the chosen value, if this node knows it.
     pub fn learned(&self) -> Option<&Value> {
         match self {
             State::Server(server) => server.learned.as_ref(),

@@ -15,7 +15,6 @@ pub struct Vote {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client's proposal, sent to all servers.
     Propose {
         value: Value,
     },
@@ -26,7 +25,6 @@ pub enum Msg {
     /// Phase 1b.
     Promise {
         round: Round,
-        /// The acceptor's last vote.
         vote: Option<Vote>,
     },
     /// Phase 2a of a fast round: acceptors may vote for any client's proposal.
@@ -43,7 +41,6 @@ pub enum Msg {
     },
     /// Rejects a phase 1a or 2a message, because the acceptor has joined a higher round.
     Nack {
-        /// The round that the acceptor takes part in.
         round: Round,
     },
     Chosen {
@@ -55,11 +52,9 @@ pub enum Msg {
 pub enum Timer {
     /// Server: a value was proposed, but none was chosen in time.
     Progress,
-    /// Client: the proposal timed out.
     Retry,
 }
 
-/// The votes that a learner has heard, by round.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Votes(Map<Round, Map<NodeId, Value>>);
 
@@ -71,7 +66,6 @@ impl Votes {
         votes.values().filter(|value| **value == vote.value).count()
     }
 
-    /// Returns each acceptor's vote in `round`.
     pub fn of(&self, round: Round) -> Map<NodeId, Value> {
         self.0.get(&round).cloned().unwrap_or_default()
     }

@@ -84,7 +84,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A quorum of a fast round is one acceptor too small.
@@ -127,7 +126,6 @@ impl Fast {
         self.params.variant == variant
     }
 
-    /// Computes and validates the quorum sizes.
     fn quorums(params: &Params, acceptors: usize) -> Result<Quorums, String> {
         let or = |set: u16, usual| if set == 0 { usual } else { usize::from(set) };
         let classic = or(params.classic_quorum, majority(acceptors));

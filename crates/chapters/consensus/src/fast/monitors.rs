@@ -6,7 +6,6 @@ use lightcone_sim::sorted::Set;
 use super::{Fast, State};
 use crate::paxos::messages::{Op, Value};
 
-/// Checks that every learned value was proposed by a client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Validity {
     proposed: Set<Value>,

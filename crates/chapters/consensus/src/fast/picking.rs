@@ -18,7 +18,6 @@ pub(super) enum SafeValue {
     Collided(Round, Value),
 }
 
-/// The votes in a round, counted by value.
 pub(super) fn count<'a>(votes: impl Iterator<Item = &'a Value>) -> Map<Value, usize> {
     let mut counted: Map<Value, usize> = Map::new();
     for value in votes {

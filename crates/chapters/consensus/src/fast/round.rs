@@ -17,7 +17,6 @@ pub struct Round {
 }
 
 impl Round {
-    /// The first round of a ballot.
     pub fn first(number: u32, coordinator: NodeId, is_fast: bool) -> Round {
         Round { ballot: Ballot { round: number, proposer: coordinator }, attempt: 0, is_fast }
     }
@@ -41,7 +40,6 @@ impl fmt::Display for Round {
     }
 }
 
-/// The number of acceptors, and the quorum sizes of classic and fast rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quorums {
     pub acceptors: usize,
@@ -53,7 +51,6 @@ pub struct Quorums {
 const COLOURS: u64 = 8;
 
 impl Quorums {
-    /// Returns the quorum size of `round`.
     pub fn of(&self, round: Round) -> usize {
         if round.is_fast { self.fast } else { self.classic }
     }

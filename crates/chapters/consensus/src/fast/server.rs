@@ -25,7 +25,6 @@ pub struct Stable {
 pub struct Server {
     /// The first proposal that this server received.
     pub proposal: Option<Value>,
-    /// The clients to which this server sends its votes.
     pub clients: Set<NodeId>,
     /// The fast round, opened by `Any`, in which this server may vote for a client's proposal.
     pub any: Option<Round>,
@@ -33,11 +32,9 @@ pub struct Server {
     /// The highest ballot number seen.
     pub highest: u32,
     pub votes: Votes,
-    /// The chosen value, once known.
     pub learned: Option<Value>,
 }
 
-/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub fast: &'a Fast,
     pub server: &'a mut Server,
@@ -65,7 +62,6 @@ impl Step<'_, '_> {
         self.ctx.set_timer(Timer::Progress, least, least + least);
     }
 
-    /// Sends `msg` to all peers, then handles it locally.
     pub(super) fn broadcast(&mut self, msg: &Msg) {
         for peer in peers(self.ctx) {
             self.ctx.send(peer, msg.clone());
@@ -158,7 +154,6 @@ impl Step<'_, '_> {
         let (highest, voted) = (self.ctx.stable().round, self.ctx.stable().vote.as_ref());
         let Some(round) = self.server.any.filter(|&any| highest == Some(any)) else { return };
         let has_voted = voted.is_some_and(|vote| vote.round == round);
-        // The broken variant votes again in the same round.
         if !has_voted || self.fast.is(Variant::VoteTwice) {
             let me = self.ctx.me();
             self.ctx.note(|| format!("In round {round}, {me} may vote for any value: {value} came first."));

@@ -9,7 +9,6 @@ use lightcone_sim::sorted::{Map, sort_by};
 
 use super::history::{History, Key, Sequence, common};
 
-/// The number of acceptors and the quorum sizes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quorums {
     pub acceptors: usize,

@@ -16,7 +16,6 @@ use super::messages::{Accepted, Msg, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The command in progress.
     pub request: Option<Arc<Request>>,
     /// The histories reported by acceptors since the command was sent, by ballot.
     pub heard: Map<Ballot, Map<NodeId, History>>,
@@ -55,7 +54,6 @@ impl Client {
         ctx.set_timer(Timer, patience, patience + patience);
     }
 
-    /// Resends the command, and asks one server to start a new ballot.
     pub(super) fn on_timeout(&mut self, protocol: &Generalized, ctx: &mut Ctx<'_, Generalized>) {
         let me = ctx.me();
         let leader = self.calls.server();

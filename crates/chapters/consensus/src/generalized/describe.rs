@@ -31,7 +31,6 @@ fn commands(sequence: &Sequence) -> String {
     if before > 0 { format!("… {shown}") } else { shown }
 }
 
-/// The maximum number of keys to show for a history.
 const KEYS_SHOWN: usize = 4;
 
 fn text(history: &History) -> String {

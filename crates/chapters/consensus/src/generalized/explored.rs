@@ -13,7 +13,6 @@ use super::{Generalized, Params, State, Variant};
 /// Learners agree on the order of commands that do not commute.
 const CONSISTENCY: &str = "consistency";
 
-/// Some schedule lets a client learn a command.
 const LEARNED: &str = "a command is learned";
 
 impl Explored for Generalized {

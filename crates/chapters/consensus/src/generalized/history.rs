@@ -13,7 +13,6 @@ use lightcone_kit::tree::TreeMap;
 /// Commands with the same key conflict, and must be ordered.
 pub type Key = EcoString;
 
-/// Commands that touch one key, in their order.
 pub type Sequence = List<Arc<Request>>;
 
 /// A partially ordered set of commands: one sequence per key.
@@ -24,7 +23,6 @@ pub(super) fn is_same(one: &Request, other: &Request) -> bool {
     (one.client, one.serial) == (other.client, other.serial)
 }
 
-/// Returns the length of the common prefix.
 pub(super) fn common(one: &Sequence, other: &Sequence) -> usize {
     one.iter().zip(other).take_while(|(one, other)| is_same(one, other)).count()
 }
@@ -58,7 +56,6 @@ impl History {
     }
 }
 
-/// Executes `sequence` on an empty state machine, and returns the result of the last command.
 pub(super) fn answer(sequence: &Sequence) -> Option<ApplyResult> {
     let mut machine = Machine::default();
     sequence.iter().map(|request| machine.execute(request)).last()

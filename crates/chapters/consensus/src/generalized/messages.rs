@@ -15,7 +15,6 @@ pub struct Accepted {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to acceptors: add this to your history.
     Propose {
         request: Arc<Request>,
         /// Asks the receiver to start a new ballot, because the client timed out.

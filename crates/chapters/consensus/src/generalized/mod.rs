@@ -65,7 +65,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// The fast quorum is one acceptor too small.

@@ -12,7 +12,6 @@ use super::{Generalized, State};
 pub(super) struct Consistency {
     /// The longest sequence learned for each key, with the client and the event that learned it.
     longest: Map<Key, (Sequence, NodeId, EventId)>,
-    /// The last sequence that each client learned.
     last: Map<NodeId, Sequence>,
     is_broken: bool,
 }

@@ -7,7 +7,6 @@ use lightcone_sim::time::Ns;
 
 use super::Generalized;
 
-/// Two clients, each with a key of its own most of the time.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {

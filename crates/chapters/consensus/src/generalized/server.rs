@@ -27,7 +27,6 @@ pub struct Stable {
 pub struct Server {
     /// Commands buffered until the next `Start` opens a ballot.
     pub waiting: Vec<Arc<Request>>,
-    /// The clients that have sent this server a command.
     pub clients: Set<NodeId>,
     pub leader: Leader,
     /// The highest round that this server has seen.
@@ -39,11 +38,7 @@ pub enum Leader {
     #[default]
     Idle,
     /// Collects promises (phase 1).
-    Preparing {
-        ballot: Ballot,
-        /// The acceptors that have promised, each with its accepted history.
-        promises: Map<NodeId, Option<Accepted>>,
-    },
+    Preparing { ballot: Ballot, promises: Map<NodeId, Option<Accepted>> },
     /// The ballot is open, and the leader watches for collisions.
     Started {
         ballot: Ballot,
@@ -52,7 +47,6 @@ pub enum Leader {
     },
 }
 
-/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub protocol: &'a Generalized,
     pub server: &'a mut Server,
@@ -78,7 +72,6 @@ impl Step<'_, '_> {
         if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
     }
 
-    /// Sends `msg` to all peers, then handles it locally.
     fn broadcast(&mut self, msg: &Msg) {
         let peers = self.ctx.peers().collect_vec();
         for peer in peers {
@@ -126,7 +119,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Sends the accepted history to `clients` and to the ballot's leader.
     fn send_accepted(&mut self, accepted: &Accepted, clients: &[NodeId]) {
         for &client in clients {
             self.ctx.send(client, Msg::Accepted(accepted.clone()));

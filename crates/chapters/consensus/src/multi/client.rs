@@ -14,7 +14,6 @@ use super::messages::{Answer, Msg, Reply, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The request in progress.
     pub request: Option<Arc<Request>>,
 }
 

@@ -11,7 +11,6 @@ use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
 use crate::drawn;
 
-/// The maximum number of log entries or keys to show.
 const SHOWN: usize = 20;
 
 pub(super) fn status(multi: &Multi, state: &State, stable: &Stable) -> Status {
@@ -55,7 +54,6 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     View { log: items(stable, before, SHOWN as u64), log_before: before, ..view }
 }
 
-/// Returns up to `count` chosen entries after slot `before`.
 pub fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let length = stable.chosen.last_index().0;
     let shared = Some(SharedUpTo { committed: length, applied: length });

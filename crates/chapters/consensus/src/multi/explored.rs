@@ -13,9 +13,7 @@ use super::{Multi, Role, State};
 /// Only one command is chosen in each slot (§2.1).
 const ONE_COMMAND: &str = "one command a slot";
 
-/// Some schedule makes a server lead.
 const ELECTED: &str = "a server leads";
-/// Some schedule chooses a command.
 const CHOSEN: &str = "a command is chosen";
 
 impl Explored for Multi {

@@ -15,7 +15,6 @@ use super::server::Step;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     Follower {
-        /// The last known leader.
         leader: Option<NodeId>,
     },
     /// Wants to lead, and collects promises (phase 1).
@@ -33,7 +32,7 @@ pub enum Role {
         pending: Map<Index, Pending>,
         /// The client requests that this leader must answer once they are executed.
         asked: Set<(NodeId, Serial)>,
-        /// The last slot that an earlier leader may have acknowledged to a client.
+        /// The last slot inherited from earlier leaders, which may already have acknowledged it to a client.
         inherited: Index,
     },
 }
@@ -44,7 +43,6 @@ impl Default for Role {
     }
 }
 
-/// A proposal in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending {
     pub command: Command,
@@ -113,7 +111,6 @@ impl Step<'_, '_> {
             }
         }
         if self.multi.is(Variant::IgnoreAccepted) {
-            // The broken variant drops accepted proposals, although they may already be chosen.
             found = Map::new();
         }
         let last = found.keys().last().copied().unwrap_or(open.prev());
@@ -247,7 +244,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Steps down if an acceptor has promised a higher ballot.
     pub(super) fn nack(&mut self, from: NodeId, promised: Ballot) {
         self.server.round = self.server.round.max(promised.round);
         let mine = match &self.server.role {
@@ -261,7 +257,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Follows a leader, or waits for one.
     pub(super) fn follow(&mut self, leader: Option<NodeId>) {
         if matches!(self.server.role, Role::Leader { .. }) {
             self.ctx.cancel(Timer::Heartbeat);

@@ -6,7 +6,6 @@ use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Sent, Seri
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
-/// A command for a slot, with the ballot in which it was proposed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
     pub ballot: Ballot,
@@ -64,10 +63,8 @@ pub enum Msg {
     Ask {
         from: Index,
     },
-    /// The answer to [`Msg::Ask`].
     Chosen {
         from: Index,
-        /// The chosen commands of consecutive slots, starting at `from`.
         commands: Vec<Command>,
     },
     /// The reply to a heartbeat, if leases are enabled.
@@ -78,22 +75,16 @@ pub enum Msg {
     },
 }
 
-/// A server's answer to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reply {
-    /// The serial of the request that this answers.
     pub serial: Serial,
     pub answer: Answer,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The result from the state machine.
     Outcome(ApplyResult),
-    NotLeader {
-        /// The last leader known to the server.
-        hint: Option<NodeId>,
-    },
+    NotLeader { hint: Option<NodeId> },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -101,6 +92,5 @@ pub enum Timer {
     /// A server has not heard from a leader, or finished phase 1, in time.
     Leader,
     Heartbeat,
-    /// A client's request timed out.
     Retry,
 }

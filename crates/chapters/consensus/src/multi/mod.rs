@@ -105,7 +105,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A new leader ignores the accepted proposals reported in promises.
@@ -134,7 +133,7 @@ pub struct Multi {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server: acceptor, replica, and now and then leader.
+    /// A server is acceptor and replica, and may be the leader.
     Server(Server),
     Client(Client),
 }
@@ -171,7 +170,6 @@ impl Multi {
         self.params.variant == variant
     }
 
-    /// Returns the quorum size of phase 1.
     pub fn prepare_quorum(&self) -> usize {
         if self.params.grid > 0 {
             usize::from(self.params.grid)
@@ -180,7 +178,6 @@ impl Multi {
         }
     }
 
-    /// Returns the quorum size of phase 2.
     pub fn accept_quorum(&self) -> usize {
         match usize::from(self.params.grid) {
             0 => self.quorum(self.params.accept_quorum),
@@ -188,7 +185,6 @@ impl Multi {
         }
     }
 
-    /// Whether the servers that have promised include a phase 1 quorum.
     fn can_elect(&self, promised: impl Fn(NodeId) -> bool) -> bool {
         let quorum = match usize::from(self.params.grid) {
             0 => Quorum::Any(self.prepare_quorum()),
@@ -197,7 +193,6 @@ impl Multi {
         quorum.is_among(self.servers, |node| promised(NodeId::server(self.first + node.number())))
     }
 
-    /// Whether `accepted` includes a phase 2 quorum.
     fn have_chosen(&self, accepted: &Set<NodeId>) -> bool {
         let quorum = match usize::from(self.params.grid) {
             0 => Quorum::Any(self.accept_quorum()),
@@ -212,7 +207,6 @@ impl Multi {
         round * self.servers as u64 + u64::from(self.place(ballot.proposer)) + 1
     }
 
-    /// The inverse of `number`.
     fn ballot(&self, number: u64) -> Ballot {
         let (servers, number) = (self.servers.max(1) as u64, number.saturating_sub(1));
         Ballot {

@@ -29,7 +29,6 @@ pub struct Stable {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
     pub role: Role,
-    /// The last slot applied to the state machine.
     pub executed: Index,
     pub machine: Machine,
     /// The highest round that this server has seen.
@@ -37,7 +36,6 @@ pub struct Server {
     pub lease: Lease,
 }
 
-/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub multi: &'a Multi,
     pub server: &'a mut Server,
@@ -45,7 +43,6 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Multi {
-    /// Starts a server, and rebuilds its state machine from the chosen commands on disk.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Multi>) -> Server {
         let mut server = Server::default();
         let mut step = Step { multi: self, server: &mut server, ctx };
@@ -68,7 +65,6 @@ impl Step<'_, '_> {
         self.disk().chosen.last_index().next()
     }
 
-    /// Whether an unexpired lease forbids this server to support `candidate`.
     pub(super) fn keeps_to_another(&self, candidate: NodeId) -> bool {
         self.server.keeps_to_another(self.multi, self.ctx.me(), self.ctx.monotonic(), candidate)
     }
@@ -143,7 +139,6 @@ impl Step<'_, '_> {
         self.ctx.send(from, Msg::Promise { ballot, promise });
     }
 
-    /// Returns this acceptor's chosen and accepted commands from slot `first` on.
     pub(super) fn what_it_knows(&self, first: Index) -> Promise {
         let disk = self.disk();
         let chosen = disk.chosen.entries_from(first, u32::MAX).into_iter().map(|entry| entry.command);
@@ -171,7 +166,6 @@ impl Step<'_, '_> {
     /// a `Nack`, an optimisation that saves the leader from waiting (§2.2).
     fn follows(&mut self, leader: NodeId, ballot: Ballot) -> bool {
         let promised = self.disk().promised;
-        // The broken variant ignores its promise.
         let keeps_promise = !self.multi.is(Variant::AcceptOldBallot);
         if let Some(promised) = promised.filter(|&promised| promised > ballot && keeps_promise) {
             let me = self.ctx.me();
@@ -232,7 +226,6 @@ impl Step<'_, '_> {
         self.execute();
     }
 
-    /// Applies newly chosen commands to the state machine, in slot order.
     pub(super) fn execute(&mut self) {
         let next = self.server.executed.next();
         for entry in self.disk().chosen.entries_from(next, u32::MAX) {
@@ -244,7 +237,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Replies to the client if it sent `request` to this leader.
     fn answer_if_asked(&mut self, request: &Request, outcome: ApplyResult) {
         if let Role::Leader { asked, .. } = &mut self.server.role
             && asked.remove(&(request.client, request.serial))

@@ -16,7 +16,6 @@ const AGREEMENT: &str = "agreement";
 /// The `Milestone::about` key for learned values. Every other milestone records one acceptor's acceptance.
 const LEARNED: u64 = 0;
 
-/// Some schedule lets a learner learn a value.
 const CHOSEN: &str = "a value is learned";
 
 /// The sequential specification: the first proposed value is chosen, and every call returns it.

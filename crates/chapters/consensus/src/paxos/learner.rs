@@ -19,7 +19,6 @@ use super::{Paxos, Server, Stable};
 pub struct Learner {
     /// The acceptors known to have accepted each proposal. Cleared once the value is learned.
     pub heard: TreeMap<Proposal, Set<NodeId>>,
-    /// The chosen value, once known.
     pub learned: Option<Value>,
     /// Whether this learner has already polled the acceptors.
     pub asked: bool,
@@ -62,7 +61,6 @@ impl Paxos {
         self.broadcast(server, &self.acceptors.clone(), &Msg::Ask, ctx);
     }
 
-    /// Answers a learner's poll with the chosen value if known, or else with the accepted proposal.
     pub(super) fn on_ask(&self, server: &mut Server, from: NodeId, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         if let Some(value) = server.learner.learned.clone() {
@@ -75,7 +73,6 @@ impl Paxos {
         }
     }
 
-    /// Counts an acceptance, and learns the value once a quorum has accepted the same proposal.
     pub(super) fn on_accepted(
         &self,
         server: &mut Server,
@@ -102,7 +99,6 @@ impl Paxos {
         self.learn(server, value, ctx);
     }
 
-    /// Records `value` as chosen, and stops polling and proposing.
     pub(super) fn learn(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let learner = &mut server.learner;
         if learner.learned.is_some() {

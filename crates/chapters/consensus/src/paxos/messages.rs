@@ -38,32 +38,38 @@ impl fmt::Display for Proposal {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Asks a proposer to propose `value`. Sent by a client, or by a learner whose poll found no majority (§2.3).
-    Request { value: Value },
+    Request {
+        value: Value,
+    },
     /// Phase 1a.
-    Prepare { ballot: Ballot },
+    Prepare {
+        ballot: Ballot,
+    },
     /// Phase 1b.
     Promise {
-        /// The ballot that this answers.
         ballot: Ballot,
         /// The highest proposal that the acceptor has accepted.
         accepted: Option<Proposal>,
     },
     /// Phase 2a.
-    Accept { proposal: Proposal },
+    Accept {
+        proposal: Proposal,
+    },
     /// Phase 2b; and an acceptor's answer to [`Msg::Ask`].
-    Accepted { proposal: Proposal },
+    Accepted {
+        proposal: Proposal,
+    },
     /// Rejects a `Prepare` or `Accept`. An optimisation that saves the proposer from waiting for its timeout (§2.2,
     /// end).
     Nack {
-        /// The ballot that this answers.
         ballot: Ballot,
-        /// The higher ballot that the acceptor has promised.
         promised: Ballot,
     },
     /// Learner to acceptors: what have you accepted (§2.3)?
     Ask,
-    /// Reports the chosen value to a client, or to a learner that asked.
-    Chosen { value: Value },
+    Chosen {
+        value: Value,
+    },
 }
 
 /// The highest round of a forged ballot. Leaves room for receivers to start higher rounds.
@@ -115,7 +121,6 @@ pub enum Timer {
     Retry,
     /// Learner: the chosen value is still unknown, so ask for it.
     Ask,
-    /// Client: the request timed out.
     Resend,
 }
 
@@ -152,7 +157,6 @@ impl FromStr for Op {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// The chosen value, which may differ from the proposed one.
     Chosen(Value),
 }
 

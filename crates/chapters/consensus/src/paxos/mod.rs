@@ -86,7 +86,6 @@ params! {
 }
 
 variants! {
-    /// Correct Paxos, or one of its well-known mistakes.
     pub enum Variant {
         Correct,
         /// Acceptors keep promises only in memory, and forget them in a crash.
@@ -121,16 +120,13 @@ pub struct Stable {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server, in one, two or three roles.
     Server(Server),
     Client(Client),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
-    /// `None` if this server is not a proposer.
     pub proposer: Option<Proposer>,
-    /// `None` if this server is not an acceptor.
     pub acceptor: Option<Acceptor>,
     /// Present on every server, because proposers also need the outcome of their ballots.
     pub learner: Learner,
@@ -149,7 +145,6 @@ impl Paxos {
         Self::plays(&self.acceptors, node)
     }
 
-    /// Returns the size of a majority of the acceptors.
     pub fn majority(&self) -> usize {
         self.acceptors.len() / 2 + 1
     }
@@ -169,14 +164,12 @@ impl Paxos {
         round * self.proposers.len() as u64 + u64::from(ballot.proposer.number()) + 1
     }
 
-    /// The inverse of `number`.
     fn ballot(&self, number: u64) -> Ballot {
         let proposers = (self.proposers.len() as u64).max(1);
         let (round, proposer) = (number.saturating_sub(1) / proposers, number.saturating_sub(1) % proposers);
         Ballot { round: round as u32 + 1, proposer: NodeId::server(proposer as u16) }
     }
 
-    /// Sends `msg`, or handles it directly if `to` is this server.
     fn send(&self, server: &mut Server, to: NodeId, msg: Msg, ctx: &mut Ctx<'_, Paxos>) {
         if to == ctx.me() { self.receive(server, to, &msg, ctx) } else { ctx.send(to, msg) }
     }

@@ -61,7 +61,6 @@ impl Agreement {
         })
     }
 
-    /// Returns a decision if a server learns a value in this event.
     fn newly_learned(&mut self, seen: &Seen<'_, Paxos>) -> Option<Decision> {
         let node = seen.event.node;
         let learned = learned(seen);

@@ -38,13 +38,13 @@ pub enum Phase {
         promises: Map<NodeId, Option<Proposal>>,
     },
     /// Phase 2: has proposed, and waits for a majority to accept.
-    Accept { proposal: Proposal },
-    /// Waiting to retry after a rejected ballot.
+    Accept {
+        proposal: Proposal,
+    },
     BackOff,
 }
 
 impl Phase {
-    /// Returns the ballot in progress.
     pub fn ballot(&self) -> Option<Ballot> {
         match self {
             Phase::Idle | Phase::BackOff => None,
@@ -54,11 +54,9 @@ impl Phase {
     }
 }
 
-/// The number of rejections after which the back-off stops growing.
 const BACK_OFF_STEPS_MAX: u32 = 8;
 
 impl Paxos {
-    /// Starts a ballot for `value`, unless a value is already chosen or being proposed.
     pub(super) fn on_request(
         &self,
         server: &mut Server,
@@ -106,7 +104,6 @@ impl Paxos {
         ctx.set_timer(Timer::Retry, least, least + Ns(least.0 / 2));
     }
 
-    /// Records a promise, and starts phase 2a once a quorum has promised.
     pub(super) fn on_promise(
         &self,
         server: &mut Server,
@@ -185,7 +182,6 @@ impl Paxos {
         }
     }
 
-    /// Abandons the rejected ballot, and backs off for a random time.
     pub(super) fn on_nack(
         &self,
         server: &mut Server,
@@ -207,7 +203,6 @@ impl Paxos {
         ctx.set_timer(Timer::Retry, least, most);
     }
 
-    /// Starts a higher ballot after a timeout or a back-off.
     pub(super) fn on_retry(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         let Some(proposer) = &server.proposer else { return };
@@ -222,7 +217,6 @@ impl Paxos {
         self.prepare(server, ctx);
     }
 
-    /// Stops proposing, and sends the chosen value to all waiting nodes.
     pub(super) fn settle(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let Some(proposer) = &mut server.proposer else { return };
         if proposer.wish.take().is_some() {

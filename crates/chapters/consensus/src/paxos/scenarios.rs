@@ -44,7 +44,6 @@ fn two_wishes(nodes: u16, tea_at: Ns, coffee_at: Ns) -> Scenario {
     scenario
 }
 
-/// Two proposals and three servers, with a constant latency of 20 ms.
 fn steady(tea_ms: u64, coffee_ms: u64, until: Ns) -> Scenario {
     let mut scenario = two_wishes(3, Ns::ms(tea_ms), Ns::ms(coffee_ms));
     scenario.network.latency = Latency::Constant(Ns::ms(20));
@@ -100,8 +99,8 @@ fn duel_by_hand() -> Scenario {
     scenario
 }
 
-/// A proposes tea to B alone and crashes, before it has even accepted it itself. C wants coffee, but finds that tea may
-/// have been chosen, and gets tea chosen.
+/// Server A sends its `Accept` for tea only to B, and crashes before accepting it locally. C wants coffee, but must
+/// propose tea, which may have been chosen.
 fn survives() -> Scenario {
     let mut scenario = steady(100, 300, Ns::s(5));
     // The first promise from a peer completes A's phase 1. A sets a timer, sends `accept` to B, and crashes.
@@ -161,7 +160,6 @@ fn small_quorum() -> Scenario {
     with(Scenario { until: Ns::s(3), ..scenario }, Variant::QuorumTooSmall)
 }
 
-/// A proposer that is free to choose proposes a value that no client asked for.
 fn invents() -> Scenario {
     with(steady(100, 2_000, Ns::s(3)), Variant::InventValue)
 }

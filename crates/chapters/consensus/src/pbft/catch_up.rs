@@ -15,7 +15,6 @@ use super::replica::Step;
 const MOST_AT_ONCE: u32 = 16;
 
 impl Step<'_, '_> {
-    /// Announces a checkpoint after executing request `n`.
     pub(super) fn take_checkpoint(&mut self, n: Index) {
         let digest = self.disk().executed.last_digest();
         self.broadcast(&Msg::Checkpoint { n, digest });

@@ -17,7 +17,6 @@ use super::messages::{Msg, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The request in progress.
     pub request: Option<Arc<Request>>,
     /// Each replica's view and result for the current request.
     pub replies: Map<NodeId, (u64, ApplyResult)>,

@@ -13,7 +13,6 @@ use super::replica::votes;
 use super::{Pbft, Proposal, Replica, Stable, State};
 use crate::drawn;
 
-/// The maximum number of log entries or keys to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(pbft: &Pbft, state: &State, stable: &Stable) -> Status {
@@ -65,7 +64,6 @@ fn or_dash(text: Option<String>) -> String {
     text.unwrap_or_else(|| "–".to_owned())
 }
 
-/// Returns up to `count` executed entries after index `before`.
 pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     let length = stable.executed.last_index().0;
     let item = |index| {
@@ -76,7 +74,6 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
     LogView { items, length, shared: Some(SharedUpTo { committed: length, applied: length }) }
 }
 
-/// The first digits of a digest.
 fn short(digest: Digest) -> String {
     format!("{:04x}", digest.0 >> 48)
 }

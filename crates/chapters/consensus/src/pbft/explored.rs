@@ -12,7 +12,6 @@ use super::{Params, Pbft, Variant};
 /// All replicas execute the same requests in the same order.
 const ONE_COMMAND: &str = "one command a slot";
 
-/// Some schedule executes a request.
 const EXECUTED: &str = "a request is executed";
 
 impl Explored for Pbft {

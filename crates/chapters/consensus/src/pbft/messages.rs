@@ -27,7 +27,6 @@ pub type Prepared = (Index, Proposal);
 /// A replica's request for a view change (§4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ViewChange {
-    /// The requested view.
     pub view: u64,
     /// The sender's last stable checkpoint. The paper adds 2f + 1 signatures as a proof.
     pub checkpoint: Index,
@@ -67,10 +66,8 @@ pub enum Msg {
         n: Index,
         digest: Digest,
     },
-    /// A replica has executed a request.
     Reply {
         view: u64,
-        /// The serial of the request that this answers.
         serial: Serial,
         outcome: ApplyResult,
     },
@@ -101,7 +98,6 @@ pub enum Timer {
     Primary,
     /// The replica is stalled, so request retransmission.
     Repeat,
-    /// A client's request timed out.
     Retry,
 }
 

@@ -95,7 +95,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A replica executes a request as soon as it is prepared, without waiting for commits.
@@ -135,7 +134,6 @@ impl Pbft {
         usize::from(self.servers) - self.faulty()
     }
 
-    /// Returns the number of matching replies that a client waits for.
     fn replies_needed(&self) -> usize {
         if self.is(Variant::FirstReply) { 1 } else { self.faulty() + 1 }
     }

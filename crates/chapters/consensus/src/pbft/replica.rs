@@ -26,7 +26,7 @@ pub struct Stable {
     /// Prepared proposals by sequence number, each from the latest view in which it was prepared.
     pub prepared: TreeMap<Index, Proposal>,
     pub executed: Log,
-    /// A quorum has executed all up to this number: the last stable checkpoint (§4.3).
+    /// The last stable checkpoint (§4.3): a quorum has executed all requests up to this number.
     pub checkpoint: Index,
     /// Client only: the serial of its latest request.
     pub serial: Serial,
@@ -59,7 +59,6 @@ pub struct Replica {
     pub is_repeating: bool,
 }
 
-/// The context in which a replica handles one event.
 pub(super) struct Step<'a, 'c> {
     pub pbft: &'a Pbft,
     pub replica: &'a mut Replica,
@@ -108,7 +107,6 @@ impl Step<'_, '_> {
         self.pbft.primary(self.disk().view) == self.ctx.me()
     }
 
-    /// Returns the current view, or `None` during a view change.
     fn view(&self) -> Option<u64> {
         (!self.disk().is_changing).then_some(self.disk().view)
     }
@@ -271,7 +269,6 @@ impl Step<'_, '_> {
         self.prepare(view, n, digest);
     }
 
-    /// Records and broadcasts this backup's `Prepare`.
     pub(super) fn prepare(&mut self, view: u64, n: Index, digest: Digest) {
         self.replica.prepares.insert((n, self.ctx.me()), (view, digest));
         self.broadcast(&Msg::Prepare { view, n, digest });
@@ -302,11 +299,9 @@ impl Step<'_, '_> {
     fn committed(&self, n: Index) -> Option<Command> {
         let Proposal { view, digest, command } = self.disk().prepared.get(&n)?;
         let enough = votes(&self.replica.commits, n, (*view, *digest)).count() >= self.pbft.quorum();
-        // The broken variant does not wait for commits.
         (enough || self.pbft.is(Variant::NoCommit)).then(|| command.clone())
     }
 
-    /// Executes requests in the order of their numbers, and answers their clients.
     pub(super) fn execute(&mut self) {
         let before = self.disk().executed.last_index();
         loop {
@@ -350,7 +345,6 @@ impl Step<'_, '_> {
     }
 }
 
-/// Returns the replicas that voted for the given view and digest at `n`.
 pub(super) fn votes(votes: &Votes, n: Index, what: (u64, Digest)) -> impl Iterator<Item = NodeId> + '_ {
     let all = votes.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
     all.filter(move |(_, said)| **said == what).map(|((_, node), _)| *node)

@@ -13,7 +13,6 @@ use super::Variant;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::replica::Step;
 
-/// The maximum number of times that the view change timeout doubles.
 const MOST_DOUBLINGS: u32 = 3;
 
 /// Computes, from a quorum's `ViewChange` messages, the latest stable checkpoint and the requests that keep their
@@ -32,7 +31,6 @@ pub(super) fn outcome(proofs: &[(NodeId, Arc<ViewChange>)]) -> (Index, Vec<(Inde
 }
 
 impl Step<'_, '_> {
-    /// Returns the number of replicas that have requested `view` or a later one.
     fn wanting(&self, view: u64) -> usize {
         self.replica.view_changes.values().filter(|change| change.view >= view).count()
     }
@@ -102,7 +100,6 @@ impl Step<'_, '_> {
         self.begin_view();
     }
 
-    /// Handles another replica's `ViewChange`.
     pub(super) fn view_change(&mut self, from: NodeId, change: &Arc<ViewChange>) {
         let me = self.ctx.me();
         let disk = self.disk();
@@ -153,7 +150,6 @@ impl Step<'_, '_> {
         let is_proven = new.proofs.len() >= self.pbft.quorum()
             && new.proofs.iter().all(|(_, change)| change.view == new.view);
         let is_right = is_proven && outcome(&new.proofs).1 == new.commands;
-        // The broken variant accepts an invalid `NewView`.
         if !is_right && !self.pbft.is(Variant::TrustNewPrimary) {
             return self
                 .ctx

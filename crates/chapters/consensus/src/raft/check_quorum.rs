@@ -43,7 +43,6 @@ impl Step<'_, '_> {
         self.become_follower(None);
     }
 
-    /// Marks `follower` as active for the next quorum check.
     pub(super) fn has_answered(&mut self, follower: NodeId) {
         if self.raft.params.check_quorum
             && let Some(progress) = self.progress(follower)

@@ -10,10 +10,8 @@ use super::messages::{
 };
 use super::state::{Client, Progress, Role, Server, Stable, State};
 
-/// The maximum number of log entries to show.
 const LOG_SHOWN: u64 = 20;
 
-/// The maximum number of keys to show.
 const KEYS_SHOWN: usize = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {

@@ -21,9 +21,7 @@ const LEADER_COMPLETENESS: &str = "leader completeness";
 /// ever apply a different log entry for the same index (§5.4.3).
 const STATE_MACHINE_SAFETY: &str = "state machine safety";
 
-/// Some schedule elects a leader.
 const ELECTED: &str = "a leader is elected";
-/// Some schedule commits an entry.
 const COMMITTED: &str = "an entry is committed";
 
 /// With PreVote, a server only enters terms that a candidate has started (dissertation, §9.6).

@@ -31,7 +31,6 @@ impl Step<'_, '_> {
         self.knows_what_is_committed() && since.is_some_and(|since| now < since + self.raft.params.lease)
     }
 
-    /// Answers a read from this server's own state machine.
     pub(super) fn read_by_lease(&mut self, request: &Request) -> Ret {
         let (me, index): (_, Index) = (self.me(), self.server.last_applied);
         self.ctx.note(|| {

@@ -90,7 +90,6 @@ impl Step<'_, '_> {
             progress => progress.map_or(Index(0), |progress| progress.match_index),
         };
         if self.raft.is(Variant::RemovedLeaderCounts) && !config.voters.contains(&me) {
-            // The broken variant still counts the removed leader.
             let servers = config.voters.iter().copied().chain([me]);
             return reached_by(servers.map(stored).collect(), majority(config.voters.len()));
         }

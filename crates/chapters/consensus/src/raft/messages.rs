@@ -33,7 +33,6 @@ pub enum Msg {
 }
 
 impl Msg {
-    /// Returns the message's term, or `None` for client requests and replies.
     pub fn term(&self) -> Option<Term> {
         match self {
             Msg::RequestVote(rpc) | Msg::RequestVoteNow(rpc) | Msg::PreVote(rpc) => Some(rpc.term),
@@ -57,7 +56,6 @@ impl Msg {
         }
     }
 
-    /// Returns a copy with the term replaced, or `None` if the message has no term.
     pub fn with_term(&self, term: Term) -> Option<Msg> {
         let mut msg = self.clone();
         let place = match &mut msg {
@@ -79,7 +77,6 @@ impl Msg {
 /// Figure 2, RequestVote RPC, arguments.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RequestVote {
-    /// The candidate's term.
     pub term: Term,
     pub candidate_id: NodeId,
     /// Index of the candidate's last entry (§5.4).
@@ -99,17 +96,14 @@ pub struct RequestVoteReply {
 /// Figure 2, AppendEntries RPC, arguments.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct AppendEntries {
-    /// The leader's term.
     pub term: Term,
     /// Lets followers redirect clients.
     pub leader_id: NodeId,
     /// Index of the entry immediately before `entries`.
     pub prev_log_index: Index,
-    /// Term of the entry at `prev_log_index`.
     pub prev_log_term: Term,
     /// Empty for a heartbeat.
     pub entries: Vec<Entry>,
-    /// The leader's commitIndex.
     pub leader_commit: Index,
     /// The send time, if leases are enabled.
     pub sent: Sent,
@@ -149,14 +143,12 @@ pub enum Appended {
 /// A heartbeat that confirms leadership for a read (dissertation, §6.4). Ordinary heartbeats are [`AppendEntries`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Heartbeat {
-    /// The leader's term.
     pub term: Term,
     pub leader_id: NodeId,
     /// The heartbeat round, counted from 1 in each term.
     pub round: u64,
 }
 
-/// The answer to a [`Heartbeat`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HeartbeatReply {
     /// The follower's term. A higher term makes the leader step down.
@@ -168,31 +160,26 @@ pub struct HeartbeatReply {
 /// Asks a follower to take over by starting an election immediately (dissertation, §3.10).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TimeoutNow {
-    /// The leader's term.
     pub term: Term,
 }
 
 /// Figure 13, InstallSnapshot RPC, arguments. The snapshot is sent whole, not in chunks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct InstallSnapshot {
-    /// The leader's term.
     pub term: Term,
     /// Lets followers redirect clients.
     pub leader_id: NodeId,
     pub snapshot: Arc<Snapshot>,
 }
 
-/// A server's answer to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reply {
-    /// The serial of the request that this answers.
     pub serial: Serial,
     pub answer: Answer,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The result from the state machine.
     Outcome(ApplyResult),
     /// The client must retry with the leader (§8).
     NotLeader {

@@ -102,7 +102,6 @@ pub use crate::compat::raft::*;
 #[derive(Clone, Debug)]
 pub struct Raft {
     params: Params,
-    /// The cluster's initial membership.
     first_config: Arc<Config>,
 }
 

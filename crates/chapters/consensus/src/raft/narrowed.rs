@@ -40,7 +40,6 @@ fn arrives(_: &Raft, me: NodeId, local: &Local<Raft>, msg: &Msg) -> bool {
     }
     let Some(server) = server(local) else { return true };
     match msg {
-        // Drop the request if this server has already voted for another candidate.
         Msg::RequestVote(rpc) => disk.voted_for.is_none_or(|voted| voted == rpc.candidate_id),
         Msg::RequestVoteReply(reply) => reply.vote_granted && matches!(server.role, Role::Candidate { .. }),
         Msg::AppendEntriesReply(reply) => {

@@ -5,7 +5,6 @@ use lightcone_sim::ids::Nodes;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// The maximum length of an initial log in `Params::logs`.
 const LONGEST_GIVEN: usize = 1_000;
 
 /// All durations are measured on the node's local clock.
@@ -70,7 +69,6 @@ impl Default for Params {
     }
 }
 
-/// A parameter's name and meaning, for help and panels.
 pub(super) const DESCRIPTIONS: &[(&str, &str)] = &[
     ("election_timeout_min", "shortest wait for a leader before an election, in ns of local time"),
     ("election_timeout_max", "longest wait for a leader before an election, in ns of local time"),

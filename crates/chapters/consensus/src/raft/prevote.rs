@@ -36,7 +36,6 @@ impl Step<'_, '_> {
         self.count_pre_votes();
     }
 
-    /// Answers a PreVote request.
     pub(super) fn pre_vote(&mut self, from: NodeId, rpc: &RequestVote) {
         let vote_granted = self.would_vote(rpc);
         // An approval carries the proposed term, and a rejection carries this server's current term.

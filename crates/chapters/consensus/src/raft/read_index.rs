@@ -19,7 +19,6 @@ use super::state::{Role, WaitingRead};
 use super::{Raft, Variant};
 
 impl Raft {
-    /// Whether leaders answer some reads from their own state machine.
     pub(super) fn reads_locally(&self) -> bool {
         self.params.read_index || self.has_leases()
     }
@@ -54,7 +53,6 @@ impl Step<'_, '_> {
         self.answer_reads();
     }
 
-    /// Sends the heartbeats of the latest round.
     fn send_round(&mut self) {
         let heartbeat = Heartbeat { term: self.term(), leader_id: self.me(), round: self.server.reads.round };
         for peer in self.peers() {
@@ -69,7 +67,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Records a follower's confirmation, and answers the reads that have a majority.
     pub(super) fn heartbeat_reply(&mut self, from: NodeId, reply: &HeartbeatReply) {
         if reply.term != self.term() || !self.is_leader() {
             return;
@@ -91,7 +88,6 @@ impl Step<'_, '_> {
         };
         // A majority has answered this round or a later one.
         let confirmed = self.config().reached(answered).unwrap_or(0);
-        // The broken variant does not wait for confirmation.
         let is_trusting = self.raft.is(Variant::ReadUnconfirmed);
         let applied = self.server.last_applied;
         let may_answer =

@@ -27,7 +27,6 @@ impl Step<'_, '_> {
         self.commit();
     }
 
-    /// Advances the commit index, applies the committed entries, and continues any membership change.
     fn commit(&mut self) {
         self.advance_commit_index();
         self.apply();
@@ -110,7 +109,6 @@ impl Step<'_, '_> {
 
     pub(super) fn append_entries_reply(&mut self, from: NodeId, reply: &AppendEntriesReply) {
         if reply.term != self.term() {
-            // Ignore replies from an earlier term.
             return;
         }
         // An `OldTerm` rejection does not extend the lease, except in the broken variant.

@@ -119,7 +119,6 @@ impl Step<'_, '_> {
         self.become_follower(None);
     }
 
-    /// Becomes (or stays) a follower in the current term.
     pub(super) fn become_follower(&mut self, leader: Option<NodeId>) {
         let was_leader = self.is_leader();
         self.server.role = Role::Follower { leader };
@@ -175,7 +174,6 @@ impl Step<'_, '_> {
 
     /// Returns the outcome from the client's session if `request` was already executed (§8).
     fn executed(&self, request: &Request) -> Option<ApplyResult> {
-        // The broken variant treats every request as new.
         if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
     }
 
@@ -208,7 +206,6 @@ impl Step<'_, '_> {
     /// "If commitIndex > lastApplied: increment lastApplied, apply log\[lastApplied\] to state machine" (§5.3).
     pub(super) fn apply(&mut self) {
         let limit = if self.raft.is(Variant::ApplyUncommitted) {
-            // The broken variant also applies uncommitted entries.
             self.log().last_index()
         } else {
             self.server.commit_index

@@ -38,7 +38,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Persists a snapshot, and discards the entries that it covers.
     pub(super) fn take_snapshot(&mut self) {
         self.server.writes_snapshot = false;
         let (me, index) = (self.me(), self.server.last_applied);
@@ -50,7 +49,6 @@ impl Step<'_, '_> {
         }
         let mut machine = self.server.machine.clone();
         if self.raft.is(Variant::SnapshotWithoutSessions) {
-            // The broken variant saves only keys and values.
             machine.forget_sessions();
         }
         self.ctx.note(|| {
@@ -65,7 +63,6 @@ impl Step<'_, '_> {
         });
     }
 
-    /// Restores the state machine from the snapshot on disk, if there is one.
     pub(super) fn load_snapshot(&mut self) {
         if let Some(snapshot) = self.disk().snapshot.clone() {
             self.server.machine = snapshot.machine.clone();
@@ -89,7 +86,6 @@ impl Step<'_, '_> {
         self.ctx.send(peer, Msg::InstallSnapshot(rpc));
     }
 
-    /// InstallSnapshot RPC, receiver implementation (Figure 13).
     pub(super) fn install_snapshot(&mut self, from: NodeId, rpc: &InstallSnapshot) {
         // 1. "Reply immediately if term < currentTerm."
         if rpc.term < self.term() {

@@ -65,7 +65,6 @@ pub struct Reads {
     pub round: u64,
     /// The latest round that each server has acknowledged, by server number.
     pub answered: Vec<u64>,
-    /// Reads that wait for a majority's answers.
     pub waiting: Vec<WaitingRead>,
     /// The last batch of answered reads, each with its client, its serial, and `last_applied` at the time.
     pub answers: Vec<(NodeId, Serial, Index)>,
@@ -124,7 +123,6 @@ pub struct Progress {
     pub active: bool,
 }
 
-/// A client's volatile state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,

@@ -29,7 +29,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Cancels any transfer when the leader steps down.
     pub(super) fn forget_transfer(&mut self) {
         self.server.transfer = None;
         if self.raft.has_transfers() {
@@ -37,7 +36,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Starts a transfer, or aborts one that has taken too long.
     pub(super) fn transfer_timeout(&mut self) {
         let (me, target) = (self.me(), self.server.transfer);
         if let Some(target) = target {
@@ -54,7 +52,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Returns the voting follower with the highest `match_index`.
     fn most_up_to_date(&self) -> Option<NodeId> {
         let Role::Leader { progress } = &self.server.role else { return None };
         let stored = |peer: &NodeId| progress.get(usize::from(peer.number())).map(|peer| peer.match_index);

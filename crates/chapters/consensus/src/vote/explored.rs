@@ -45,7 +45,6 @@ impl Explored for Vote {
         }
     }
 
-    /// A run may end once no client has a pending call.
     fn may_end(&self, world: &World<'_, Vote>) -> bool {
         let mut clients = world.nodes.iter().filter_map(|(_, local)| client(local));
         clients.all(|client| client.asked.is_none())

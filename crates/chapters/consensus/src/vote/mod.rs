@@ -44,20 +44,18 @@ params! {
         pub variant: Variant = Variant::FirstHeard
             => "what acceptors vote for: first-heard, or foregone (water, whatever was proposed)",
         pub quorum: u16 = 0 => "how many votes choose a value; 0: a majority",
-        /// Written M.
+        /// M in Lamport's bound N > 2F + M.
         pub liars: u16 = 0 => "how many acceptors (the last ones) vote for every proposal",
         pub learners: u16 = 0 => "how many clients (the first ones) hear the votes; 0: all",
         pub recovery: bool = false
             => "whether a client may be asked to recover a value that may have been chosen",
-        /// Written F.
+        /// F in Lamport's bound N > 2F + M.
         pub silent: u16 = 0 => "how many silent acceptors a recovery does not wait for",
     }
 }
 
 variants! {
-    /// The rule by which acceptors vote.
     pub enum Variant {
-        /// Vote for the first proposal received.
         FirstHeard,
         /// Always vote for water, whatever was proposed.
         Foregone,
@@ -153,7 +151,6 @@ pub enum State {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// The pending call.
     asked: Option<OpId>,
     proposed: Option<Value>,
     /// The votes received, sorted by acceptor.
@@ -184,7 +181,6 @@ impl fmt::Display for Ret {
 }
 
 impl Vote {
-    /// Returns the number of votes needed to choose a value.
     pub fn quorum(&self) -> usize {
         usize::from(if self.params.quorum == 0 { self.nodes.servers / 2 + 1 } else { self.params.quorum })
     }
@@ -218,7 +214,6 @@ impl Protocol for Vote {
         Ok(Vote { params, nodes })
     }
 
-    /// Two proposals, 5 ms apart.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.workload.clients = 2;

@@ -13,7 +13,6 @@ use super::messages::{Msg, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The request in progress.
     pub request: Option<Arc<Request>>,
 }
 

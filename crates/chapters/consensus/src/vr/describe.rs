@@ -12,7 +12,6 @@ use super::messages::{Body, Held, Msg};
 use super::{Stable, State, Status, Vr};
 use crate::drawn;
 
-/// The maximum number of log entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State) -> lightcone_sim::protocol::Status {

@@ -10,9 +10,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Params, State, Status, Variant, Vr};
 
-/// Some schedule executes an operation.
 const EXECUTED: &str = "an operation is executed";
-/// Some schedule completes a view change.
 const NEW_VIEW: &str = "another replica is primary";
 
 impl Explored for Vr {

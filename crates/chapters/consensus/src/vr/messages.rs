@@ -7,17 +7,13 @@ use lightcone_sim::ids::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// REQUEST: a client asks for an operation.
     Request(Arc<Request>),
-    /// REPLY: the primary answers.
     Reply {
         /// Tells the client which replica is the primary.
         view: u64,
-        /// The serial of the request that this answers.
         serial: Serial,
         outcome: ApplyResult,
     },
-    /// A message between replicas.
     Replica {
         /// The sender's crash vector. Lets receivers ignore messages that were sent before a crash.
         restarts: Restarts,
@@ -71,10 +67,7 @@ pub enum Body {
         nonce: Nonce,
     },
     /// The reply to [`Body::AskRestarts`]. The count is in the crash vector that accompanies every message.
-    KnownRestarts {
-        /// The nonce of the `AskRestarts` that this answers.
-        nonce: Nonce,
-    },
+    KnownRestarts { nonce: Nonce },
     /// RECOVERY (§4.3).
     Recovery {
         /// Distinguishes the replies from those of an earlier recovery.
@@ -83,7 +76,6 @@ pub enum Body {
     /// RECOVERYRESPONSE (§4.3).
     RecoveryResponse {
         view: u64,
-        /// The nonce of the recovery request that this answers.
         nonce: Nonce,
         /// Log and commit-number, if the sender is the primary.
         state: Option<(Log, Index)>,
@@ -94,7 +86,7 @@ pub enum Body {
         /// The sender needs the operations after this op-number.
         after: Index,
     },
-    /// NEWSTATE: the reply to GETSTATE.
+    /// The reply to GETSTATE.
     NewState {
         view: u64,
         /// The op-number that precedes `entries`.
@@ -128,10 +120,8 @@ pub struct Nonce {
 pub enum Timer {
     /// A backup has heard nothing from its primary, or a view change takes too long.
     Primary,
-    /// The primary's next heartbeat is due.
     Commit,
     /// A recovering replica resends its request.
     Recovery,
-    /// A client's request timed out.
     Retry,
 }

@@ -84,7 +84,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A new primary picks the longest log, ignoring the last normal view of its sender.
@@ -117,7 +116,6 @@ pub enum State {
 pub struct Stable {
     /// True on the initial disk, until the first start. A wiped disk has false, so its replica runs recovery.
     pub is_fresh: bool,
-    /// The number of times that the replica has started.
     pub starts: u32,
     /// Client only: the serial of its latest request.
     pub serial: Serial,

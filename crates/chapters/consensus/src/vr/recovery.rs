@@ -13,7 +13,6 @@ use super::messages::{Body, Nonce, Restarts, Timer};
 use super::replica::{Replica, Status, Step};
 use super::{Variant, Vr};
 
-/// The responses that a recovering replica has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovering {
     /// The value that answers must carry.
@@ -51,7 +50,6 @@ impl Step<'_, '_> {
         self.ask_to_recover();
     }
 
-    /// Broadcasts the request for the current step of recovery, and sets the retry timer.
     pub(super) fn ask_to_recover(&mut self) {
         let Status::Recovering(Recovering { nonce, counted, .. }) = &self.replica.status else { return };
         let nonce = *nonce;

@@ -34,7 +34,6 @@ pub struct Replica {
     /// Primary only: the op-number at the last heartbeat. The next heartbeat resends that operation if it is still the
     /// latest and uncommitted.
     pub told: Index,
-    /// The known restart count of each replica.
     pub restarts: Restarts,
 }
 
@@ -46,7 +45,6 @@ impl Replica {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Status {
-    /// Serving as primary or backup.
     #[default]
     Normal,
     /// Waiting for the next view to start.
@@ -58,11 +56,9 @@ pub enum Status {
         /// New primary only: the DOVIEWCHANGE messages received.
         held: Map<NodeId, Held>,
     },
-    /// Fetching the state that was lost in a crash.
     Recovering(Recovering),
 }
 
-/// The context in which a replica handles one event.
 pub(super) struct Step<'a, 'c> {
     pub vr: &'a Vr,
     pub replica: &'a mut Replica,
@@ -94,7 +90,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Handles a message from another replica.
     pub(super) fn on_replica(&mut self, from: NodeId, restarts: &Restarts, body: &Body) {
         if let Body::AskRestarts { nonce } = body {
             if !matches!(self.replica.status, Status::Recovering(_)) {
@@ -139,7 +134,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Handles a client request. Only the primary responds.
     pub(super) fn request(&mut self, request: &Arc<Request>) {
         if !self.is_primary() {
             return;
@@ -254,7 +248,6 @@ impl Step<'_, '_> {
         self.execute_to(committed.unwrap_or_default());
     }
 
-    /// At a backup, executes up to `commit`, and requests any missing operations.
     fn learn_commit(&mut self, from: NodeId, commit: Index) {
         self.execute_to(commit);
         let last = self.replica.log.last_index();
@@ -263,7 +256,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Executes the operations up to `commit` in order. The primary also replies to their clients.
     pub(super) fn execute_to(&mut self, commit: Index) {
         let answers = self.is_primary();
         while self.replica.commit < commit.min(self.replica.log.last_index()) {
@@ -292,7 +284,6 @@ impl Step<'_, '_> {
         self.ctx.set_timer_after(Timer::Commit, self.vr.params.commit_interval);
     }
 
-    /// The primary sends a heartbeat, or repeats its last operation if that is overdue.
     pub(super) fn send_heartbeat(&mut self) {
         if !self.is_primary() {
             return;

@@ -31,7 +31,6 @@ impl Step<'_, '_> {
         self.count_started();
     }
 
-    /// Counts another replica's STARTVIEWCHANGE, and joins the view change if its view is later.
     pub(super) fn start_view_change(&mut self, from: NodeId, view: u64) {
         if view > self.replica.view {
             self.leave_for(view);
@@ -61,7 +60,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Records a replica's DOVIEWCHANGE at the new primary.
     pub(super) fn do_view_change(&mut self, from: NodeId, view: u64, theirs: &Held) {
         if view > self.replica.view {
             self.leave_for(view);
@@ -101,7 +99,6 @@ impl Step<'_, '_> {
         self.commit_prepared();
     }
 
-    /// Enters `view` with normal status.
     pub(super) fn enter(&mut self, view: u64) {
         let is_own = self.vr.primary(view) == self.ctx.me();
         let replica = &mut self.replica;

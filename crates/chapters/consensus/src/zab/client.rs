@@ -16,7 +16,6 @@ use crate::raft;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub calls: Calls<Op>,
-    /// The request in progress, with its serial.
     pub asked: Option<(Serial, ClientRequest)>,
     /// The highest delivered index reported in a successful reply.
     pub seen: Index,
@@ -88,7 +87,6 @@ impl Caller<Zab> for Client {
         self.asked.clone().map(|(serial, ask)| Msg::Request { serial, ask, seen: self.seen })
     }
 
-    /// Builds the request for the current call. With `sync_reads`, a read starts with a `sync`.
     fn prepare(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
         let Some(Call { id, op, .. }) = self.calls.current().cloned() else { return };
         let ask = |serial| match op {

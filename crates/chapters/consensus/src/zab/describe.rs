@@ -13,7 +13,6 @@ use super::messages::{Answer, Held, Msg};
 use super::{Role, Server, Stable, State, Zab, client};
 use crate::drawn;
 
-/// The maximum number of history entries to show.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {

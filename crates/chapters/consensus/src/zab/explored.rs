@@ -15,9 +15,7 @@ use super::{Params, Role, Stable, State, Variant, Zab};
 /// A primary delivers all operations of earlier epochs before it broadcasts (*primary integrity*).
 const PRIMARY_ORDER: &str = "primary order";
 
-/// Some schedule makes a server broadcast.
 const BROADCASTS: &str = "a leader broadcasts";
-/// Some schedule delivers an operation.
 const DELIVERED: &str = "an operation is delivered";
 
 /// Returns the index of a leader's latest proposal if operations of earlier epochs are still undelivered.
@@ -35,7 +33,6 @@ fn early_sentence(node: NodeId, index: Index) -> String {
     format!("{node} broadcasts number {index}, and has not delivered all of earlier epochs.")
 }
 
-/// Checks that no leader broadcasts before it has delivered the operations of earlier epochs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PrimaryOrder {
     told: Set<NodeId>,

@@ -36,7 +36,6 @@ pub struct LeaderState {
     pub syncs: Vec<(NodeId, Syncing, Index)>,
 }
 
-/// The paper's phases, as a leader goes through them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Phase {
     /// Phase 1: the leader finds the latest epoch, and then the latest history.
@@ -108,7 +107,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 1: handles a follower's CEPOCH.
     pub(super) fn c_epoch(&mut self, from: NodeId, theirs: u64) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         let epoch = leading.epoch;
@@ -150,7 +148,6 @@ impl Step<'_, '_> {
         self.count_held();
     }
 
-    /// Phase 1: handles a follower's ACK-E, which carries its history.
     pub(super) fn ack_epoch(&mut self, from: NodeId, epoch: u64, theirs: &Held) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         if leading.epoch != epoch {
@@ -175,7 +172,6 @@ impl Step<'_, '_> {
         let rank = |(node, held): &(&NodeId, &Held)| {
             let (epoch, last) = (held.history.last_term(), held.history.last_index());
             match variant {
-                // Broken: ignores the followers' histories.
                 Variant::OwnHistory => (u64::from(**node == me), Term(0), Index(0)),
                 // Broken: a longer history may be from an older epoch.
                 Variant::LongestHistory => (0, Term(0), last),
@@ -206,7 +202,6 @@ impl Step<'_, '_> {
         self.ctx.send(to, Msg::NewLeader { epoch, history });
     }
 
-    /// Records that a follower has accepted the history up to `upto` (phase 2 or 3).
     pub(super) fn accepted(&mut self, from: NodeId, epoch: u64, upto: Index) {
         let Role::Leading(leading) = &mut self.server.role else { return };
         if leading.epoch != epoch || leading.phase == Phase::Discovery {

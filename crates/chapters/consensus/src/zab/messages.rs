@@ -7,7 +7,6 @@ use lightcone_sim::ids::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client's request to the server that it is connected to.
     Request {
         serial: Serial,
         ask: ClientRequest,
@@ -15,7 +14,6 @@ pub enum Msg {
         seen: Index,
     },
     Reply {
-        /// The serial of the request that this answers.
         serial: Serial,
         answer: Answer,
         /// The last index that the server has delivered.
@@ -23,9 +21,8 @@ pub enum Msg {
     },
     /// A server passes a client's write on to the leader.
     Forward(Arc<Request>),
-    /// A server asks how far it must deliver before a client may read.
+    /// A server asks the leader how far it must deliver before its client may read.
     Sync(Syncing),
-    /// The leader's reply to `Sync`.
     Synced {
         syncing: Syncing,
         /// The last operation that may have been committed when the client asked.
@@ -74,7 +71,6 @@ pub enum Msg {
         /// The last committed index.
         upto: Index,
     },
-    /// A follower's reply to `Ping`.
     Pong {
         epoch: u64,
         /// The last index that the follower has accepted.
@@ -82,7 +78,6 @@ pub enum Msg {
     },
 }
 
-/// The content of a client's request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ClientRequest {
     /// The request's serial keeps the write from being executed twice.
@@ -93,7 +88,6 @@ pub enum ClientRequest {
     Sync,
 }
 
-/// Identifies a client's pending `sync`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Syncing {
     pub client: NodeId,
@@ -121,6 +115,5 @@ pub enum Timer {
     /// Starts an election or, at a leader, checks that a quorum still follows.
     Election,
     Ping,
-    /// A client's request timed out.
     Retry,
 }

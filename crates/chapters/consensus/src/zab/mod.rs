@@ -89,7 +89,6 @@ params! {
 }
 
 variants! {
-    /// Selects the correct protocol or a deliberately broken one.
     pub enum Variant {
         Correct,
         /// A new leader keeps its own history, ignoring those of its followers (phase 1).
@@ -292,7 +291,6 @@ impl Protocol for Zab {
     }
 }
 
-/// Returns the server that a client contacts first, spreading clients over the servers.
 fn first_server(client: NodeId, servers: usize) -> NodeId {
     NodeId::server((usize::from(client.number()) % servers.max(1)) as u16)
 }

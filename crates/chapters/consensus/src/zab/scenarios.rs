@@ -7,7 +7,6 @@ use lightcone_sim::time::Ns;
 
 use super::Zab;
 
-/// Two clients, each at a server of its own. They write and read.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {

@@ -53,7 +53,6 @@ pub enum Role {
     Leading(LeaderState),
 }
 
-/// The context in which a server handles one event.
 pub(super) struct Step<'a, 'c> {
     pub zab: &'a Zab,
     pub server: &'a mut Server,
@@ -149,7 +148,6 @@ impl Step<'_, '_> {
         if accepted < epoch || history.last_index() > self.last() {
             let mut history = history.clone();
             if self.zab.is(Variant::KeepTail) {
-                // The broken variant keeps its entries beyond the new history.
                 let tail = self.disk().history.entries_from(history.last_index().next(), u32::MAX);
                 for entry in tail {
                     history.append(entry);
@@ -273,7 +271,6 @@ impl Step<'_, '_> {
         self.deliver(Index(0));
     }
 
-    /// Proposes a write forwarded by a follower. Drops it unless this server is a leader in phase 3.
     pub(super) fn forward(&mut self, request: &Arc<Request>) {
         if matches!(&self.server.role, Role::Leading(leading) if leading.is_serving(false)) {
             self.propose_request(request);

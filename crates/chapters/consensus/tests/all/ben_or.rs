@@ -1,5 +1,3 @@
-//! Tests of Ben-Or's consensus.
-
 use lightcone_consensus::ben_or::BenOr;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;

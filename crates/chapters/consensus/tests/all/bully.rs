@@ -1,5 +1,3 @@
-//! Tests of the bully election: the highest node that is up leads, as long as every message arrives in time.
-
 use lightcone_consensus::bully::Bully;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -23,14 +21,12 @@ fn roles(story: &Story, ms: u64) -> Vec<&'static str> {
     nodes.map(|node| story.role(NodeId::server(node), Ns::ms(ms)).unwrap_or("-")).collect()
 }
 
-/// Returns each server's coordinator, A first.
 fn follows(story: &Story, ms: u64) -> String {
     let nodes = 0..story.session().scenario().nodes;
     let names = nodes.flat_map(|node| story.field(NodeId::server(node), Ns::ms(ms), "coordinator"));
     names.collect::<Vec<_>>().join(" ")
 }
 
-/// Four nodes, and nobody crashes.
 fn calm() -> Scenario {
     Scenario { script: Vec::new(), ..Bully::scenario(None) }
 }

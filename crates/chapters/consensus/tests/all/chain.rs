@@ -1,5 +1,3 @@
-//! Tests of chain replication and CRAQ.
-
 use lightcone_consensus::chain::Chain;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
@@ -19,7 +17,6 @@ fn roles(story: &Story, at: Ns) -> [Option<&'static str>; 3] {
     [A, B, C].map(|node| story.role(node, at))
 }
 
-/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;

@@ -1,5 +1,3 @@
-//! Tests of CORFU and Humming Consensus.
-
 use lightcone_consensus::corfu::Corfu;
 use lightcone_consensus::humming::Humming;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -19,7 +17,6 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;

@@ -1,5 +1,3 @@
-//! Tests of Fast Paxos: latency, collisions, and the need for larger quorums.
-
 use lightcone_consensus::fast::Fast;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};

@@ -1,5 +1,3 @@
-//! Generalized Paxos: commands that commute do not collide.
-
 use lightcone_consensus::generalized::Generalized;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -9,7 +7,6 @@ use lightcone_story::{A, Story, example, play, with};
 const TWO_KEYS: &str = "Two keys: nothing collides";
 const ONE_KEY: &str = "One key: two writes collide";
 
-/// Returns each call's duration, or `None` if it got no answer.
 fn waits(story: &Story) -> Vec<Option<Ns>> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();

@@ -1,5 +1,3 @@
-//! The integration tests of this chapter, in one binary.
-
 #![allow(clippy::unwrap_used)]
 
 mod ben_or;
@@ -26,7 +24,6 @@ fn entry(protocol: &str) -> ProtocolEntry {
     lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry
 }
 
-/// Runs a scenario to its end. Returns an error if the scenario is invalid.
 fn open(scenario: Scenario) -> Result<lightcone_story::Story, String> {
     lightcone_story::open_with(&entry(&scenario.protocol), scenario)
 }

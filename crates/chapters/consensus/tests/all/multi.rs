@@ -1,5 +1,3 @@
-//! Multi-Paxos: a log, each slot of which is chosen by Paxos.
-
 use lightcone_consensus::multi::Multi;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -122,7 +120,6 @@ fn in_a_grid_a_row_makes_a_leader_and_a_column_chooses() {
     );
 }
 
-/// With a lease, the leader answers a read without sending `Accept` messages.
 #[test]
 fn a_lease_saves_the_round_trip_of_a_read() {
     let reads = |lease: u64| {

@@ -1,5 +1,3 @@
-//! Tests of single-decree Paxos.
-
 use std::collections::BTreeSet;
 
 use lightcone_consensus::paxos::Paxos;

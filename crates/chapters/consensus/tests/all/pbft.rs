@@ -1,5 +1,3 @@
-//! PBFT tests: Byzantine replicas, and how the others react.
-
 use lightcone_check::Model;
 use lightcone_consensus::pbft::Pbft;
 use lightcone_sim::ids::{EntryId, EventId, NodeId};
@@ -24,7 +22,6 @@ fn lies(ms: u64, node: NodeId, to: Option<NodeId>, field: &str, value: i64) -> (
     (Ns::ms(ms), Action::Byzantine { node, how, to, field, value, until: None })
 }
 
-/// Returns the time at which the call with index `call` was answered.
 fn answered(story: &Story, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;

@@ -1,5 +1,3 @@
-//! Tests of the pictures that protocols provide for the diagram.
-
 use lightcone_consensus::multi::Multi;
 use lightcone_consensus::paxos::Paxos;
 use lightcone_consensus::pbft::Pbft;
@@ -21,7 +19,6 @@ fn form(story: &Story, node: NodeId, ms: u64, name: &str) -> Option<Form> {
     pictures.into_iter().find(|picture| picture.name == name).map(|picture| picture.form)
 }
 
-/// Returns the leader at 800 ms, and the other four servers.
 fn leader(story: &Story) -> (NodeId, Vec<NodeId>) {
     let leads = |&node: &NodeId| story.role(node, Ns::ms(800)) == Some("leader");
     let (leaders, others): (Vec<_>, Vec<_>) = (0..5).map(NodeId::server).partition(leads);

@@ -1,5 +1,3 @@
-//! Tests of the one-vote protocol.
-
 use lightcone_consensus::vote::Vote;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -31,7 +29,6 @@ fn recover(at: u64, client: u16) -> (Ns, Action) {
     (Ns::ms(at), Action::Op { client: NodeId::client(client), op: "recover".to_owned(), node: None })
 }
 
-/// Partitions a client from an acceptor until `until` ms.
 fn cut_until(client: u16, acceptor: NodeId, until: u64) -> (Ns, Action) {
     let groups = vec![vec![NodeId::client(client)], vec![acceptor]];
     (Ns::ms(1), Action::Partition { groups, until: Some(Ns::ms(until)), one_way: false })
@@ -106,7 +103,6 @@ fn whoever_recovers_learns_what_was_chosen_and_nothing_else_can_be_afterwards() 
     let story = play::<Vote>(with_script(usual(), [recover(100, 2), proposes(300, 0, "tea")]));
     assert_eq!(story.answers(), [None, Some("nothing was voted for".to_owned())]);
     assert!(story.noted(A, "it has promised to vote no more"));
-    // With `recovery` off, the operation is refused.
     let refused = with(with_script(usual(), [recover(100, 2)]), "recovery", false);
     assert_eq!(play::<Vote>(refused).answers(), some(&["here nobody may recover"]));
 }

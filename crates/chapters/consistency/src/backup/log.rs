@@ -20,7 +20,6 @@ pub struct Disk {
     pub asked: TreeSet<OpId>,
 }
 
-/// All writes of a server, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
     /// The latest epoch that this server knows.

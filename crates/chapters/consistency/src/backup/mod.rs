@@ -42,7 +42,6 @@ pub mod monitors;
 mod primary;
 mod scenarios;
 
-/// The primary's heartbeat interval.
 const BEAT: Ns = Ns::ms(100);
 /// The number of unanswered heartbeats after which a backup counts as unreachable.
 const MISSED: u32 = 3;
@@ -75,7 +74,6 @@ pub enum Replication {
     Sync,
 }
 
-/// The server that answers reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
@@ -99,9 +97,7 @@ pub enum Msg {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The client's request timeout.
     Patience,
-    /// The primary sends a heartbeat.
     Beat,
     /// A backup has not heard from a primary for long enough.
     TakeOver,
@@ -222,8 +218,8 @@ impl Protocol for Backup {
 
     fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
         let all = disk.log.len();
-        // With async replication, every entry counts as committed. With sync, only those that the primary knows all
-        // backups to have.
+        // With async replication, every entry counts as committed. With sync, only those that every backup has
+        // acknowledged.
         let committed = match (self.params.replication, state) {
             (Replication::Async, _) => all,
             (Replication::Sync, Some(State::Primary(primary))) => primary.everywhere.min(all),

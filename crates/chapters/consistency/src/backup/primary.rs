@@ -45,7 +45,6 @@ impl Primary {
         Primary::begin(ctx)
     }
 
-    /// Backups that have not answered for a while.
     pub(super) fn away(&self) -> impl Iterator<Item = NodeId> {
         self.backups.iter().filter(|(_, (_, missed))| *missed >= MISSED).map(|(&node, _)| node)
     }

@@ -55,7 +55,6 @@ pub struct Causal {
     params: Params,
 }
 
-/// The rule that resolves concurrent writes to one key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Conflict {
@@ -121,7 +120,6 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The client's request timeout.
     Patience,
     /// A replica retransmits unacknowledged writes.
     Resend,
@@ -139,7 +137,6 @@ impl Applied {
         self.all.knows(id) || self.beyond.contains(&id)
     }
 
-    /// Returns the first write in `context` that has not been applied.
     pub fn lacks<'a>(&self, context: &'a Context) -> Option<(&'a WriteId, &'a EcoString)> {
         context.iter().find(|(id, _)| !self.has(**id))
     }

@@ -53,7 +53,6 @@ pub struct StrongConvergence {
     replicas: Map<NodeId, ReplicaView>,
 }
 
-/// A replica's applied writes and visible values, as of the event `since`.
 #[derive(Clone, Debug)]
 struct ReplicaView {
     applied: Applied,

@@ -16,7 +16,6 @@ pub struct WaitingRequest {
     client: NodeId,
     id: OpId,
     op: Op,
-    /// The writes that the replica must apply before it answers.
     pub context: Context,
 }
 
@@ -76,7 +75,6 @@ pub(super) fn on(
     }
 }
 
-/// Executes a request locally. A write is then replicated to all peers.
 fn answer(
     params: &Params,
     WaitingRequest { client, id, op, context }: WaitingRequest,
@@ -162,7 +160,6 @@ fn heard(peer: NodeId, id: WriteId, ctx: &mut Ctx<'_, Causal>) {
 }
 
 impl Disk {
-    /// Returns a buffered write whose dependencies have all been applied.
     fn ready(&self) -> Option<Write> {
         self.waiting.values().find(|write| self.applied.lacks(&write.after).is_none()).cloned()
     }

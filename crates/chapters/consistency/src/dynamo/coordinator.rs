@@ -44,12 +44,11 @@ impl Request {
         usize::from(if self.written.is_some() { params.w } else { params.r })
     }
 
-    /// Draws the progress towards the quorum.
     pub(super) fn picture(&self, params: &Params) -> Picture {
         let n = usize::from(params.n);
         let (have, need) = (self.answers.len().min(n), self.quorum(params));
         if need == n {
-            // The last answer ends the request, so a count would never be seen to reach its quorum.
+            // With a quorum of n, the last reply ends the request, so a progress bar would never appear full.
             return Picture::value("quorum", Item::new(format!("{have} of {n}")));
         }
         Picture::count("quorum", have, need, n)
@@ -146,7 +145,6 @@ impl Coordinator {
         targets.iter().copied().zip(targets.iter().copied().map(home)).collect_vec()
     }
 
-    /// Records a replica's reply to a read or a write.
     pub(super) fn on_answer(
         &mut self,
         params: &Params,
@@ -195,7 +193,7 @@ impl Coordinator {
         let missing = request.missing();
         let until = ctx.monotonic() + params.retry;
         self.silent.extend(missing.values().map(|&node| (node, until)));
-        // A read that has enough answers needs no more replicas. A write is to have its n copies.
+        // A read can stop at its quorum, but a write should still reach n servers.
         let is_enough = request.is_told && request.written.is_none();
         let others = ring(&request.key, ctx.server_count())
             .filter(|node| params.sloppy && !is_enough && !request.asked.contains_key(node))

@@ -20,7 +20,6 @@ pub(super) fn all() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// A scenario with no workload and a constant latency of 10 ms.
 fn quiet(until: Ns) -> Scenario {
     let mut scenario = Scenario { until, ..Dynamo::scenario(None) };
     scenario.workload.ops.clear();

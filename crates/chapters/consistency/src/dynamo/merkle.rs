@@ -15,7 +15,6 @@ use lightcone_sim::sorted::Map;
 use super::coordinator::ring;
 use super::{Stamp, Written};
 
-/// The number of children of an inner node.
 const CHILDREN: u64 = 8;
 /// The number of levels below the root, giving 64 leaves.
 const DEPTH: u8 = 2;
@@ -32,7 +31,6 @@ pub struct Place {
 }
 
 impl Place {
-    /// The leaf of a key.
     pub fn of(key: &str, servers: usize) -> Place {
         let range = ring(key, servers).next().unwrap_or(NodeId::server(0));
         Place { range, depth: DEPTH, number: Digest::default().text(key).0 % CHILDREN.pow(DEPTH.into()) }
@@ -52,7 +50,6 @@ impl Place {
     }
 }
 
-/// A server's Merkle trees, one per key range.
 #[derive(Debug)]
 pub struct Trees(Map<Place, Digest>);
 

@@ -118,7 +118,6 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// The client's request timeout.
     Patience,
     /// The coordinator's timeout for replies to this request.
     Silent(OpId),

@@ -17,7 +17,6 @@ pub struct NothingLost {
 }
 
 impl Disk {
-    /// Whether the store or the hints hold this version of `key`, or a newer one.
     fn has(&self, key: &EcoString, stamp: Stamp) -> bool {
         let hints = self.hints.iter().filter(|((_, kept), _)| kept == key).map(|(_, written)| written);
         hints.chain(self.store.get(key)).any(|written| written.stamp >= stamp)

@@ -76,14 +76,12 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
     }
 }
 
-/// Returns the stored keys and values that fall into `leaves`.
 fn at_leaves(leaves: &[Place], ctx: &Ctx<'_, Dynamo>) -> Map<EcoString, Written> {
     let servers = ctx.server_count();
     let there = ctx.stable().store.iter().filter(|(key, _)| leaves.contains(&Place::of(key, servers)));
     there.map(|(key, written)| (key.clone(), written.clone())).collect()
 }
 
-/// Returns the newest version of `key` in the store or the hints.
 pub(super) fn newest(key: &EcoString, ctx: &Ctx<'_, Dynamo>) -> Option<Written> {
     let kept = ctx.stable().hints.iter().filter(|((_, kept), _)| kept == key).map(|(_, written)| written);
     kept.chain(ctx.stable().store.get(key)).max().cloned()

@@ -38,7 +38,6 @@ struct Running {
     asked: u16,
     /// The number of servers that have timed out.
     silent: usize,
-    /// The read reply or the write acknowledgements that the client is waiting for.
     waits: Waits,
     /// Assigned when the first write is sent.
     stamp: Option<Stamp>,
@@ -138,7 +137,6 @@ impl Client {
         self.install(params.guarantee, ctx);
     }
 
-    /// Timestamps the buffered writes and sends them to the server.
     fn install(&mut self, guarantee: Guarantee, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let stamp = *running.stamp.get_or_insert((self.clock, call.id));

@@ -96,7 +96,6 @@ pub enum Msg {
     Read(OpId, u16, Items, Map<Key, Version>),
     /// The reply to `Read`.
     Found(OpId, u16, Vec<Write>),
-    /// A client submits a write.
     Install(Write),
     /// Acknowledges `Install`.
     Installed(Version),
@@ -112,7 +111,6 @@ pub enum Msg {
 pub enum Timer {
     /// Ends a transaction's `wait` step.
     Think,
-    /// The client's request timeout.
     Patience,
     /// A server retransmits unacknowledged writes.
     Resend,
@@ -120,7 +118,6 @@ pub enum Timer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server keeps all its state on disk.
     Server,
     Client(Box<Client>),
 }
@@ -292,8 +289,7 @@ fn half() -> Scenario {
     half
 }
 
-/// *Atomic view*: a reader that has seen part of a transaction does not then miss the rest of it (§5.1.2: once some of the
-/// effects of a transaction are observed by another, all of them are).
+/// *Atomic view* (§5.1.2): a reader that has seen one write of a transaction does not then miss its other writes.
 #[derive(Clone, Debug, Default)]
 struct AtomicView {
     /// The last report about each client, to avoid duplicates.

@@ -9,7 +9,6 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
 
-/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The latest visible write of each key.

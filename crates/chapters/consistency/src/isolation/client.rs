@@ -59,7 +59,6 @@ impl Client {
         self.proceed(params, ctx);
     }
 
-    /// Runs the next step, or commits after the last.
     fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let request = match running.progress.next(&call.op, ctx) {
@@ -74,7 +73,6 @@ impl Client {
         running.ask(params, self.calls.server(), ctx);
     }
 
-    /// Handles the store's reply, ignoring stale and duplicate ones.
     pub(super) fn on_answer(
         &mut self,
         params: &Params,

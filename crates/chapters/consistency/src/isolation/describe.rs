@@ -102,7 +102,6 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     vec![Picture::set("store", values), Picture::set("locks", locks), Picture::set("older versions", older)]
 }
 
-/// Formats a request in the transaction language.
 fn label(request: &Request) -> String {
     match request {
         Request::Read(how, items) => format!("{} {items}", how.verb()),

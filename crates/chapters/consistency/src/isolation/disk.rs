@@ -19,12 +19,10 @@ pub struct Disk {
     pub ended: Map<NodeId, (u32, TxnOutcome)>,
 }
 
-/// A committed value of a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Version {
     /// The number of the commit that wrote the value.
     pub commit: u32,
-    /// The client that wrote the value.
     pub by: NodeId,
     pub value: Value,
 }

@@ -35,7 +35,6 @@ impl Explored for TxnStore {
         is_committed.then_some(COMMITTED).into_iter().collect_vec()
     }
 
-    /// Every client was told how its transaction ended.
     fn may_end(&self, world: &World<'_, TxnStore>) -> bool {
         !world
             .nodes

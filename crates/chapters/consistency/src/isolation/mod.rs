@@ -88,7 +88,6 @@ pub enum State {
 }
 
 impl TxnStore {
-    /// Returns a description of the violation if the committed data breaks the constraint.
     fn broken(&self, disk: &Disk) -> Option<String> {
         let constraint = self.constraint.as_ref().filter(|constraint| !constraint.holds(disk.now()))?;
         Some(format!(

@@ -18,7 +18,6 @@ pub use crate::compat::isolation_store::*;
 /// The store's volatile state. A crash aborts all open transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Store {
-    /// Each client's open transaction.
     pub open: Map<NodeId, OpenTxn>,
     /// The requests waiting for locks, with their clients, in order of arrival.
     pub waiting: Vec<(NodeId, Request)>,
@@ -29,7 +28,6 @@ pub struct Store {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct OpenTxn {
-    /// The client's transaction number.
     pub txn: u32,
     /// The number of requests answered.
     done: u32,
@@ -94,7 +92,6 @@ impl Store {
         }
     }
 
-    /// Executes a request, or queues it behind conflicting locks.
     fn serve(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         match request {
             Request::Commit => return self.commit(params, client, ctx),
@@ -183,7 +180,6 @@ impl Store {
         }
     }
 
-    /// Executes an unblocked read or write, takes its locks, and replies.
     fn perform(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         let need = params.level.needs(&request);
         let answer = match request {
@@ -340,7 +336,6 @@ impl Store {
         }
     }
 
-    /// Aborts an idle transaction, unless it is waiting for a lock.
     pub(super) fn on_silence(&mut self, params: &Params, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let me = ctx.me();
         if self.waiting.iter().any(|(waiting, _)| *waiting == client) {
@@ -352,7 +347,6 @@ impl Store {
 }
 
 impl OpenTxn {
-    /// Whether any of this transaction's locks conflicts with `need`.
     fn holds_off(&self, need: &LockRequest) -> bool {
         let is_shared = |mode: Mode| mode == Mode::Read && need.mode == Mode::Read;
         self.locks.iter().any(|(items, mode)| !is_shared(*mode) && items.meet(&need.items))

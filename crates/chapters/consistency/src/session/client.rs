@@ -23,9 +23,7 @@ pub struct Client {
     calls: Calls<Op>,
     /// The number of attempts for the current call, and whether the last one is in flight.
     asked: (u32, bool),
-    /// The session's read set.
     pub(super) read: Vector,
-    /// The session's write set.
     pub(super) written: Vector,
     /// The number of completed operations, and the last one. Only the monitors use this.
     pub(super) done: (u32, Option<CompletedOp>),

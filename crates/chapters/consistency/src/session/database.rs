@@ -19,7 +19,6 @@ fn has_all(vector: &Vector, other: &Vector) -> bool {
     other.iter().all(|(server, count)| vector.get(server).is_some_and(|has| has >= count))
 }
 
-/// Sets `vector` to the element-wise maximum of the two.
 pub(super) fn join(vector: &mut Vector, other: &Vector) {
     for (&server, &count) in other {
         let has = vector.or_default(server);
@@ -32,19 +31,16 @@ pub(super) fn join(vector: &mut Vector, other: &Vector) {
 pub struct Wid {
     /// The accepting server's Lamport time.
     pub clock: u64,
-    /// The server that accepted the write.
     pub server: NodeId,
     /// The accepting server's sequence number, from 1.
     pub number: u32,
 }
 
-/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Database {
     clock: u64,
     /// The writes that this database reflects.
     pub(super) has: Vector,
-    /// The latest write of each key.
     registers: Map<EcoString, (Wid, EcoString)>,
     /// The write requests already executed or refused, to detect duplicates.
     settled: TreeSet<RequestId>,
@@ -67,18 +63,15 @@ impl Database {
     }
 }
 
-/// Returns a vector's entries as picture items such as `A:3`.
 pub(super) fn dots(vector: &Vector) -> impl Iterator<Item = Item> {
     vector.iter().map(|(server, count)| Item::new(format!("{server}:{count}")))
 }
 
-/// Formats a vector as `A's first 3, B's first 1`.
 pub(super) fn in_words(vector: &Vector) -> String {
     let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
     counts.join_or(", ", "nothing")
 }
 
-/// Executes a request if the server has all writes in `needs`. Otherwise replies `Behind`.
 pub(super) fn serve(from: NodeId, which: RequestId, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
     let me = ctx.me();
     let is_write = matches!(op, Op::Put(..));
@@ -118,7 +111,6 @@ pub(super) fn serve(from: NodeId, which: RequestId, (op, needs): (&Op, &Vector),
     ctx.send(from, Msg::Done(which, ret, wid, had));
 }
 
-/// Sends this server's whole database to a random peer.
 pub(super) fn gossip(ctx: &mut Ctx<'_, Session>) {
     let peers = ctx.peers().collect_vec();
     let all = Database { settled: TreeSet::new(), ..ctx.stable().clone() };

@@ -82,7 +82,6 @@ pub enum Timer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server keeps all its state on disk.
     Server,
     Client(Box<Client>),
 }

@@ -32,7 +32,6 @@ const GUARANTEES: &[Guarantee] = &[
     Guarantee { name: "monotonic writes", earlier: (false, "written"), later: (false, "writes") },
 ];
 
-/// Checks one session guarantee.
 #[derive(Clone, Debug)]
 struct GuaranteeHolds {
     guarantee: &'static Guarantee,

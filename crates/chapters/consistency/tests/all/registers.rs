@@ -1,5 +1,3 @@
-//! Tests four register systems: their guarantees, checked on client histories, and the anomalies that weaker ones allow.
-
 use lightcone_check::Model;
 use lightcone_consistency::abd::Abd;
 use lightcone_consistency::backup::Backup;
@@ -171,7 +169,6 @@ const GUARANTEES: [(&str, Model, &[Model]); 4] = [
     ("writes_follow_reads", Model::MrWfr, &[Model::MrMwRyw]),
 ];
 
-/// Plays a run with every guarantee enabled except `guarantee`.
 fn without(guarantee: &str, seed: u64) -> Story {
     let on = GUARANTEES.iter().filter(|(name, ..)| *name != guarantee);
     play::<Session>(on.fold(troubled::<Session>(seed), |scenario, (name, ..)| with(scenario, name, true)))

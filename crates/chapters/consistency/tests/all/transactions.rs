@@ -24,7 +24,6 @@ const C2: NodeId = NodeId::client(1);
 /// An example of two interleaved transactions, and a predicate that detects its anomaly.
 struct AnomalyCase {
     example: &'static str,
-    /// Whether both transactions read through cursors.
     by_cursor: bool,
     happened: fn(&End) -> bool,
 }
@@ -32,7 +31,6 @@ struct AnomalyCase {
 struct End {
     /// The replies to c1 and c2.
     told: [String; 2],
-    /// The final committed data.
     committed: BTreeMap<String, i64>,
 }
 
@@ -41,12 +39,10 @@ impl End {
         !self.told.iter().any(|told| told.starts_with("aborted"))
     }
 
-    /// Returns the client's reads, in order.
     fn read(&self, client: usize) -> Vec<&str> {
         self.told[client].split(", ").filter_map(|did| did.strip_prefix("r ")).collect()
     }
 
-    /// Returns the sum of the values that the client read.
     fn seen(&self, client: usize) -> i64 {
         let numbers =
             self.read(client).into_iter().filter_map(|read| read.split(' ').next_back()?.parse::<i64>().ok());
@@ -96,7 +92,6 @@ fn critique() -> [(&'static str, Vec<AnomalyCase>); 8] {
     ]
 }
 
-/// Adya's phenomena.
 fn adya() -> [(&'static str, Vec<AnomalyCase>); 7] {
     let one = |example, happened| vec![plainly(example, happened)];
     [
@@ -212,7 +207,6 @@ fn every_phenomenon_of_adya_happens_where_it_is_not_proscribed() {
     }
 }
 
-/// Builds a scenario from `(ms, client, transaction)` calls.
 fn store_at(level: Level, ops: &[(u64, NodeId, &str)]) -> Scenario {
     let mut scenario = at(level, quiet::<TxnStore>());
     scenario = with(scenario, "constraint", "");

@@ -30,7 +30,6 @@ impl AppliedCursor {
     }
 }
 
-/// No deposit is applied twice.
 #[derive(Clone, Default)]
 struct AppliedOnce {
     looked: AppliedCursor,
@@ -139,7 +138,6 @@ impl Monitor<Deposits> for NoLostDeposit {
 }
 
 impl NoLostDeposit {
-    /// Reports acknowledged deposits that are missing from the server's disk.
     fn look_for(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let server = seen.event.node;
         for (&(client, number), &told) in &self.answered {

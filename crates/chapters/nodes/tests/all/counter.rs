@@ -1,5 +1,3 @@
-//! Tests of the counter.
-
 use lightcone_nodes::counter::Counter;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -8,7 +6,6 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 use lightcone_story::*;
 
-/// c1 adds 3 and c2 adds 2, and both messages arrive at the same instant.
 fn two_at_once() -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(500), ..Counter::scenario(Some(1)) };
     scenario.workload.ops.clear();

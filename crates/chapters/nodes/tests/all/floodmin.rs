@@ -117,7 +117,6 @@ fn without_rounds_they_disagree_though_nobody_crashes() {
         play::<FloodMin>(scenario.clone()).broken().is_empty(),
         "a link that happens to be fast enough will do"
     );
-    // Add a long latency tail.
     scenario.until = Ns::s(1);
     scenario.network.latency = Latency::LogNormal { median: Ns::ms(80), p99: Ns::s(1) };
     let disagrees =

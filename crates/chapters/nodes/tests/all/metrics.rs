@@ -1,5 +1,3 @@
-//! Tests of metrics sent through a switch with a bounded queue.
-
 use lightcone_nodes::metrics::Metrics;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

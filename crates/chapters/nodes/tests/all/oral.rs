@@ -1,5 +1,3 @@
-//! Tests of the Byzantine generals, with every traitor and every kind of lie.
-
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::oral::Oral;
 use lightcone_sim::ids::NodeId;
@@ -30,7 +28,6 @@ fn treasons(n: u16) -> Vec<Vec<Action>> {
         treasons.push(vec![traitor(node, How::Equivocate, None, None)]);
         treasons.push(vec![traitor(node, How::Silent, None, None)]);
         treasons.push(vec![traitor(node, How::Replay, None, None)]);
-        // For every subset of peers: lie to it with either value, or send it nothing.
         let peers: Vec<NodeId> = (0..n).map(NodeId::server).filter(|&peer| peer != node).collect();
         for set in 1..1 << peers.len() {
             let some = || peers.iter().enumerate().filter(move |(place, _)| set >> place & 1 == 1);

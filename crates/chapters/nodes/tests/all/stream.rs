@@ -1,5 +1,3 @@
-//! Tests that messages arrive once and in order within a connection, but not across connections.
-
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::stream::Stream;
 use lightcone_sim::ids::NodeId;
@@ -17,7 +15,6 @@ fn calm() -> Scenario {
     scenario
 }
 
-/// Twenty deposits over a network with 20 % loss and 20 % duplication.
 fn rough() -> Scenario {
     let mut scenario = with(with(with(calm(), "numbers", false), "retries", 20), "rto", Ns::ms(100).0);
     scenario.workload.every = Ns::ms(10);

@@ -1,5 +1,3 @@
-//! Tests of bank transfers over a network that alters messages.
-
 use lightcone_kit::chapter::Registered;
 use lightcone_nodes::transfer::Transfer;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -11,7 +9,6 @@ use lightcone_story::*;
 const C1: NodeId = NodeId::client(0);
 const END: Ns = Ns::s(3);
 
-/// One order, sent at 100 ms over a network without random faults.
 fn one_order(guard: &str) -> Scenario {
     let mut scenario = with(Transfer::scenario(None), "guard", guard);
     scenario.network.corrupt_ppm = 0;

@@ -18,7 +18,6 @@ pub(super) const WORKERS_MAX: u32 = 1 << WORKER_BITS;
 pub(super) enum Scheme {
     Sequential,
     Random,
-    /// A timestamp, the client's number and a sequence number.
     Flake,
 }
 

@@ -89,7 +89,6 @@ pub struct Id {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Call {
-    /// This user's row needs an id.
     NeedsId(u32),
     Inserting(Id),
     Finding(BTreeSet<NodeId>),
@@ -129,7 +128,6 @@ impl Ids {
         NodeId::server(1 + (number % u64::from(self.shards)) as u16)
     }
 
-    /// Returns the row's shard, if the id alone determines it.
     fn shard_of(&self, id: Id) -> Option<NodeId> {
         let bits = if self.params.scheme == Scheme::Random { self.params.bits } else { 63 };
         match self.params.placement {

@@ -157,7 +157,6 @@ impl Immutable {
         u64::from(key - 1) / u64::from(self.params.fanout).pow(self.depth - level)
     }
 
-    /// Returns the slot to follow towards `key` in the block at `level`.
     fn slot(&self, key: u32, level: u32) -> u64 {
         self.prefix(key, level + 1) % u64::from(self.params.fanout)
     }

@@ -130,7 +130,6 @@ pub enum Msg {
     Block(OpId, Name, Option<Block>),
     /// Blocks to store, from a client's call or from another store.
     Store(Option<OpId>, Vec<(Name, Block)>),
-    /// Acknowledges that one store has the blocks.
     Stored(OpId),
     /// Sets the pointer if the given version is the next one. On success, the listed blocks become garbage.
     Swap(OpId, Root, Vec<Name>),

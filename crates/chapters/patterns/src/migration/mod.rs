@@ -137,7 +137,6 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wait {
-    /// The timeout for a store to acknowledge this write.
     Write(OpId),
     /// Starts the copy, or retries a stalled batch.
     Copy,

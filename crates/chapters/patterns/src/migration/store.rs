@@ -14,7 +14,6 @@ pub struct Row {
     pub(super) version: u64,
 }
 
-/// The condition under which a store accepts a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Guard {
     /// Accept once per call, and assign the next version.

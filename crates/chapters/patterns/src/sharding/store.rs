@@ -166,7 +166,6 @@ impl Sharding {
         }
     }
 
-    /// Sends the departing keys that match `is_wanted`, in one message per receiver.
     pub(super) fn hand_over(&self, is_wanted: impl Fn(u32) -> bool, ctx: &mut Ctx<'_, Self>) {
         let mut batches: BTreeMap<NodeId, Vec<(u32, Shard)>> = BTreeMap::new();
         for (&key, shard) in &ctx.stable().shards.held {

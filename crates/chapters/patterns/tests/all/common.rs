@@ -1,5 +1,3 @@
-//! Helpers that build test scenarios and inject faults.
-
 use std::collections::BTreeMap;
 
 use itertools::{Itertools, iproduct};

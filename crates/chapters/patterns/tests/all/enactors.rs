@@ -1,5 +1,3 @@
-//! Tests of delayed enactors that share a DNS record.
-
 use lightcone_patterns::enactors::Enactors;
 use lightcone_story::{A, play};
 use serde_json::json;

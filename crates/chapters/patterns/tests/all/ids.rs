@@ -1,5 +1,3 @@
-//! Tests of the cost and the uniqueness of ids.
-
 use lightcone_patterns::ids::Ids;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};

@@ -1,5 +1,3 @@
-//! Tests of a strongly consistent pointer over weakly consistent storage.
-
 use lightcone_patterns::immutable::Immutable;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;

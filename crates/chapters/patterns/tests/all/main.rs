@@ -1,5 +1,3 @@
-//! Integration tests of chapter 7.
-
 #![allow(clippy::unwrap_used)]
 
 mod common;

@@ -1,5 +1,3 @@
-//! Tests of how the two stores can diverge.
-
 use itertools::Itertools;
 use lightcone_patterns::migration::Migration;
 use lightcone_sim::ids::{MsgId, NodeId};

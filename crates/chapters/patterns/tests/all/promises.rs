@@ -1,5 +1,3 @@
-//! Tests that a hunt finds the bug in each broken variant, and that bad input is rejected.
-
 use lightcone_patterns::protocols;
 use lightcone_patterns::sharding::Sharding;
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};

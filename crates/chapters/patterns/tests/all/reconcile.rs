@@ -1,5 +1,3 @@
-//! Tests of plans, control loops, and the gain at which a loop oscillates.
-
 use lightcone_patterns::reconcile::Reconcile;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, Scenario};

@@ -1,5 +1,3 @@
-//! Tests that crash the worker at each point of a job.
-
 use itertools::Itertools;
 use lightcone_patterns::recovery::Recovery;
 use lightcone_sim::ids::NodeId;

@@ -1,5 +1,3 @@
-//! Tests of which data a backup saves and loses.
-
 use lightcone_patterns::restore::Restore;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};

@@ -1,5 +1,3 @@
-//! Tests of placement against closed forms, and of moving keys.
-
 use itertools::Itertools;
 use lightcone_patterns::sharding::{Placement, Sharding};
 use lightcone_sim::ids::NodeId;

@@ -60,7 +60,7 @@ pub(super) struct Leg {
     attempts: u32,
     sent: u32,
     items_left: u32,
-    /// The numbers and servers of the attempt's request and of its hedge, while they are unanswered.
+    /// The (message number, server) of the attempt's request and of its hedge, while unanswered.
     in_flight: [Option<(u32, u16)>; 2],
     /// Whether this leg counts against the concurrency limit.
     is_admitted: bool,

@@ -19,9 +19,7 @@ const MANY: u32 = 1_000_000;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
-    /// The clients' call settings: an object with the fields of [`CALL`].
     pub clients: Value,
-    /// A list of objects with the fields of [`TIER`].
     pub tiers: Value,
 }
 
@@ -51,7 +49,6 @@ impl Params {
         Params { clients: json!({ "timeout": Ns::s(1), "attempts": 4 }), tiers }
     }
 
-    /// Parses the clients' call and the tiers. An error names the invalid field.
     pub fn read(&self) -> Result<(Call, Vec<Tier>), String> {
         let clients = complete("`clients`", &self.clients, CALL)?;
         let tiers = checked("", "tiers", List("tier", TIER), &self.tiers)?;
@@ -231,7 +228,6 @@ described! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Full {
-    /// The arriving request gets an error.
     Reject,
     /// The arriving request is dropped silently.
     Drop,
@@ -261,7 +257,6 @@ pub enum OverLimit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Need {
-    /// The request fails if the call fails.
     Required,
     /// The request waits for the call, and continues degraded if it fails.
     Optional,

@@ -37,7 +37,6 @@ pub enum Kind {
     /// A time, or a distribution in the format of a network latency.
     Distribution,
     Switch,
-    /// One of these words.
     Choice(&'static [&'static str]),
     /// A list of objects: the noun for one item, and its fields.
     List(&'static str, &'static [Field]),
@@ -74,7 +73,6 @@ pub fn is_name(text: &str) -> bool {
 }
 
 impl Kind {
-    /// Describes the expected format, for an error message.
     pub fn form(self) -> String {
         match self {
             Kind::Name | Kind::Tier => {
@@ -155,7 +153,6 @@ pub(super) fn complete(place: &str, written: &Value, fields: &[Field]) -> Result
     Ok(Value::Object(all))
 }
 
-/// Validates and normalizes a value. Objects in a list get their defaults.
 pub(super) fn checked(place: &str, name: &str, kind: Kind, value: &Value) -> Result<Value, String> {
     if value.is_null() {
         return Ok(Value::Null);

@@ -17,7 +17,6 @@ pub(super) struct Link {
     pub budget: Option<Budget>,
     pub breaker: Option<Breaker>,
     pub cache: Option<Cache>,
-    /// The number of legs that count against the concurrency limit.
     pub under_way: u32,
     /// Legs queued behind the concurrency limit.
     pub held_back: Chunked<u64, ()>,
@@ -118,7 +117,6 @@ impl Link {
         candidates.pick(route.call.pick, key, self.turn, draw).map(|server| server as u16)
     }
 
-    /// Picks a server, preferring those not in `tried`.
     pub fn pick(
         &mut self,
         route: &Route,
@@ -135,7 +133,6 @@ impl Link {
         self.pick_among(route, key, untried, &mut draw).or_else(|| self.pick_among(route, key, &weight, draw))
     }
 
-    /// Picks up to `route.fan` usable servers.
     pub fn pick_many(&mut self, route: &Route, key: u32, mut draw: impl FnMut(u64) -> u64) -> Vec<u16> {
         self.turn += 1;
         let mut weights: Vec<u64> = (0..self.peers.len()).map(self.weights(route, key)).collect();

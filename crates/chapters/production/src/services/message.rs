@@ -47,7 +47,6 @@ pub struct Tag {
     pub(super) subject: Subject,
 }
 
-/// One attempt at one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
     pub(super) tag: Tag,
@@ -119,7 +118,6 @@ impl Answer {
         Answer { error: Some(error), ..Answer::default() }
     }
 
-    /// Merges in the version and the degraded flag of a subcall's answer.
     pub(super) fn include(&mut self, part: Answer) {
         self.version = self.version.max(part.version);
         self.is_degraded |= part.is_degraded;

@@ -66,7 +66,8 @@ impl fmt::Display for Subject {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     Request(Subject),
-    /// A change to the servers of a tier, or to the one with this number. For a flag, the word is the flag's name.
+    /// A change to a tier's servers, or only to the numbered server. The `Word` names the tier, or the flag for a flag
+    /// change.
     Change(Word, Option<u16>, Change),
 }
 
@@ -174,7 +175,6 @@ fn change(text: &str) -> Option<Op> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// A request's result and its number of attempts.
     Answer(Answer, u32),
     Done,
     RolledBack,

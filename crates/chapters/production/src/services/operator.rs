@@ -39,7 +39,6 @@ impl Step<'_, '_> {
         );
     }
 
-    /// Sends up to `count` planned changes, or completes the call if none is left.
     fn proceed(&mut self, call: OpId, mut operation: Operation, count: usize) {
         for (server, change) in std::iter::from_fn(|| operation.planned.pop()).take(count) {
             self.ctx.send(server, Msg::Change(call, change));

@@ -79,7 +79,6 @@ impl Process {
         }
     }
 
-    /// Returns a bitmask of the flags that this server believes are off.
     pub fn flags_off(&self, tier: &Tier, now: Ns) -> u32 {
         let fresh = self.flags.filter(|&(_, at)| tier.flags_expire.is_none_or(|age| now < at + age));
         fresh.map_or(if tier.flags_default { 0 } else { u32::MAX }, |(off, _)| off)

@@ -27,7 +27,6 @@ pub(super) struct Server {
     pub work_ends: Agenda,
     /// Health checks that wait for a worker, oldest first. They use no queue slot and no work time.
     pub checks: VecDeque<Check>,
-    /// The deadline of an incomplete batch.
     batch_at: Option<Ns>,
 }
 
@@ -246,7 +245,6 @@ impl Step<'_, '_> {
         self.node.server.batch_at = None;
     }
 
-    /// Pops the next request. Skips expired ones if the tier enforces deadlines.
     fn next_job(&mut self) -> Option<Job> {
         loop {
             let job = self.node.server.queue.pop()?;
@@ -322,7 +320,6 @@ impl Step<'_, '_> {
         self.next_calls(id, job);
     }
 
-    /// Starts the next group of parallel calls, or finishes the request.
     fn next_calls(&mut self, id: u64, mut job: Job) {
         let Tag { call, subject, .. } = job.request.tag;
         while let Some(route) = self.role.routes.get(usize::from(job.next_route))

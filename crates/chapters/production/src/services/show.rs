@@ -24,7 +24,6 @@ pub(super) fn status(node: &Node) -> Status {
     Status { role, weight, epoch: epoch(node.process.version) }
 }
 
-/// Sums `number` over the links. Returns `None` if it is `None` for every link.
 fn sum(role: &Role, node: &Node, number: fn(&Link, &Route) -> Option<usize>) -> Option<usize> {
     let links = node.caller.links.iter().zip(&role.routes);
     links.filter_map(|(link, route)| number(link, route)).reduce(|one, other| one + other)

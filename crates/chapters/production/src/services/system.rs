@@ -39,7 +39,6 @@ pub(super) struct Servers {
     pub count: u16,
 }
 
-/// A call with its target resolved.
 #[derive(Debug)]
 pub(super) struct Route {
     pub call: Call,
@@ -118,7 +117,7 @@ impl System {
         tiers.iter().position(|role| role.servers.place(node).is_some()).unwrap_or(tiers.len())
     }
 
-    /// The tiers that an operator's change goes to: the one of this name, or for a flag the flag services.
+    /// Returns the tiers that receive a change: the tier called `name`, or all flag services if a flag is changed.
     pub fn targets(&self, name: Word, change: Change) -> impl Iterator<Item = &Role> + Clone {
         self.tiers().iter().filter(move |role| match change {
             Change::Flag(..) => {

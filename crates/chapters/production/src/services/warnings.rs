@@ -54,7 +54,6 @@ pub fn warnings(scenario: &Scenario) -> Vec<String> {
     all
 }
 
-/// Returns the indices of the roles that the clients reach through calls, switches and flag services.
 fn reached(system: &System) -> Vec<usize> {
     let (mut reached, mut next) = (Vec::new(), vec![system.tiers().len()]);
     while let Some(place) = next.pop() {
@@ -70,7 +69,6 @@ fn reached(system: &System) -> Vec<usize> {
     reached
 }
 
-/// Warns about fields whose precondition is not met, unless they have their default value.
 fn idle_fields(place: &str, written: &Value, fields: &[Field], rules: &[Rule]) -> Vec<String> {
     let warning = |field: &Field| {
         let (.., condition) =

@@ -1,5 +1,3 @@
-//! Tests the parsing and validation of descriptions and operations.
-
 use lightcone_production::services::Services;
 use lightcone_production::services::fields::{CALL, Kind, TIER};
 use lightcone_sim::protocol::Protocol;

@@ -1,5 +1,3 @@
-//! The chapter's integration tests.
-
 #![allow(clippy::unwrap_used)]
 
 mod closed_forms;

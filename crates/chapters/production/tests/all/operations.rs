@@ -1,5 +1,3 @@
-//! An operator changes a running system.
-
 use serde_json::{Value, json};
 
 use crate::common::*;

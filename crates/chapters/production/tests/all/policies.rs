@@ -1,5 +1,3 @@
-//! Tests the effect of each policy on a small system.
-
 use lightcone_production::services::Services;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::WorkloadMode;

@@ -46,7 +46,7 @@ impl Value {
     }
 }
 
-/// A ballot and the value voted for.
+/// (ballot, value)
 pub type Vote = (u16, Value);
 
 /// An acceptor's state in one instance.

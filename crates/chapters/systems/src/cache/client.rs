@@ -12,7 +12,6 @@ use super::{Body, Cache, Msg, Timer, Variant};
 const LEASE_WAIT: Ns = Ns::ms(50);
 const INVALID: &str = "invalid";
 
-/// The answer that a call waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
     Get,
@@ -53,7 +52,6 @@ impl Client {
         }
     }
 
-    /// Moves a call to a phase, and sends that phase's request.
     fn request(&mut self, cache: &Cache, call: OpId, next: Phase, ctx: &mut Ctx<'_, Cache>) {
         let Some((op, phase)) = self.calls.get_mut(&call) else { return };
         *phase = next;

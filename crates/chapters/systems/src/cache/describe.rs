@@ -10,7 +10,6 @@ use crate::captions::caption;
 
 const SHOWN: usize = 12;
 
-/// Formats a key and its value: `x=1`.
 pub(super) fn pair(key: &str, value: &Value) -> String {
     format!("{key}={}", value.as_deref().unwrap_or("nil"))
 }

@@ -55,7 +55,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug in the clients.
     pub enum Variant {
         Correct,
         /// A writer deletes the key before it updates the database.
@@ -76,10 +75,8 @@ pub struct Cache {
 /// A key's value, or `None` if the key was never written.
 pub type Value = Option<EcoString>;
 
-/// The state that survives a crash. Cached values are not part of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The database's rows.
     pub rows: TreeMap<EcoString, EcoString>,
     /// The writes that the database has applied, to deduplicate retries.
     pub writes: TreeSet<OpId>,
@@ -119,9 +116,7 @@ pub enum Body {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A reader gives up.
     Patience(OpId),
-    /// A client repeats its request.
     Retry(OpId),
     /// A cached value or a lease expires.
     Expire(EcoString),

@@ -26,7 +26,6 @@ pub struct Client {
 }
 
 impl Client {
-    /// Spreads the clients over the servers: c1 starts with A, c2 with B.
     pub(super) fn boot(ctx: &Ctx<'_, Failover>) -> Client {
         let calls = Calls::new(NodeId::server(ctx.me().number() % ctx.server_count() as u16));
         Client { calls, ledger: Ledger::default(), acknowledged: TreeMap::new(), missed: None, tally: None }

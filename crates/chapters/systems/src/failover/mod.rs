@@ -74,7 +74,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A replica votes even for a candidate whose log is behind its own.
@@ -133,14 +132,11 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A client gives up.
     Patience,
     Beat,
     /// The primary stops waiting for replicas.
     WaitMax,
-    /// A replica has not heard from the primary for too long.
     Silence,
-    /// A replica has applied a write.
     Apply,
 }
 
@@ -162,7 +158,6 @@ pub struct Disk {
     discarded: List<Entry>,
 }
 
-/// Answers a read from the first `applied` entries of the log.
 fn read(log: &Log, applied: u64, id: OpId, key: &ecow::EcoString) -> Msg {
     Msg::Answer(Log { epoch: log.epoch, entries: log.entries.beginning(applied as usize) }.read(id, key))
 }
@@ -181,7 +176,6 @@ impl Failover {
         if let Some(State::Replica(replica)) = state { replica.applied } else { disk.log.len() }
     }
 
-    /// Adopts a later epoch, and steps down if this server is the primary.
     fn on_later_epoch(&self, state: &mut State, epoch: u32, ctx: &mut Ctx<'_, Failover>) {
         ctx.persist(|disk| disk.epoch = epoch);
         if matches!(state, State::Primary(_)) {

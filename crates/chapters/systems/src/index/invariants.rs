@@ -9,7 +9,7 @@ use super::{Index, Op, Params, Ret, State, Variant, listed};
 
 /// Two copies with the same searchable documents rank them in the same order.
 pub(super) const RANK_ALIKE: &str = "copies rank alike";
-/// As long as no client has written, a page from all shards has the scores that one server with all documents would return.
+/// Until the first write, a page built from all shards has the same scores as an unsharded index would return.
 const TRUE_PAGE: &str = "true page";
 
 impl Index {

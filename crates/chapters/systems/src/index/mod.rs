@@ -67,7 +67,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// Each shard skips `from` hits of its own, and sends only `size`.
@@ -88,7 +87,6 @@ impl fmt::Display for Document {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     Index(Document),
-    /// Looks up a document by its id.
     Find(Document),
     /// `Search(from, size)` skips the best `from` documents and returns the next `size`.
     Search(usize, usize),
@@ -166,11 +164,8 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A copy makes its new documents searchable.
     Refresh,
-    /// The coordinator stops waiting for copies.
     Deadline(OpId),
-    /// A client gives up.
     Patience,
 }
 
@@ -202,7 +197,6 @@ impl Index {
         copy.number().saturating_sub(1) % self.shards
     }
 
-    /// Generates the initial documents, with scattered scores from 10 to 98.
     fn initial(&self) -> impl Iterator<Item = Document> {
         (0..u32::from(self.params.documents))
             .map(|n| Document(char::from(b'a' + (n % 26) as u8), 10 + n * 37 % 89))

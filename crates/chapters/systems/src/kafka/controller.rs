@@ -76,7 +76,6 @@ impl Controller {
     }
 }
 
-/// Removes a broker from the ISR, and deposes it if it leads.
 fn fence(broker: NodeId, next: &mut Metadata) {
     // The last in-sync replica stays in the set: no other is known to have all committed records.
     if next.isr.len() > 1 {
@@ -85,7 +84,6 @@ fn fence(broker: NodeId, next: &mut Metadata) {
     next.leader = next.leader.filter(|leader| *leader != broker);
 }
 
-/// Stores a decision and tells all brokers, if it changes anything.
 fn publish(kafka: &Kafka, mut next: Metadata, ctx: &mut Ctx<'_, Kafka>) {
     let current = &ctx.stable().metadata;
     if next == *current {

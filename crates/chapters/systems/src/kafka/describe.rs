@@ -8,7 +8,6 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, Vie
 use super::{Answer, Broker, Fetch, Metadata, Msg, Op, Stable, State};
 use crate::captions::{caption, role};
 
-/// How many records of a long log the inspector shows.
 const SHOWN: u64 = 20;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {

@@ -17,7 +17,8 @@ fn disk<'a>(world: &World<'a, Kafka>, node: NodeId) -> Option<&'a Stable> {
     world.nodes.iter().find(|(other, _)| *other == node).map(|&(_, local)| &local.stable)
 }
 
-/// The number of records that both brokers have committed; 0 unless the controller has them as leader and in-sync follower.
+/// Returns the number of records that both brokers have committed, or 0 unless `metadata` lists them as leader and
+/// in-sync follower.
 fn committed_by_both(metadata: &Metadata, leader: (NodeId, &Stable), follower: (NodeId, &Stable)) -> usize {
     let is_in_sync = metadata.leader == Some(leader.0) && metadata.isr.contains(&follower.0);
     if is_in_sync { leader.1.watermark.min(follower.1.watermark) } else { 0 }

@@ -9,7 +9,6 @@ use lightcone_sim::time::LocalNs;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// `send m1`: appends a record.
     Send(EcoString),
     /// `count`: reads the committed log, and compares it with this producer's writes.
     Count,
@@ -40,7 +39,6 @@ pub struct Metadata {
     pub epoch: u64,
     /// The leader; `None`: the partition is offline.
     pub leader: Option<NodeId>,
-    /// The in-sync replicas, the leader among them.
     pub isr: Set<NodeId>,
 }
 
@@ -49,7 +47,6 @@ impl Metadata {
     pub(super) const NONE: u64 = 0;
 }
 
-/// A follower's request for records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Fetch {
     /// The leader epoch, as known to the follower.
@@ -68,7 +65,6 @@ pub enum Answer {
     Log(u64, List<Record>),
     /// The broker does not lead. It names the leader, if it knows one.
     NotLeader(Option<NodeId>),
-    /// The ISR is smaller than `min_insync`.
     TooFewReplicas,
 }
 
@@ -94,7 +90,7 @@ pub enum Msg {
     Heartbeat(u64),
     /// A broker has booted with an empty disk. The boot time distinguishes this disk loss from earlier ones.
     Register(LocalNs),
-    /// A leader asks for another ISR, if the metadata still has this version.
+    /// A leader proposes a new ISR. The controller accepts it only if its metadata still has this version.
     AlterIsr(u64, Set<NodeId>),
     Metadata(Metadata),
     /// The answer to `Register`: the current metadata, and the boot time from the request.
@@ -103,7 +99,6 @@ pub enum Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// A producer gives up.
     Patience,
     /// A broker reports to the controller, and repeats its requests.
     Beat,

@@ -72,14 +72,12 @@ params! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Acks {
-    /// All in-sync replicas.
     All,
     /// The leader alone: `acks=1`.
     Leader,
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A broker that begins to follow, or restarts, cuts its log at its own high watermark. It ignores epochs.

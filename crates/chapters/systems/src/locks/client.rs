@@ -40,7 +40,6 @@ impl Client {
         }
     }
 
-    /// Whether the client has created its znode and is waiting for the lock.
     pub(super) fn is_waiting(&self) -> bool {
         self.token.is_some() && self.calls.current().is_some_and(|call| call.op == Op::Lock)
     }

@@ -12,7 +12,6 @@ pub type Token = u64;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// `lock`: waits for the lock.
     Lock,
     /// `write 1`: writes to the storage, if the client believes that it holds the lock.
     Write(EcoString),
@@ -54,9 +53,7 @@ pub enum Msg {
     Pong,
     /// A server asks the leader to renew a session, after a `Ping` or `Look`.
     Touch(Token),
-    /// This session has ended.
     Expired(Token),
-    /// A client writes to the storage.
     Write {
         serial: u64,
         token: Token,

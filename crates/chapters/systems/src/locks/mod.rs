@@ -45,7 +45,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate mistake.
     pub enum Variant {
         Correct,
         /// The storage ignores tokens.
@@ -73,7 +72,6 @@ pub struct Stable {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     Server(Box<Server>),
-    /// The storage server, whose state is all on disk.
     Storage,
     Client(Client),
 }

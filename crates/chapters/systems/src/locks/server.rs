@@ -151,7 +151,6 @@ impl Server {
         }
     }
 
-    /// Renews a session, or asks the leader to.
     fn touch(&self, locks: &Locks, leader: NodeId, token: Token, ctx: &mut Ctx<'_, Locks>) {
         if self.was_leading { renew(locks, token, ctx) } else { ctx.send(leader, Msg::Touch(token)) }
     }

@@ -8,7 +8,6 @@ use super::{Mesi, Mode, Params, State, Variant, words};
 
 /// A line that is modified or exclusive in one cache is invalid in all others.
 const SINGLE_WRITER: &str = "single writer";
-/// All valid copies of a line are equal.
 const COPIES_AGREE: &str = "copies agree";
 /// An increment replaces the value that it has loaded.
 const NO_LOST_UPDATE: &str = "no lost update";

@@ -54,7 +54,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// An increment stores its result without comparing.
@@ -127,7 +126,6 @@ impl FromStr for Op {
     }
 }
 
-/// The state of a valid line in a cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Mode {
     /// The only copy, and newer than memory.

@@ -8,7 +8,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::Stream;
 use super::{Ack, CAPACITY, Id, Message, Msg, Queue, Routing, Timer};
 
-/// A queue's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Backlog {
     /// Unacknowledged messages, oldest first.

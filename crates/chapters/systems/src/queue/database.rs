@@ -7,7 +7,6 @@ use lightcone_sim::protocol::{Ctx, Event};
 use super::messages::{DeliveryResult, Stream};
 use super::{Dedupe, Id, Message, Msg, Params, Queue};
 
-/// The database's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Database {
     /// All effects, in the order in which they happened.
@@ -18,7 +17,6 @@ pub struct Database {
     pub(super) held: TreeMap<Id, Message>,
     /// For each stream, the number up to which all messages are applied.
     complete: TreeMap<Stream, u64>,
-    /// All applied messages, by id.
     pub(super) applied: TreeMap<Id, Message>,
     /// For the invariants: the number of duplicate effects, and the last duplicated message.
     pub(super) duplicates: (u64, Option<Message>),
@@ -28,7 +26,6 @@ pub struct Database {
 }
 
 impl Database {
-    /// The first message of a stream that is not applied.
     pub(super) fn next(&self, stream: &Stream) -> Id {
         Id { stream: stream.clone(), number: self.complete.get(stream).map_or(1, |last| last + 1) }
     }

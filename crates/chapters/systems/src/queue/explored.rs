@@ -10,14 +10,12 @@ use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 /// Some server keeps each accepted message until the database has it. Not checked with `ack=never`, where the queue
 /// forgets a message on sending it.
 const NOTHING_LOST: &str = "no message is lost";
-/// No message has its effect twice.
 pub(super) const ONCE: &str = "once in effect";
 /// One producer's messages with one key first take effect in the order in which they were sent.
 pub(super) const IN_ORDER: &str = "in order";
 const APPLIED: &str = "a message is applied";
 
 impl Queue {
-    /// An accepted message that no server has.
     fn lost(&self, world: &World<'_, Queue>, database: &Database) -> Option<Id> {
         let servers = || world.nodes.iter().filter(|(node, _)| !node.is_client()).map(|(_, local)| *local);
         if self.params.ack == Ack::Never || servers().count() <= usize::from(self.database().number()) {

@@ -86,20 +86,15 @@ impl fmt::Display for Message {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A producer hands a message to a queue.
     Publish(Message),
     /// The queue confirms that a published message is on disk.
     Queued(Id),
     /// An operator attaches the consumers to a queue, or detaches them.
     Attach(OpId, bool),
     Attached(OpId),
-    /// A queue hands a message to a consumer.
     Deliver(Message),
-    /// The consumer acknowledges a message, so that the queue can delete it.
     Ack(Message),
-    /// A consumer asks the database to apply a message.
     Apply(Message),
-    /// The database's answer to `Apply`.
     Applied(Id, DeliveryResult),
     /// A consumer stores the id of an applied message.
     Mark(Message),

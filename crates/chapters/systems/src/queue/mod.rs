@@ -69,7 +69,6 @@ params! {
     }
 }
 
-/// The point at which a consumer acknowledges a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ack {
@@ -94,7 +93,6 @@ pub enum Dedupe {
     AfterEffect,
 }
 
-/// The rule that picks a message's consumer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Routing {
@@ -123,7 +121,6 @@ pub enum State {
     Producer(Producer),
     Broker(Broker),
     Consumer(Consumer),
-    /// The database keeps all of its state on disk.
     Database,
 }
 

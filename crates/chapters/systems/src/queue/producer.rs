@@ -10,7 +10,6 @@ use lightcone_sim::protocol::{Ctx, Event};
 use super::messages::Stream;
 use super::{Id, Message, Msg, Op, Queue, Timer};
 
-/// A producer's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Outbox {
     /// The index of the queue to send to.
@@ -89,7 +88,6 @@ impl Producer {
         }
     }
 
-    /// Sends the request that awaits an answer, if there is one.
     fn send(&self, ctx: &mut Ctx<'_, Queue>) {
         let outbox = &ctx.stable().outbox;
         let (to, msg) = match (&outbox.unconfirmed, self.calls.current()) {

@@ -36,7 +36,6 @@ pub const TESTS: [&str; 12] = [
     "Wx1|Wy1|Rx Ry|Ry Rx",
 ];
 
-/// A store, or a load with its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Access {
     pub is_store: bool,
@@ -50,7 +49,6 @@ impl fmt::Display for Access {
     }
 }
 
-/// Parses a program from `TESTS` into each thread's instructions.
 pub(super) fn threads(program: &str) -> Vec<Vec<Op>> {
     let instruction = |word: &str| match *word.as_bytes() {
         [b'W', address, digit] => Op::Store(address.into(), u32::from(digit - b'0')),

@@ -86,7 +86,6 @@ impl FromStr for Op {
     }
 }
 
-/// Messages between a core and the memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Drains a store to memory: (the core's sequence number from 1, address, value).

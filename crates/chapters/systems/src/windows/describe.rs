@@ -9,7 +9,6 @@ use crate::captions::caption;
 
 const SHOWN: usize = 8;
 
-/// The worker's sums, or the sink's.
 fn sums(state: Option<&State>, stable: &Stable) -> Vec<(Window, u64)> {
     let mut sums: Vec<_> = match state {
         Some(State::Worker(job, _)) => job.windows.iter().map(|(window, sum)| (*window, sum.all)).collect(),

@@ -84,7 +84,6 @@ impl Job {
         self.windows.iter().find(|(_, sum)| sum.trigger == Some(offset)).map(|(window, _)| *window)
     }
 
-    /// Puts a window's result into the outbox.
     pub(super) fn fire(&mut self, params: &Params, window: Window, timing: Timing) {
         let Some(state) = self.windows.get_mut(&window) else { return };
         let sum = if params.discarding { state.unreported } else { state.all };

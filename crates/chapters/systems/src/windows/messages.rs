@@ -36,7 +36,6 @@ pub struct Window {
 }
 
 impl fmt::Display for Window {
-    /// `0–2` for whole minutes, and `0:26–1:26` otherwise.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.start.0, self.end.0) {
             (start, end) if start % 60 == 0 && end % 60 == 0 => write!(f, "{}–{}", start / 60, end / 60),
@@ -101,7 +100,6 @@ pub enum Msg {
     Appended(OpId),
     /// The worker asks for the log from this offset on.
     Fetch(usize),
-    /// The log's entry at this offset.
     Entry(usize, Op),
     Pane(Pane),
     /// A cumulative acknowledgement: the number of panes that the sink has applied.

@@ -60,7 +60,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug in the worker's checkpoints.
     pub enum Variant {
         /// Saves the sums and the offset together.
         Correct,
@@ -79,13 +78,11 @@ pub struct Windows {
 /// The state that survives a crash. Each role uses its own fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The source's log.
     pub log: List<Op>,
     /// The calls that the source has appended.
     pub appended: TreeSet<OpId>,
     /// The sum of all events in the log, for the invariant.
     pub total: u64,
-    /// The worker's checkpoint.
     pub checkpoint: Job,
     /// The sink's sums.
     pub results: Map<Window, u64>,
@@ -93,7 +90,6 @@ pub struct Stable {
     pub panes: u64,
 }
 
-/// What a node keeps in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     Source,

@@ -24,7 +24,6 @@ impl<T> Inbox<T> {
         Inbox(Map::default())
     }
 
-    /// Keeps a message, unless its number is before the `next` one or too far after it.
     fn put(&mut self, number: u64, message: T, next: u64) {
         if (next..next + MAX_AHEAD).contains(&number) {
             self.0.insert(number, message);

@@ -1,5 +1,3 @@
-//! Tests of the look-aside cache.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, WorkloadMode};

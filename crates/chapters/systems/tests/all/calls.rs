@@ -8,7 +8,6 @@ use lightcone_story::{Story, quiet, with_script};
 
 pub type Entry = (Ns, Action);
 
-/// A quiet run of four clients with this script.
 pub fn scripted<P: Protocol>(script: impl IntoIterator<Item = Entry>) -> Scenario {
     let mut scenario = with_script(quiet::<P>(), script);
     (scenario.workload.clients, scenario.until) = (4, Ns::s(4));
@@ -41,7 +40,6 @@ pub fn assert_near(measured: f64, expected: f64, tolerance: f64) {
     assert!((measured - expected).abs() <= tolerance, "{measured} is not {expected} ± {tolerance}");
 }
 
-/// Messages from one node to another are lost for a while.
 pub fn cut_one_way(ms: u64, from: NodeId, to: NodeId, until_ms: u64) -> Entry {
     (Ns::ms(ms), Action::Cut { from, to, until: Some(Ns::ms(until_ms)) })
 }

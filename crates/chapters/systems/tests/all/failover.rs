@@ -1,5 +1,3 @@
-//! Tests of the writes that a failover loses, with and without waiting for replicas.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::time::Ns;

@@ -1,5 +1,3 @@
-//! A search index: refreshes, pages and ties.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;

@@ -1,5 +1,3 @@
-//! Tests of Kafka's replication.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -15,7 +13,6 @@ use crate::late::{each_late, late};
 const D: NodeId = NodeId::server(3);
 const C1: NodeId = NodeId::client(0);
 
-/// Returns the result of a final `count` that c1 sends to B.
 fn tally(scenario: Scenario) -> String {
     let story = play::<Kafka>(with_script(scenario, [op(3_500, C1, "count", B)]));
     answers(&story).pop().unwrap()

@@ -1,5 +1,3 @@
-//! Tests of sessions, locks, watches and fencing tokens.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;

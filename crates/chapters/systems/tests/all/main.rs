@@ -1,5 +1,3 @@
-//! Scripted tests of this chapter's protocols.
-
 #![allow(clippy::unwrap_used)]
 
 mod cache;

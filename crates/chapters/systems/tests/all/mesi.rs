@@ -1,5 +1,3 @@
-//! Tests of the cost and the guarantees of cache coherence.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
@@ -9,7 +7,6 @@ use lightcone_story::script::{Script, answers};
 use lightcone_story::*;
 use lightcone_systems::mesi::Mesi;
 
-/// The cores take turns running `ops`, for `rounds` rounds.
 fn in_turn(cores: u16, ops: &[&str], rounds: u64) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(100), ..quiet::<Mesi>() };
     scenario.workload.clients = cores;
@@ -77,7 +74,6 @@ fn more_cores_finish_less_on_one_line_and_more_on_lines_of_their_own() {
 
 const CORES: [NodeId; 3] = [NodeId::client(0), NodeId::client(1), NodeId::client(2)];
 
-/// Builds a script from (time in ms, core, instruction).
 fn running(ops: &[(u64, usize, &str)]) -> Script {
     let mut script = Script::new(ProtocolEntry::of::<Mesi>(), 1);
     ops.iter().for_each(|&(ms, core, op)| script.op(ms, CORES[core], op, A));

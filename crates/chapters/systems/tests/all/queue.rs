@@ -1,5 +1,3 @@
-//! Tests of the message queue.
-
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;

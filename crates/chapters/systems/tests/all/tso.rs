@@ -1,5 +1,3 @@
-//! Store buffers give the outcomes of x86-TSO, and no others.
-
 use lightcone_explore::{Counterexample, Progress};
 use lightcone_kit::model::{Model, Question};
 use lightcone_sim::ids::NodeId;

@@ -35,7 +35,6 @@ fn with_triggers(scenario: Scenario) -> Scenario {
     with(with(scenario, "early", Ns::s(1).0), "lateness", 6_000)
 }
 
-/// All panes, window by window.
 fn panes(scenario: Scenario) -> String {
     let mut panes: Vec<String> =
         play::<Windows>(scenario).labels_of("pane").into_iter().map(|pane| pane.1).collect();

@@ -65,7 +65,6 @@ impl Step<'_, '_> {
         if let Some(why) = obstacle(&op) {
             return self.end(Ret::Aborted(AbortReason::Other(why.to_owned())));
         }
-        // A transaction without any item has nothing to do.
         let Some(group) = self.calvin.sequencer(self.ctx.me(), &op) else {
             let gives_up = op.steps.contains(&language::Step::Abort);
             return self.end(if gives_up {

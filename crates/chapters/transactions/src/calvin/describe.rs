@@ -44,7 +44,6 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// Shows a server's items, and the clients whose transactions are in its queue.
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     if let Some(State::Client(_)) = state {
         return Vec::new();

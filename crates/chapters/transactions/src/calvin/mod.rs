@@ -67,7 +67,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// Servers do not wait until all groups have closed an epoch, and run each batch when it comes.
@@ -77,9 +76,7 @@ variants! {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A server's Multi-Paxos log.
     pub log: multi::Stable,
-    /// A server's items and its queue of transactions.
     pub schedule: Schedule,
     /// The number of transactions that a client has begun.
     pub begun: u32,

@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 use super::Calvin;
 use crate::groups;
 
-/// Three clients transfer money between accounts in two groups, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Calvin::NAME, nodes) };
     scenario.workload.clients = 3;
@@ -20,7 +19,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Builds a scenario from (time in ms, client, transaction). Messages take 10 ms.
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Calvin::NAME, 6) };
     scenario.workload.clients = 2;

@@ -11,7 +11,6 @@ use lightcone_sim::sorted::{Map, Set, sort_by_key};
 
 use crate::groups::asking::Call;
 
-/// A submitted transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Task {
     pub call: Call,
@@ -35,7 +34,6 @@ pub struct Waiting {
     pub has_read: bool,
 }
 
-/// A server's items and pending transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Schedule {
     pub items: TreeMap<Key, Value>,
@@ -72,7 +70,6 @@ pub fn footprint(op: &Op) -> Map<Key, bool> {
     all
 }
 
-/// The group with a transaction's first item.
 pub fn home(op: &Op, groups: u16) -> Option<u16> {
     let first = op.steps.iter().find_map(|step| match step {
         Step::Read(_, Items::One(key)) | Step::Write(key, _) | Step::Append(key, _) => Some(key),
@@ -142,7 +139,6 @@ impl Schedule {
         is_any
     }
 
-    /// Records another group's reads for a transaction.
     pub fn hear(&mut self, call: Call, group: u16, seen: &Seen) {
         let waiting = self.queue.iter_mut().find(|waiting| waiting.task.call == call);
         if let Some(waiting) = waiting {

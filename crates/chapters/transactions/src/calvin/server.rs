@@ -20,7 +20,6 @@ use crate::groups::asking::{Call, GroupMsg, colour};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {
-    /// A client submits a transaction.
     Run(Op),
     /// A sequencer has opened this epoch, so the other groups must close it too.
     Open(u64),
@@ -145,7 +144,6 @@ impl Step<'_, '_> {
         if self.server.collected.iter().all(|task| task.call != call) {
             self.server.collected.push(Task { call, op: op.clone() });
         }
-        // If no epoch is open, this transaction opens one.
         if self.server.opened <= self.closed() {
             self.server.opened += 1;
             let (mine, groups) = (self.mine(), &self.calvin.groups);
@@ -179,7 +177,6 @@ impl Step<'_, '_> {
         self.server.replica.write(self.calvin, Record::new(batch, epoch), self.ctx);
     }
 
-    /// Applies new log entries, runs the transactions that are ready, and sets timers.
     fn settle(&mut self) {
         self.take_log();
         let (groups, is_hasty) =
@@ -304,7 +301,7 @@ impl Step<'_, '_> {
             {
                 schedule.items.insert(key.clone(), value.clone());
             }
-            // A transaction from before its client's restart can run after the next one.
+            // After a client restarts, its old transaction can run later than its new one. Keep the newer result.
             if schedule.ended.get(&call.client).is_none_or(|(last, _)| *last < call) {
                 schedule.ended.insert(call.client, (call, ret.clone()));
             }

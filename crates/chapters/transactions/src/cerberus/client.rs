@@ -163,7 +163,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Restarts the transaction after a store reported a newer vector. Aborts it at the restart limit.
     fn restart(&mut self, newer: &Vector) {
         let txn = &mut self.client.txn;
         if txn.restarts >= self.cerberus.params.restarts {

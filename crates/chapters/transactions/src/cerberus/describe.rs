@@ -35,7 +35,6 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// The items, and the version vector that a transaction knows or a keeper holds.
 pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     match state {
         None => Vec::new(),

@@ -16,7 +16,6 @@ fn scenario(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Three clients read and write Ann's representations in two stores.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = scenario(nodes);
     scenario.workload.clients = 3;
@@ -29,7 +28,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(600), ..scenario(3) };
     scenario.workload.clients = 2;

@@ -90,7 +90,6 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
         self.ask(questions);
     }
 
-    /// Writes an intent for each buffered write. A read-only transaction commits at once.
     fn commits(&mut self) {
         let groups = &self.cockroach.groups;
         let Txn { at, age, .. } = self.client.txn;

@@ -41,7 +41,6 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-/// Versions and intents with their timestamps, and a transaction's timestamp.
 pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     let mut pictures = match state {
         None => return Vec::new(),

@@ -15,7 +15,6 @@ use super::{Cockroach, Variant};
 /// The length of a lease, in heartbeat intervals.
 const HEARTBEATS: u64 = 20;
 
-/// The timestamps of one lease.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Interval {
     /// The leaseholder's ballot. `None` before the range's first lease.
@@ -64,7 +63,6 @@ impl Step<'_, '_> {
         server.replica.write(self.cockroach, record, self.ctx);
     }
 
-    /// Whether the log has this server's lease.
     pub(super) fn has_lease(&self) -> bool {
         self.server.store.lease.ballot == self.server.lease.ballot
     }
@@ -76,8 +74,8 @@ impl Step<'_, '_> {
             && self.server.replica.leads_alone(self.cockroach, Ns::ZERO, self.ctx)
     }
 
-    /// Whether the last lease has run out. An earlier write would get a timestamp that is ahead of every clock, and readers would
-    /// miss it. A leader whose clock is far behind waits only as long as a lease can last.
+    /// Whether the previous lease has expired. Until then, a write would get a timestamp ahead of every clock, and
+    /// readers would miss it. A leader whose clock is far behind waits for at most one lease span.
     pub(super) fn may_write(&self) -> bool {
         let Lease { start, led_since, .. } = self.server.lease;
         let span = Ns(self.cockroach.lease_span() as u64);

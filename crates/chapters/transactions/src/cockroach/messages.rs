@@ -42,7 +42,6 @@ pub enum Question {
     /// `Read(items, timestamp, uncertainty limit, age)`. The age is set if the transaction holds intents, and so could
     /// deadlock.
     Read(Items, Hybrid, Hybrid, Option<Age>),
-    /// Writes intents.
     Write {
         age: Age,
         at: Hybrid,
@@ -102,7 +101,6 @@ pub struct Reply {
 
 pub type Msg = GroupMsg<Question, Reply>;
 
-/// An entry in a range's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Entry {
     Write(Map<Key, Intent>),
@@ -110,7 +108,6 @@ pub enum Entry {
     Record(Txn, Fate),
     /// Turns a finished transaction's intents into versions, or removes them.
     Resolve(Txn, Fate),
-    /// A leader takes a lease, or extends it.
     Lease(Interval),
 }
 

@@ -77,7 +77,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// Reads ignore the uncertainty interval above their timestamp.

@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 use super::Cockroach;
 use crate::groups;
 
-/// The clients' clocks are off by up to 20 ms.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Cockroach::NAME, nodes) };
     scenario.workload.clients = 3;

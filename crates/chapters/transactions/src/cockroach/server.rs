@@ -51,7 +51,6 @@ pub struct Lease {
     is_pushing: bool,
 }
 
-/// An entry of the timestamp cache.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct LastRead {
     at: Hybrid,
@@ -143,7 +142,6 @@ impl Step<'_, '_> {
         self.settle();
     }
 
-    /// Applies chosen log entries, maintains the lease, and retries blocked requests.
     fn settle(&mut self) {
         self.server.clock = self.server.clock.max(Hybrid { wall: self.ctx.now(), count: 0 });
         loop {

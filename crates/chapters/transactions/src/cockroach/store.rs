@@ -73,7 +73,6 @@ impl Store {
         }
     }
 
-    /// Returns the first intent on `items`, at or below `until`, that does not belong to `txn`.
     pub fn intent(&self, items: &Items, until: Hybrid, txn: Txn) -> Option<&Intent> {
         let mut intents = self.intents.iter().filter(|(key, _)| items.has(key)).map(|(_, intent)| intent);
         intents.find(|intent| intent.txn != txn && intent.at <= until)

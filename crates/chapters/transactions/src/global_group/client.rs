@@ -69,7 +69,6 @@ impl Client {
 }
 
 impl GlobalGroup {
-    /// Sends the unanswered requests and starts the retry timer.
     pub(super) fn ask(&self, asking: &PendingRequests<Question>, txn: u32, ctx: &mut Ctx<'_, GlobalGroup>) {
         asking.send(txn, &self.groups, ctx);
         ctx.set_timer_after(Timer::Patience, self.params.patience);

@@ -1,12 +1,9 @@
-//! Shards with one global group for the transactions that cross them, after VoltDB (Stonebraker and Weisberg, *The
-//! VoltDB Main
+//! Shards with one global group for cross-shard transactions, after VoltDB (Stonebraker and Weisberg, *The VoltDB Main
 //! Memory DBMS*, 2013).
 //!
 //! Servers form groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). The last group is the **global
-//! group**,
-//! and has no items. The others are shards. A transaction on one shard runs there, as in [`crate::shards`]. Any other
-//! transaction goes
-//! into the global group's log, whose leader runs one at a time:
+//! group**, and has no items. The others are shards. A transaction on one shard runs there, as in [`crate::shards`].
+//! Any other transaction goes into the log of the global group, whose leader runs one at a time:
 //!
 //! | to | message | effect |
 //! |---|---|---|
@@ -14,17 +11,15 @@
 //! | every shard | `Apply` | the shard stores the writes, and continues |
 //! | its own log | `Finished` | the client gets its answer, and the next transaction begins |
 //!
-//! Shards log both messages, and keep what they read for the latest transaction. So a new leader can begin that
-//! transaction again,
-//! and comes to the same writes. All transactions are strictly serializable. But those across shards run one at a time,
-//! however many
-//! shards there are, and each stops all shards.
+//! Shards log both messages, and keep the values that they read for the latest transaction, so a new leader can rerun
+//! it and get the same writes. All transactions are strictly serializable. But cross-shard transactions run one at a
+//! time, however many shards there are, and each stops all shards.
 //!
-//! # What is different from VoltDB
+//! # Differences from VoltDB
 //!
-//! - VoltDB has a replication protocol of its own, and not Multi-Paxos.
+//! - VoltDB has its own replication protocol, not Multi-Paxos.
 //! - VoltDB runs the fragments of a transaction at the shards. Here the global group's leader runs all of it.
-//! - Transactions that only read take the same path as all others.
+//! - Read-only transactions take the same path as all others.
 
 use lightcone_consensus::multi;
 use lightcone_kit::txn::items::Key;
@@ -67,7 +62,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A shard keeps running its own transactions between `Hold` and `Apply`.
@@ -95,7 +89,6 @@ impl GlobalGroup {
         key.shard(self.global())
     }
 
-    /// The group that runs a transaction.
     fn group_for(&self, op: &Op) -> u16 {
         let keys = footprint(op);
         let mut shards = keys.keys().map(|key| self.shard(key));

@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 use super::GlobalGroup;
 use crate::groups;
 
-/// Three clients move money between two shards, pay some in, and read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let replicas: u16 = if nodes > 3 && nodes.is_multiple_of(3) { 3 } else { 1 };
     let in_shards = nodes.saturating_sub(replicas);

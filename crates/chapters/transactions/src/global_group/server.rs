@@ -25,7 +25,6 @@ pub enum Question {
     Run(Op),
     /// Tells a shard to pause, and to return its values for this transaction.
     Hold(Op),
-    /// To a shard: store these writes, and continue.
     Apply(Seen),
     /// Logged by the global group once all shards have applied the transaction. Holds the result.
     Finished(Ret),
@@ -214,7 +213,6 @@ impl Server {
         }
     }
 
-    /// Handles a shard's answer at the global group's leader.
     fn on_answer(
         &mut self,
         protocol: &GlobalGroup,
@@ -248,7 +246,6 @@ impl Server {
         }
     }
 
-    /// Runs a global transaction on the shards' values, and sends each shard its writes.
     fn apply(
         &mut self,
         protocol: &GlobalGroup,

@@ -48,12 +48,10 @@ pub struct Leaders {
 }
 
 impl Leaders {
-    /// Returns the presumed leader of a group.
     pub fn of(&self, group: u16, groups: &Groups) -> NodeId {
         self.by_group.get(&group).copied().unwrap_or_else(|| groups.first_leader(group))
     }
 
-    /// Records `leader` as the leader of its group, and resets the group's timeout count.
     pub fn learn(&mut self, leader: NodeId, groups: &Groups) {
         self.by_group.insert(groups.of(leader), leader);
         self.rotations.remove(&groups.of(leader));
@@ -114,7 +112,6 @@ impl<Q: Clone> Round<Q> {
 /// The message type of a protocol with groups. `Q` is its request type, and `A` its answer type.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GroupMsg<Q, A> {
-    /// A Multi-Paxos message within a group.
     Log(multi::Msg),
     /// A request to a group, normally sent to its leader.
     Ask(Call, Q),
@@ -129,7 +126,6 @@ impl<Q, A> From<multi::Msg> for GroupMsg<Q, A> {
     }
 }
 
-/// The requests in flight, and the presumed leaders to send them to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequests<Q> {
     pub round: Round<Q>,
@@ -143,7 +139,6 @@ impl<Q> Default for PendingRequests<Q> {
 }
 
 impl<Q: Clone> PendingRequests<Q> {
-    /// Sends all unanswered requests.
     pub fn send<P, A>(&self, txn: u32, groups: &Groups, ctx: &mut Ctx<'_, P>)
     where
         P: Protocol<Msg = GroupMsg<Q, A>>,
@@ -201,7 +196,6 @@ impl<Q: Clone> PendingRequests<Q> {
 pub type MessageText = (&'static str, String, String);
 
 impl<Q, A> GroupMsg<Q, A> {
-    /// Describes a message. Requests and answers get their client's colour.
     pub fn describe(
         &self,
         groups: &Groups,

@@ -71,7 +71,6 @@ impl Groups {
         NodeId::server(group * self.replicas + group % self.replicas)
     }
 
-    /// Returns the groups that may hold these items.
     pub fn having(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![key.shard(self.count())],
@@ -139,12 +138,10 @@ pub fn ended(me: NodeId, txn: &Txn, committed: Option<u64>) -> Milestone {
     Milestone { property: ATOMICITY, about: digest(txn), is: committed.unwrap_or_default(), text }
 }
 
-/// A protocol whose servers keep logs in groups.
 pub trait Grouped: Protocol<Stable: HasLog, Msg: From<multi::Msg>> {
     fn groups(&self) -> &Groups;
     /// The timeout before an unanswered request is retried.
     fn patience(&self) -> Ns;
-    /// Wraps a Multi-Paxos timer in this protocol's timer type.
     fn log_timer(timer: multi::Timer) -> Self::Timer;
 }
 
@@ -172,7 +169,6 @@ impl HasLog for Disk {
     }
 }
 
-/// Example operations for the sharded protocols.
 pub const OPS: &[&str] =
     &["txn r x, r y, w x -5, w y +5", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 
@@ -304,12 +300,10 @@ impl Replica {
         self.leads().is_some() && server.reads_by_lease(protocol.groups().log(me), me, then)
     }
 
-    /// Whether there are chosen entries that `next` has not consumed.
     pub fn has_next(&self, disk: &multi::Stable) -> bool {
         disk.chosen.last_index() > self.taken
     }
 
-    /// Returns the leader, if this server knows of one.
     pub fn leader(&self, me: NodeId) -> Option<NodeId> {
         match &self.paxos {
             multi::State::Server(server) => match &server.role {

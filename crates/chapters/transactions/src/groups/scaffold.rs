@@ -2,7 +2,6 @@
 
 use lightcone_consensus::multi;
 
-/// A node's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node<S, C> {
     Server(Box<S>),

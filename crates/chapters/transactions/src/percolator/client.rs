@@ -86,12 +86,10 @@ impl Running {
         }
     }
 
-    /// The item with the primary lock.
     fn primary(&self) -> Option<&Key> {
         self.program.writes.keys().next()
     }
 
-    /// Returns the current phase's requests, each with its destination.
     fn requests(&self, percolator: &Percolator, me: NodeId) -> Vec<(NodeId, Request)> {
         let at = |key: &Key, request| (percolator.tablet(key), request);
         let writes = |part: Part| {
@@ -174,7 +172,6 @@ impl Step<'_, '_> {
         self.enter(Phase::Start);
     }
 
-    /// Begins a phase, and sends its requests.
     pub(super) fn enter(&mut self, phase: Phase) {
         let Some(running) = &mut self.client.running else { return };
         running.phase = phase;
@@ -188,7 +185,6 @@ impl Step<'_, '_> {
         self.ask_again();
     }
 
-    /// Sends the unanswered requests and starts the retry timer.
     fn ask_again(&mut self) {
         let Some(running) = &self.client.running else { return };
         let (txn, round, client) = (self.ctx.stable().begun, running.round, self.client.me);
@@ -260,7 +256,7 @@ impl Step<'_, '_> {
             Phase::Prewrite(Part::Rest) => self.enter(Phase::CommitTimestamp),
             Phase::CommitTimestamp if is_early => self.lock(Part::Primary),
             Phase::CommitTimestamp => self.enter(Phase::Commit),
-            // These end with an answer of their own, or with a timer.
+            // These phases end in `on_fate` or `on_alive`, or with a timer.
             Phase::Commit | Phase::Status(..) | Phase::Clean(..) | Phase::Think | Phase::Backoff(_) => {}
         }
     }

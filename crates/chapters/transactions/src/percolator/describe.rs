@@ -13,7 +13,6 @@ use crate::pictures::if_any;
 /// The number of committed versions shown per item.
 const SHOWN: usize = 3;
 
-/// Returns the epoch that colours a client's transactions.
 fn epoch(client: NodeId) -> u64 {
     u64::from(client.number()) + 1
 }
@@ -78,7 +77,6 @@ fn client_view(client: &Client) -> View {
     })
 }
 
-/// A tablet's three columns, and the timestamps of the oracle and of a transaction.
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     let timestamps = match state {
         Some(State::Oracle(last)) => vec![("last", *last)],
@@ -97,7 +95,6 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     if_any("timestamps", given.map(|(name, at)| Item::new(format!("{name} {at}")))).into_iter().collect()
 }
 
-/// Returns the table rows for an item's locked value and its latest committed value.
 fn rows(key: &Key, cell: &Cell) -> Vec<Vec<String>> {
     let data = |start| format!("{key}={} @{start}", shown(cell.data.get(&start)));
     let locked = cell.lock.as_ref().map(|lock| {

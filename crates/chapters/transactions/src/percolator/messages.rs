@@ -4,7 +4,6 @@ use lightcone_kit::txn::items::{Items, Key, Seen, Value};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::LocalNs;
 
-/// A timestamp of the oracle.
 pub type Timestamp = u64;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -13,7 +12,6 @@ pub struct Lock {
     pub start: Timestamp,
     /// The owning client, for display only.
     pub client: NodeId,
-    /// The item with the primary lock.
     pub primary: Key,
     /// The tablet's local time when the lock was taken.
     pub since: LocalNs,
@@ -46,9 +44,7 @@ pub enum Answer {
     Timestamp(Timestamp),
     Values(Seen),
     Locked(Key, Lock),
-    /// The item can be locked.
     Free,
-    /// The item is locked, and the value written.
     Prewritten,
     /// Another transaction has committed a write to this key since the start timestamp.
     Conflict(Key),

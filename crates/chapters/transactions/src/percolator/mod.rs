@@ -1,7 +1,6 @@
 //! Percolator (Peng and Dabek, *Large-scale Incremental Processing Using Distributed Transactions and Notifications*,
-//! OSDI 2010):
-//! transactions over many servers, none of which knows what a transaction is. TiDB works like this. Section numbers are
-//! the paper's.
+//! OSDI 2010): clients coordinate transactions over servers that offer only single-row operations. TiDB works like
+//! this. Section numbers are the paper's.
 //!
 //! # The idea
 //!
@@ -9,35 +8,30 @@
 //!
 //! | column | at | holds |
 //! |---|---|---|
-//! | `data` | the start timestamp of the transaction that wrote it | the value |
-//! | `lock` | the same | that this transaction has not ended, and where its **primary** lock is |
-//! | `write` | the commit timestamp | which `data` is committed |
+//! | `data` | the writer's start timestamp | the value |
+//! | `lock` | the writer's start timestamp | an unfinished transaction's lock, which points to its **primary** lock |
+//! | `write` | the commit timestamp | a pointer to the committed `data` |
 //!
 //! The client does the work (Figure 6):
 //!
-//! 1. It gets a start timestamp from the **oracle**, and reads what was committed before. Its writes stay with the
-//!    client.
-//! 2. **Prewrite**: it locks all items that it writes, the primary first. If another transaction has committed a write
-//!    since the
-//!    start timestamp, or holds a lock, it gives up.
-//! 3. It gets a commit timestamp. Then it replaces the primary lock by a `write`. This one step of one server is the
-//!    **commit
-//!    point**. The other locks follow.
+//! 1. It gets a start timestamp from the **oracle**, reads the snapshot at that timestamp, and buffers its writes.
+//! 2. **Prewrite**: it locks all items that it writes, the primary first. It aborts if another transaction holds a
+//!    lock, or has committed a write since the start timestamp.
+//! 3. It gets a commit timestamp, and replaces the primary lock by a `write`. This atomic step on one server is the
+//!    **commit point**. The other locks follow.
 //!
-//! # When a client crashes
+//! # Client crashes
 //!
-//! Its locks stay. A client that finds such a lock asks the server of the primary (§2.2). If the primary was committed,
-//! the lock is **rolled
-//! forward**, and else **rolled back**. A primary lock younger than `lock_ttl` is left alone, since its client may be
-//! alive.
+//! A crashed client's locks stay. A client that finds such a lock asks the server of the primary (§2.2). The lock is
+//! **rolled forward** if the primary was committed, and otherwise **rolled back**. A primary lock younger than
+//! `lock_ttl` is left alone, since its client may be alive.
 //!
-//! Messages can be delayed and duplicated. So a rollback leaves a record, as in TiKV, which rejects any late prewrite.
+//! Messages can be delayed and duplicated. So, as in TiKV, a rollback leaves a record that rejects any late prewrite.
 //!
-//! # What is assumed
+//! # Assumptions
 //!
 //! A is the oracle, and the others store items. Disks are never lost: in the paper, Bigtable and GFS ensure that.
-//! Observers
-//! and notifications (§2.4) are left out.
+//! Observers and notifications (§2.4) are left out.
 //!
 //! `client.rs` runs a transaction, `cleanup.rs` resolves other transactions' locks, and `tablet.rs` is the storage
 //! server.
@@ -67,7 +61,6 @@ pub use client::{Client, Phase, Running};
 pub use messages::{Answer, Body, Fate, Lock, Msg, Request, Timer, Timestamp};
 pub use tablet::{Cell, Disk, Write};
 
-/// The timestamp oracle.
 pub const ORACLE: NodeId = NodeId::server(0);
 
 /// The number of timestamps that the oracle reserves with one disk write (§2.3).
@@ -92,7 +85,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A client removes any lock that blocks it, without checking the primary.
@@ -118,7 +110,6 @@ pub struct Percolator {
 pub enum State {
     /// The oracle: the last timestamp that it gave out.
     Oracle(Timestamp),
-    /// A storage server, whose state is all on disk.
     Tablet,
     Client(Box<Client>),
 }

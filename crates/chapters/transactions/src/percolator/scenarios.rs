@@ -18,7 +18,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Percolator::NAME, 3) };
     scenario.workload.clients = 2;

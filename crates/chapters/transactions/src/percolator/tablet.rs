@@ -18,7 +18,6 @@ pub struct Disk {
     pub begun: u32,
 }
 
-/// An item, with its columns.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Cell {
     /// Values, by the start timestamps of their transactions.
@@ -30,7 +29,6 @@ pub struct Cell {
     pub rolled_back: List<Timestamp>,
 }
 
-/// Records that a transaction's value is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
     pub commit: Timestamp,
@@ -39,7 +37,6 @@ pub struct Write {
 }
 
 impl Cell {
-    /// Returns the latest value committed at or before `at`.
     pub fn as_of(&self, at: Timestamp) -> Option<&Value> {
         let write = self.write.iter().rev().find(|write| write.commit <= at)?;
         self.data.get(&write.start)

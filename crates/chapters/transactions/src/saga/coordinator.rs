@@ -51,7 +51,6 @@ impl Saga {
         }
     }
 
-    /// Persists a saga's phase, and then sends that phase's message.
     fn enter(&self, id: OpId, no: Option<NodeId>, phase: Phase, ctx: &mut Ctx<'_, Saga>) {
         ctx.persist(|disk| {
             disk.sagas.insert(id, (no, phase));

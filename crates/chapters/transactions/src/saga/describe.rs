@@ -36,7 +36,6 @@ fn server(disk: &Disk) -> View {
     })
 }
 
-/// The coordinator's last saga, and a service's last booking.
 pub(super) fn pictures(disk: &Disk) -> Vec<Picture> {
     let saga = disk.sagas.get_max().map(|(_, (_, phase))| match phase {
         Phase::Forward(server) => Item::new(format!("do {server}")).standing(Standing::Tentative),

@@ -61,7 +61,6 @@ impl Modelled for Saga {
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
         &[(&[("variant", 1)], ATOMICITY), (&[("final", 1)], ATOMICITY)];
 
-    /// One saga succeeds, and one fails at the last service.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Saga>, String> {
         let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let servers = set("nodes");

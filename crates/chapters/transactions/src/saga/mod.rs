@@ -50,7 +50,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A service keeps no record of a compensation, so a late duplicate redoes the step.
@@ -96,9 +95,7 @@ impl fmt::Display for Op {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// All steps are done.
     Booked,
-    /// All steps that were done are undone.
     Undone,
     Bookings(u32),
 }
@@ -154,7 +151,6 @@ pub struct Disk {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server keeps all of its state on disk.
     Server,
     Client(Calls<Op>),
 }
@@ -211,7 +207,6 @@ impl Protocol for Saga {
         }
     }
 
-    /// Two bookings. The second fails at its last step.
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
         scenario.network.latency = Latency::Constant(Ns::ms(10));

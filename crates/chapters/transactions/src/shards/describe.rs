@@ -10,7 +10,6 @@ use super::server::{Answer, Piece, Server};
 use super::{Disk, State};
 use crate::groups::asking::MessageText;
 
-/// Items as `x=1 y=2`.
 pub(crate) fn items(items: &TreeMap<Key, Value>) -> String {
     items.iter().map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
 }

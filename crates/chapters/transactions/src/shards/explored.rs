@@ -9,7 +9,6 @@ use lightcone_sim::single_step::Local;
 use super::{Params, Shards, State, Variant};
 use crate::groups::{ONE_LOG, milestone};
 
-/// No shard runs a piece twice.
 const RUN_ONCE: &str = "run once";
 const RUN: &str = "a shard runs a transaction";
 

@@ -55,7 +55,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// A shard does not filter out duplicate requests.

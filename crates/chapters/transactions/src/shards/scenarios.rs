@@ -8,7 +8,6 @@ use lightcone_sim::time::Ns;
 use super::Shards;
 use crate::groups;
 
-/// Three clients transfer money between two shards, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Shards::NAME, nodes) };
     scenario.workload.clients = 3;
@@ -24,7 +23,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     scenario
 }
 
-/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Shards::NAME, 6) };
     scenario.workload.clients = 2;

@@ -27,7 +27,6 @@ impl fmt::Display for Piece {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// The shard has run its steps.
     Done(Progress),
     /// A condition failed, so this piece had no effect. Earlier pieces are not undone.
     GaveUp(Progress),

@@ -67,7 +67,6 @@ impl SingleWriter {
         }
     }
 
-    /// Takes the transaction's snapshot from memory or, with `sync`, requests it from the storage.
     fn take_snapshot(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
         // Writing transactions need no sync: the writer runs them on the latest database.
@@ -126,14 +125,12 @@ impl SingleWriter {
         self.finish(client, ret, ctx);
     }
 
-    /// Sends the transaction's remaining steps to the writer.
     fn transact(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &client.running) else { return };
         ctx.send(client.calls.server(), Msg::Transact(call.id, call.op.clone(), running.progress.clone()));
         ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 
-    /// Completes the current call if the latest database records its result.
     fn finish_what_is_stored(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let is_sent = client.running.as_ref().is_some_and(|running| running.is_sent);
         let (Some(call), Some(database)) = (client.calls.current(), &client.database) else { return };
@@ -177,7 +174,6 @@ impl SingleWriter {
 }
 
 impl Client {
-    /// Keeps the newer of two databases.
     fn learn(&mut self, database: &Database, variant: &Variant) {
         let is_newer = self.database.as_ref().is_none_or(|known| known.t < database.t);
         if is_newer || *variant == Variant::AnySnapshot {

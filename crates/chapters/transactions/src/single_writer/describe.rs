@@ -57,7 +57,6 @@ pub(super) fn view(state: &State, disk: &Record) -> View {
     }
 }
 
-/// The newest database that a node has, and its number.
 pub(super) fn pictures(state: Option<&State>, disk: &Record) -> Vec<Picture> {
     let database = match state {
         Some(State::Writer(writer)) => Some(&writer.record.database),

@@ -11,7 +11,6 @@ use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
 
 /// The storage and all clients agree on which transaction is the n-th.
 const ONE_HISTORY: &str = "one history";
-/// No transaction is run twice.
 const RUN_ONCE: &str = "run once";
 /// No reader goes back to an older database.
 const FORWARD: &str = "readers go forward";
@@ -19,7 +18,6 @@ const FORWARD: &str = "readers go forward";
 const STORED: &str = "a transaction is stored";
 const REPLACED: &str = "another server takes over";
 
-/// Returns the database of a client or of the storage, and `None` for a writer.
 fn database(me: NodeId, local: &Local<SingleWriter>) -> Option<&Database> {
     match &local.state {
         Some(State::Client(client)) => client.database.as_ref(),

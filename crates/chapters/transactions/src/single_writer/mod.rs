@@ -70,7 +70,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// The storage skips the compare-and-swap, so one writer can overwrite another's transactions.
@@ -89,7 +88,6 @@ variants! {
 pub struct Database {
     /// The number of transactions applied (Datomic's *basis t*).
     pub t: u32,
-    /// The last transaction applied.
     pub last: Option<OpId>,
     pub items: TreeMap<Key, Value>,
     /// The result of each applied transaction.
@@ -107,7 +105,6 @@ impl Database {
 pub struct Record {
     /// Incremented at each takeover.
     pub epoch: u32,
-    /// The current writer. `None` before the first takeover.
     pub writer: Option<NodeId>,
     /// The writer's heartbeat count.
     pub beats: u32,
@@ -159,7 +156,6 @@ pub enum Timer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// The storage keeps all of its state on disk.
     Storage,
     /// The active writer or a standby.
     Writer(Writer),

@@ -4,7 +4,6 @@ use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Msg, Params, SingleWriter, Topic, Variant};
 
-/// Applies a request, and answers with the resulting record.
 pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<'_, SingleWriter>) {
     let Event::Message { from, msg } = event else { return };
     let record = ctx.stable().clone();

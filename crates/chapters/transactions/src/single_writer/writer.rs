@@ -62,7 +62,6 @@ impl SingleWriter {
         }
     }
 
-    /// Queues a client's transaction, unless it is a duplicate. A standby redirects the client.
     fn on_transact(&self, writer: &mut Writer, from: NodeId, task: Task, ctx: &mut Ctx<'_, SingleWriter>) {
         if !writer.writes {
             return ctx.send(from, Msg::Is(writer.record.clone(), Topic::Writer));
@@ -81,7 +80,6 @@ impl SingleWriter {
         writer.record.database.ended.contains_key(&id) && self.params.variant != Variant::RunTwice
     }
 
-    /// Starts the next queued transaction if none is running.
     fn start_next(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         while writer.current.is_none() {
             let Some(task) = writer.queue.pop_front() else { return };
@@ -101,7 +99,6 @@ impl SingleWriter {
         self.run(writer, ctx);
     }
 
-    /// Runs the current transaction until it ends or reaches a `wait` step.
     fn run(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         let Some(current) = writer.current.as_mut().filter(|current| !current.is_sent) else { return };
         let outcome = loop {
@@ -132,7 +129,6 @@ impl SingleWriter {
         self.store(writer, ctx);
     }
 
-    /// Sends the new database to the storage and starts the retry timer.
     fn store(&self, writer: &Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         let Some(current) = writer.current.as_ref().filter(|current| current.is_sent) else { return };
         ctx.send(STORAGE, Msg::Store(current.next.clone()));

@@ -64,7 +64,6 @@ fn client_view(client: &Client) -> View {
     }
 }
 
-/// Versions and prepared writes with their timestamps, a leader's locks and its commit wait, and the clock.
 pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     let Some(State::Server(server)) = state else { return Vec::new() };
     let Server { store, office, .. } = &**server;

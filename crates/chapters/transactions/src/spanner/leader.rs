@@ -36,7 +36,6 @@ pub struct LeaderState {
     lost_locks: Map<NodeId, u32>,
     /// The monotonic time at which each transaction last acquired a lock.
     last_contact: Map<Txn, Ns>,
-    /// Whether `Timer::Tidy` is set.
     is_cleanup_timer_set: bool,
     /// On a follower: the highest safe time requested from the leader, to avoid repeating the request.
     pub asked: Timestamp,
@@ -77,7 +76,6 @@ impl LeaderState {
 }
 
 impl Step<'_, '_> {
-    /// Resets the leader state when this server gains or loses leadership.
     pub(super) fn update_leadership(&mut self) {
         let ballot = self.server.replica.leads();
         if ballot == self.server.office.ballot {
@@ -352,7 +350,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Tells the client and all participants how a transaction has ended.
     fn announce(&mut self, txn: Txn, fate: &Fate, deciding: &UndecidedTxn) {
         let mine = self.spanner.groups.of(self.ctx.me());
         let mut groups = deciding.votes.keys().copied().collect_vec();
@@ -373,7 +370,6 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Starts the cleanup timer if this leader has any locks or undecided transactions.
     pub(super) fn plan_to_tidy(&mut self) {
         let office = &mut self.server.office;
         let has_any = !office.locks.0.is_empty() || !office.deciding.is_empty();

@@ -53,7 +53,6 @@ pub struct Commit {
     pub writes: Writes,
     /// The leader's ballot when the transaction read from this group, if it did.
     pub again: Option<Ballot>,
-    /// The group that coordinates.
     pub coordinator: u16,
     pub groups: Vec<u16>,
 }
@@ -75,7 +74,6 @@ pub enum Fate {
 
 pub type Msg = GroupMsg<Question, Answer>;
 
-/// An entry in a group's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Entry {
     Prepare(Txn, Prepared),
@@ -94,7 +92,6 @@ pub struct Prepared {
     pub writes: Writes,
     /// The read locks, which a new leader must restore.
     pub reads: Vec<Items>,
-    /// The coordinating group.
     pub coordinator: u16,
 }
 

@@ -1,38 +1,31 @@
-//! Spanner: two-phase commit between groups of servers, each with a replicated log, and timestamps that are in the
-//! order of real
-//! time (Corbett et al., *Spanner: Google's Globally-Distributed Database*, OSDI 2012). Sections are the paper's.
+//! Spanner: two-phase commit between replicated groups of servers, with timestamps in real-time order (Corbett et al.,
+//! *Spanner: Google's Globally-Distributed Database*, OSDI 2012). Section numbers are the paper's.
 //!
 //! | layer | what it does | where |
 //! |---|---|---|
-//! | replication | each group of servers keeps one log by Multi-Paxos, with a leader that has a lease (§2.1) | [`crate::groups`] |
+//! | replication | each group keeps one log by Multi-Paxos, with a leader lease (§2.1) | [`crate::groups`] |
 //! | storage | each item has versions, each with the timestamp of its commit | `store.rs` |
 //! | locks | the leader of a group locks items for transactions that write (§4.2.1) | `locks.rs`, `leader.rs` |
-//! | transactions | two-phase commit, in which each participant and the coordinator is a group | `client.rs`, `leader.rs` |
+//! | transactions | two-phase commit, with groups as coordinator and participants | `client.rs`, `leader.rs` |
 //! | time | a clock shows an interval, `TT.now()`, that is sure to hold true time (§3) | [`Ctx::interval`] |
 //!
-//! **Commit wait.** A transaction gets a timestamp that has not passed on any clock, and nobody is told of it before
-//! the timestamp
-//! has passed on all. So if a transaction begins after another has ended, it has the greater timestamp, wherever both
-//! ran (external
-//! consistency, §1).
+//! **Commit wait.** A transaction gets a timestamp that has not passed on any clock, and its commit stays invisible
+//! until the timestamp has passed on all. So if a transaction begins after another has ended, it has the greater
+//! timestamp, wherever both ran (external consistency, §1).
 //!
-//! **Transactions that only read** lock nothing. They choose a timestamp, and read all items as they were then. With
-//! [`Params::behind`] they read a little in the past, at the replica that is nearest.
+//! **Read-only transactions** take no locks. They choose a timestamp, and read a snapshot at it. With
+//! [`Params::behind`] they read slightly in the past, at the nearest replica.
 //!
-//! # What is different from the paper
+//! # Differences from the paper
 //!
-//! - A leader's lease is renewed by heartbeats, and lasts four of them. A replica that wants to read at a recent
-//!   timestamp asks its leader to write into the log that nothing older will be committed; in the paper the leader says
-//!   so every
-//!   eight seconds (§4.2.4).
-//! - A transaction in which two-phase commit is under way can still be given up for an older one, until its coordinator
-//!   has decided.
-//!   The paper does not say what happens then.
+//! - A leader's lease is renewed by heartbeats, and lasts four of them. A replica that needs to read at a recent
+//!   timestamp asks its leader to advance the safe time. In the paper, the leader does so every eight seconds (§4.2.4).
+//! - An older transaction can wound one that is in two-phase commit, until the coordinator has decided. The paper
+//!   leaves this case open.
 //! - Clients send no keepalives: a transaction that pauses for longer than `idle` is aborted.
-//! - A transaction that only reads takes its timestamp from its own clock, even if it reads one group. In the paper,
-//!   that group's
-//!   leader gives an earlier one (§4.2.2).
-//! - There are no directories that move, and no changes of the schema.
+//! - A read-only transaction takes its timestamp from the client's clock, even if it reads only one group. In the
+//!   paper, that group's leader picks an earlier one (§4.2.2).
+//! - Directory moves and schema changes are left out.
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
@@ -83,7 +76,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// The coordinator ignores the prepare timestamps when it picks the commit timestamp.

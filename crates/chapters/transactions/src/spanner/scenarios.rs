@@ -19,7 +19,6 @@ fn with_clocks(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// Three clients transfer money between accounts in two groups, or read both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Spanner::NAME, nodes) };
     scenario.workload.clients = 3;
@@ -31,7 +30,6 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     with_clocks(scenario)
 }
 
-/// Builds a scenario from (time in ms, client, transaction).
 fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Spanner::NAME, 6) };
     scenario.workload.clients = 2;

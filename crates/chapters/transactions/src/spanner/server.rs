@@ -103,7 +103,6 @@ impl Step<'_, '_> {
         self.settle();
     }
 
-    /// Applies chosen log entries and retries blocked requests.
     fn settle(&mut self) {
         loop {
             self.take_log();
@@ -215,7 +214,6 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Asks the leader to advance the safe time to `at`, unless this follower has already asked.
     fn ask_to_advance(&mut self, at: Timestamp) {
         let me = self.ctx.me();
         if let Some(leader) = self.server.replica.leader(me).filter(|_| self.server.office.asked < at) {

@@ -21,7 +21,6 @@ pub(super) fn status(state: &State, disk: &Disk) -> Status {
     let State::Server(all) = state else {
         return Status { role: "client", weight: Weight::Thin, epoch: None };
     };
-    // Show the state of the first undecided transaction.
     let open = all.iter().next();
     let phase = open.and_then(|(txn, _)| disk.phases.get(txn));
     let coordinates =

@@ -39,11 +39,9 @@ pub enum Msg {
     Run(OpId, Set<NodeId>),
     /// The coordinator asks for a vote. The listed servers will vote no.
     VoteRequest(Txn, Set<NodeId>),
-    /// True means yes.
     Vote(Txn, bool),
     /// The coordinator announces that all servers have voted yes.
     PreCommit(Txn),
-    /// Acknowledges a `PreCommit`.
     Ack(Txn),
     /// The decision: true to commit, false to abort.
     Decide(Txn, bool),
@@ -51,7 +49,6 @@ pub enum Msg {
     Elected(Txn),
     /// A new coordinator asks for the receiver's phase.
     StateRequest(Txn),
-    /// The answer to `StateRequest`.
     State(Txn, Phase),
     /// A restarted server asks for the decision.
     HowDidItEnd(Txn),
@@ -81,7 +78,6 @@ pub enum Waits {
     Others,
 }
 
-/// An undecided transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OpenTxn {
     pub(super) waits: Waits,
@@ -93,7 +89,6 @@ pub struct OpenTxn {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// A server, with the transactions that have no decision yet.
     Server(Map<Txn, OpenTxn>),
     Client(Calls<Run>),
 }
@@ -102,7 +97,6 @@ pub enum State {
 pub enum Timer {
     /// A server's timeout for this transaction.
     Silence(Txn),
-    /// The client's timeout.
     Patience,
 }
 

@@ -1,12 +1,9 @@
-//! Three-phase commit: nobody has to wait for a server that is down (Skeen, *Nonblocking Commit Protocols*, SIGMOD
-//! 1981), as in
-//! Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.5. Section
-//! numbers are
-//! that book's.
+//! Three-phase commit, which does not block when a server crashes (Skeen, *Nonblocking Commit Protocols*, SIGMOD 1981).
+//! It follows Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.5.
+//! Section numbers are that book's.
 //!
-//! In two-phase commit a participant that has voted yes cannot know whether another one has already committed. Here
-//! nobody
-//! commits until every live server knows that the vote was unanimous:
+//! In two-phase commit, a participant that has voted yes cannot know whether another one has already committed. Here no
+//! server commits until every live server knows that the vote was unanimous:
 //!
 //! | coordinator | participant | its state then |
 //! |---|---|---|
@@ -14,17 +11,14 @@
 //! | `pre-commit` → | ← `ack` | committable |
 //! | `commit` → | | committed |
 //!
-//! So if one server that is up is uncertain, no server has committed (§7.5.1). When the coordinator falls silent, the
-//! others elect
-//! the lowest of them that is up (§7.5.4). It asks all for their states, and follows the termination rules (§7.5.3).
+//! So if any live server is uncertain, no server has committed (§7.5.1). When the coordinator falls silent, the others
+//! elect the lowest live server (§7.5.4). It collects their states, and follows the termination rules (§7.5.3).
 //!
-//! This holds while servers only crash, and messages arrive in time. In a partition, each side thinks the other
-//! crashed. Each then
-//! decides for itself, and they may decide differently.
+//! This is safe only if crashes are the only faults and messages arrive in time. In a partition, each side assumes that
+//! the other has crashed, and the two may decide differently.
 //!
-//! Any server coordinates the transactions that clients bring to it. A server that comes back takes no part in
-//! decisions on what
-//! it had voted for: it asks the others.
+//! Any server can coordinate a transaction. A restarted server takes no part in deciding the transactions that it voted
+//! on before the crash: it asks the others for the outcome.
 
 mod describe;
 mod explored;
@@ -49,7 +43,6 @@ pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, T
 #[doc(hidden)]
 pub use crate::compat::three_phase_commit::*;
 
-/// The client's timeout.
 const PATIENCE: Ns = Ns::s(1);
 
 #[derive(Clone, Debug)]
@@ -67,7 +60,6 @@ params! {
 }
 
 variants! {
-    /// Selects a deliberate bug.
     pub enum Variant {
         Correct,
         /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
@@ -95,7 +87,6 @@ impl ThreePhaseCommit {
         });
     }
 
-    /// Starts a client's transaction, with this server as its coordinator.
     fn begin(
         &self,
         all: &mut Transactions,
@@ -147,7 +138,6 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// Starts the pre-commit phase once all servers have voted yes.
     fn count_votes(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let is_complete =
             |open: &OpenTxn| matches!(&open.waits, Waits::Votes(yes) if yes.len() == ctx.server_count());
@@ -160,7 +150,6 @@ impl ThreePhaseCommit {
         self.pre_commit(all, txn, ctx.peers().collect(), ctx);
     }
 
-    /// Sends pre-commit to the `unaware` servers, or commits at once if there are none.
     fn pre_commit(
         &self,
         all: &mut Transactions,
@@ -179,7 +168,6 @@ impl ThreePhaseCommit {
         self.wait(open, txn, Waits::Acks(unaware), ctx);
     }
 
-    /// Records the coordinator's decision and broadcasts it.
     fn decide(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         self.end(all, txn, commits, ctx);
         for peer in ctx.peers() {
@@ -187,7 +175,6 @@ impl ThreePhaseCommit {
         }
     }
 
-    /// Persists a decision, and answers the client if one is waiting here.
     fn end(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         if ctx.stable().phases.get(&txn).is_some_and(|phase| phase.is_final()) {
             return;

@@ -24,11 +24,14 @@ pub struct Coordinator {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum TxnPhase {
-    /// Waiting for the participants to finish their work.
-    Working { op: OpId, missing: Set<NodeId> },
-    /// Phase one: collecting votes.
-    Voting { op: OpId, missing: Set<NodeId> },
-    /// Phase two: announcing the decision.
+    Working {
+        op: OpId,
+        missing: Set<NodeId>,
+    },
+    Voting {
+        op: OpId,
+        missing: Set<NodeId>,
+    },
     Telling {
         decision: Decision,
         /// The participants that have not acknowledged the decision.
@@ -231,7 +234,6 @@ impl TwoPhaseCommit {
         ctx.cancel(Timer::Acks(txn));
     }
 
-    /// Resends the decision to the participants that have not acknowledged it.
     pub(super) fn on_acks_timeout(
         &self,
         coordinator: &mut Coordinator,

@@ -27,7 +27,6 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
     }
 }
 
-/// A participant's lane is dashed while it is uncertain.
 fn participant_status(participant: &Participant) -> Status {
     if let Some(&txn) = participant.uncertain.keys().next() {
         let is_blocked = participant.uncertain.values().any(|uncertain| uncertain.asked > 0);
@@ -45,7 +44,6 @@ fn participant_status(participant: &Participant) -> Status {
     Status { role, weight: Weight::Thin, epoch: txn.and_then(epoch) }
 }
 
-/// Before the first transaction there is no epoch.
 fn epoch(txn: Txn) -> Option<u64> {
     Some(txn.0).filter(|&number| number > 0)
 }
@@ -111,7 +109,6 @@ pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u6
     LogView { items, length: stable.dt_log.len() as u64, shared: None }
 }
 
-/// Returns the decisions recorded in the log.
 fn on_disk(stable: &Stable) -> TreeMap<Txn, Decision> {
     let decided = |record: &Record| match *record {
         Record::Decided { txn, decision } => Some((txn, decision)),

@@ -16,7 +16,6 @@ impl fmt::Display for Txn {
     }
 }
 
-/// A record of the distributed transaction log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
     /// Coordinator: votes are about to be asked for. Holds the client's call, so that it is never run twice.
@@ -62,7 +61,6 @@ impl fmt::Display for Record {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// Client to coordinator: run a transaction.
     Run {
         op: OpId,
         /// The participants that will vote no.
@@ -99,7 +97,6 @@ pub enum Msg {
     DecisionRequest {
         txn: Txn,
     },
-    /// Coordinator to client.
     Outcome {
         op: OpId,
         txn: Txn,

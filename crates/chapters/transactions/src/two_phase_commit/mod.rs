@@ -1,9 +1,9 @@
 //! Two-phase commit, after Gray, *Notes on Data Base Operating Systems* (1978), Lampson and Sturgis, *Crash Recovery in
 //! a Distributed Data Storage System* (1979), and above all Bernstein, Hadzilacos and Goodman, *Concurrency Control and
-//! Recovery in Database Systems* (1987), chapter 7, whose names are used here; section numbers are that book's.
+//! Recovery in Database Systems* (1987), chapter 7. Names and section numbers are that book's.
 //!
-//! A transaction did some of its work on each of several nodes, and must become permanent on all of them or on none,
-//! though any of them may refuse, and any may crash. §7.3 asks for:
+//! A transaction that has worked on several nodes must commit on all of them or on none, though any node may refuse or
+//! crash. §7.3 asks for:
 //!
 //! - AC1: all processes that reach a decision reach the same one;
 //! - AC2: a process cannot reverse its decision after it has reached one;
@@ -18,28 +18,27 @@
 //! | `vote-request` → | | coordinator: start-2pc |
 //! | | ← `yes`, or `no` (and aborts at once) | participant: yes, or abort |
 //! | `commit` if all said yes, else `abort` → | | coordinator: commit or abort |
-//! | | does so; ← `ack` | participant: commit or abort |
-//! | forgets about it | | coordinator: end |
+//! | | applies the decision; ← `ack` | participant: commit or abort |
+//! | closes the transaction | | coordinator: end |
 //!
-//! Between its `yes` and the decision a participant is **uncertain**. It may not abort, for all the others may have
-//! said yes and the coordinator committed; nor commit, for another may have said no. If the coordinator crashes then,
-//! the participant is **blocked**: it keeps its locks and keeps asking. That is not a flaw of this protocol alone: §7.4
-//! shows that no atomic commitment protocol can rule out blocking if communication may fail, nor let an uncertain
-//! process recover without asking. It sometimes helps to ask the other participants as well (*cooperative
-//! termination*): one may know the decision, and one that has not voted yet can still abort.
+//! Between its `yes` and the decision, a participant is **uncertain**. It cannot abort, because the coordinator may
+//! have committed, and it cannot commit, because another participant may have voted no. If the coordinator crashes
+//! then, the participant is **blocked**: it keeps its locks and keeps asking. §7.4 shows that every atomic commitment
+//! protocol can block if communication may fail, and that none lets an uncertain process recover on its own. Asking the
+//! other participants can help (*cooperative termination*): one may know the decision, and one that has not voted yet
+//! can still abort.
 //!
-//! Before the first phase, participants do the transaction's work (`work`, `done`); so they know of the transaction,
-//! and
-//! give up on it if no vote is asked for in time. After a crash every process reads its log (§7.4's recovery):
+//! Before the first phase, participants do the transaction's work (`work`, `done`). They abort if no vote request
+//! follows in time. After a crash, every process recovers from its log (§7.4):
 //!
-//! - coordinator: start-2pc without a decision: nobody can have been told anything, so it decides abort; a decision
-//!   without end: it tells everybody again;
-//! - participant: no yes record: its work is gone and it will say no, or aborts; yes without a decision: it is
-//!   uncertain, and asks.
+//! - The coordinator aborts transactions that have a start-2pc record but no decision, since it cannot have announced
+//!   one. It resends decisions that have no end record.
+//! - A participant without a yes record has lost its work, and votes no or aborts. With a yes record but no decision,
+//!   it is uncertain and asks.
 //!
-//! Nothing is presumed here in order to save log records, as the presumed-abort and presumed-commit variants of Mohan,
-//! Lindsay and Obermarck (1986) do: both decisions are forced to disk, and both are acknowledged. The one inference is
-//! that a transaction of which the coordinator's log knows nothing was never committed.
+//! Unlike in the presumed-abort and presumed-commit variants of Mohan, Lindsay and Obermarck (1986), both decisions are
+//! forced to disk and acknowledged. The only presumption is that a transaction missing from the coordinator's log was
+//! never committed.
 //!
 //! Start with [`coordinator`] and [`participant`]. See also [`client`], [`messages`] and [`monitors`].
 
@@ -94,7 +93,6 @@ params! {
 }
 
 variants! {
-    /// Correct two-phase commit, or one of its well-known mistakes.
     pub enum Variant {
         Correct,
         /// An uncertain participant that hears nothing for a while aborts by itself.

@@ -72,7 +72,6 @@ pub struct Unanimity {
 }
 
 impl Unanimity {
-    /// Records a yes vote for each transaction about which `node` has become uncertain.
     fn note_votes(&mut self, node: NodeId, uncertain: &Map<Txn, Uncertain>) {
         let last = self.uncertain.or_default(node);
         if last == uncertain {

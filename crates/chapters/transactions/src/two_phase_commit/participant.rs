@@ -35,7 +35,6 @@ impl Participant {
         !self.uncertain.contains_key(&txn) && !self.decided.contains_key(&txn)
     }
 
-    /// Logs the decision and cancels the transaction's timer.
     fn decide(&mut self, txn: Txn, decision: Decision, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         log(Record::Decided { txn, decision }, ctx);
         self.decided.insert(txn, decision);
@@ -105,7 +104,6 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// Votes yes, which starts the uncertainty window.
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| {

@@ -17,7 +17,6 @@ const C: NodeId = NodeId::server(2);
 /// The event in which the coordinator decides.
 const DECIDES: EventId = EventId { node: A, index: 6 };
 
-/// A transaction every two seconds, and now and then one to which B says no.
 pub(super) fn default(nodes: Option<u16>) -> Scenario {
     let mut scenario = Scenario::new(TwoPhaseCommit::NAME, nodes.unwrap_or(3));
     scenario.workload = Workload {
@@ -51,7 +50,6 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// One call at 100 ms.
 fn call(op: &str, until: Ns) -> Scenario {
     let mut scenario = Scenario::new(TwoPhaseCommit::NAME, 3);
     scenario.network.latency = Latency::Constant(Ns::ms(20));
@@ -93,7 +91,7 @@ fn crash_before_the_decision() -> Scenario {
     crash_while_deciding(0, Some(Ns::s(3)), Ns::s(5))
 }
 
-/// B was told to commit, C was not.
+/// A crashes after it has sent the commit to B, but not to C.
 fn half_told(cooperative: bool) -> Scenario {
     let mut scenario = crash_while_deciding(2, Some(Ns::s(4)), Ns::s(6));
     set(&mut scenario, "cooperative", cooperative);

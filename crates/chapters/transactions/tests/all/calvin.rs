@@ -1,5 +1,3 @@
-//! Tests of Calvin.
-
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;

@@ -1,5 +1,3 @@
-//! Cerberus tests: actions on one store and then another are observed in that order.
-
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -1,5 +1,3 @@
-//! Tests of CockroachDB's transactions: serializable, with clocks that differ.
-
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
@@ -158,7 +156,7 @@ fn a_new_lease_starts_after_the_old_one_however_far_its_holders_clock_was_ahead(
 
 #[test]
 fn a_servers_clock_passes_a_timestamp_on_to_the_next_client() {
-    // c2 and c1 never talk. c2's first read is stale, and its answer brings c1's time.
+    // c2 and c1 never talk. c2's first read is stale, but the reply advances c2's clock past c1's write.
     let script = [op(200, 0, "txn w x 1"), op(300, 1, "txn r x"), op(310, 1, "txn r x")];
     let story = play::<Cockroach>(ahead(with_script(quick(), script), &[NodeId::client(0)], 400));
     assert_eq!(answers(&story), ["w x 1", "r x nil", "r x 1"]);

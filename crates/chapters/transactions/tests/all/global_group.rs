@@ -1,5 +1,3 @@
-//! Shards with a global group: transactions across shards are atomic, and run one at a time.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};

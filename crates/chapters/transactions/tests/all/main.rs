@@ -1,5 +1,3 @@
-//! All of this chapter's integration tests, in one binary.
-
 #![allow(clippy::unwrap_used)]
 
 mod calvin;

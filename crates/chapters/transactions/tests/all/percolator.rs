@@ -1,5 +1,3 @@
-//! Tests of Percolator, including lock cleanup after a client crash.
-
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -1,5 +1,3 @@
-//! Tests that the state pictures match the protocols' behaviour.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Action;

@@ -1,5 +1,3 @@
-//! Tests of sagas: eventually atomic, but not isolated.
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};

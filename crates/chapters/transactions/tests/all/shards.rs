@@ -1,5 +1,3 @@
-//! Tests of independent shards, where cross-shard transactions are not atomic.
-
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -1,5 +1,3 @@
-//! Tests of a single writer: its transactions are strictly serializable, and readers never wait.
-
 use lightcone_check::Model;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -16,7 +14,6 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-/// Returns the latency of each answered call.
 fn delays(story: &Story) -> Vec<Ns> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).map(|event| event.at());

@@ -1,5 +1,3 @@
-//! Spanner tests: two-phase commit between groups, and timestamps in the order of real time.
-
 use lightcone_check::Model;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -137,7 +135,6 @@ fn call(ms: u64, client: u16, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None })
 }
 
-/// Partitions `nodes` from the rest of a system of six servers and `clients` clients.
 pub fn cut_off(ms: u64, nodes: Vec<NodeId>, clients: u16, until: Option<Ns>) -> (Ns, Action) {
     let all = (0..6).map(NodeId::server).chain((0..clients).map(NodeId::client));
     let rest = all.filter(|node| !nodes.contains(node)).collect();

@@ -1,5 +1,3 @@
-//! Tests of three-phase commit: crashes do not block it, but a partition can split the decision.
-
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -30,7 +28,6 @@ fn crashes(seed: u64) -> Scenario {
     let op = ["run", "run", "run no=C"][dice.roll(3) as usize];
     let (at, action) = run(100, 0, op, NodeId::server(dice.roll(4) as u16));
     scenario.push(at, action);
-    // Crash at most three of the four servers.
     for _ in 0..dice.roll(4) {
         let node = NodeId::server(dice.roll(4) as u16);
         // A crash in mid-step lets only some of the step's messages out.

@@ -1,5 +1,3 @@
-//! Scripted tests of two-phase commit.
-
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -189,7 +187,6 @@ fn what_cannot_be_is_refused_with_a_reason() {
     assert!(refused(with(usual, "decision_timeout", 0)).contains("decision_timeout"));
 }
 
-/// A scenario with random faults and a transaction every 200 ms.
 fn troubled(seed: u64) -> Scenario {
     let usual = TwoPhaseCommit::scenario(Some(2 + (seed % 4) as u16));
     let mut scenario = trouble(seed, usual, Ns::s(40));

@@ -9,13 +9,11 @@ use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{shown, unknown, whole};
 use crate::value::{elements, identity};
 
-/// A call on a queue or a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Move {
     In(Value),
     /// Removes a value. Holds the result (null if the collection was empty), or `None` if it is unknown.
     Out(Option<Value>),
-    /// A `len` call, with its result.
     Len(i128),
 }
 

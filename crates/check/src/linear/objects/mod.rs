@@ -12,13 +12,11 @@ pub use small::{Consensus, Counter, Mutex};
 use ecow::EcoString;
 use serde_json::Value;
 
-/// Returns the error message for an unsupported operation.
 pub(crate) fn unknown(f: &str, known: &str) -> String {
     let shown: String = f.chars().filter(|c| !c.is_control()).take(40).collect();
     format!("there is no `{shown}` here; there are {known}")
 }
 
-/// Formats a value for an error message, truncated to 60 characters.
 pub(crate) fn shown(value: &Value) -> String {
     let text = value.to_string();
     match text.char_indices().nth(60) {
@@ -34,13 +32,11 @@ fn pair(argument: &Value) -> Result<(&Value, &Value), String> {
     }
 }
 
-/// Parses an integer from a JSON number or string.
 pub(crate) fn whole(value: &Value) -> Option<i128> {
     let number = value.as_i64().map(i128::from).or_else(|| value.as_u64().map(i128::from));
     number.or_else(|| value.as_str()?.parse::<i64>().ok().map(i128::from))
 }
 
-/// Converts a key to a string, without JSON quotes.
 pub(crate) fn text(value: &Value) -> EcoString {
     value.as_str().map_or_else(|| value.to_string().into(), EcoString::from)
 }

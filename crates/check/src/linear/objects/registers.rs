@@ -28,19 +28,16 @@ impl FailedCas {
     }
 }
 
-/// A register with `read`, `write` and optionally `cas`.
 pub struct Register {
     /// `None` if the register does not support `cas`.
     pub cas: Option<FailedCas>,
 }
 
-/// A call on a register that holds a `V`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Access<V> {
     Read(V),
     Write(V),
     Append(V),
-    /// Writes `to` if the register holds `from`.
     Cas {
         from: V,
         to: V,
@@ -128,7 +125,6 @@ pub struct Texts {
 /// The prefix that marks a stored value as JSON rather than a plain string.
 const OTHER: char = '\0';
 
-/// Encodes a value as a register state. Null becomes the empty string.
 fn content(value: &Value) -> EcoString {
     match value {
         Value::Null => EcoString::new(),
@@ -194,7 +190,6 @@ impl Sequential for Texts {
 /// steps. A read that returns null is ignored.
 pub struct MultiRegister;
 
-/// A step of a transaction: the register's key, and the value read or written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
     Read(EcoString, Value),

@@ -45,7 +45,6 @@ impl Sequential for Mutex {
 pub struct Consensus;
 
 impl Sequential for Consensus {
-    /// The chosen value.
     type State = Option<Value>;
     /// The proposed value, and the result if it is known.
     type Call = (Value, Option<Value>);

@@ -24,7 +24,6 @@ struct Choice {
 }
 
 impl Search<'_> {
-    /// The messages of the span that are not routine.
     fn news(&self) -> Vec<MsgId> {
         self.messages().map(|(id, _)| id).filter(|&id| !self.is_routine(id)).collect()
     }
@@ -42,7 +41,6 @@ impl Search<'_> {
         })
     }
 
-    /// Adds all but routine traffic.
     pub fn add_all(&mut self) {
         self.news().into_iter().for_each(|id| self.add_message(id));
         for id in self.turns() {
@@ -58,7 +56,6 @@ impl Search<'_> {
         }
     }
 
-    /// Adds the default focus of the span.
     pub fn add_highlight(&mut self) {
         let mut news = phases(self.session, self.news().into_iter());
         if news.len() <= MOST_GROUPS {

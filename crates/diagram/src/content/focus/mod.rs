@@ -44,7 +44,6 @@ pub struct Marks {
 }
 
 impl Marks {
-    /// Whether a mark of the diagram is in focus.
     pub fn contains(&self, target: Target) -> bool {
         match target {
             Target::Event(id) => self.events.contains(&id),

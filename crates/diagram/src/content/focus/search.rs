@@ -84,7 +84,6 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Formats the time span for error messages.
     pub fn when(&self) -> String {
         format!("from {} to {}", self.from, self.to)
     }
@@ -106,7 +105,6 @@ impl<'a> Search<'a> {
         within.filter(|&id| self.trace.event(id).is_some_and(|event| holds(id, event))).collect()
     }
 
-    /// The messages in flight during the span.
     pub fn messages(&self) -> impl Iterator<Item = (MsgId, &'a MessageRecord)> {
         self.trace.messages().filter(|(_, record)| self.meets(record))
     }

@@ -37,7 +37,6 @@ pub(super) struct Filter<'a> {
     pub to: Option<NodeId>,
 }
 
-/// The syntax hint for error messages.
 pub(super) const FORMS: &str = "Write B:12, B#7, sent B#7, got B#7, KIND from B to C, \"part of a label\", call c1, \
     violation, crash C, timer B, role B or all";
 
@@ -97,7 +96,6 @@ fn filter<'a>(text: &'a str, scenario: &Scenario) -> Result<Filter<'a>, String> 
     Ok(filter)
 }
 
-/// Looks up a node by its id or name.
 fn node(word: &str, scenario: &Scenario) -> Result<NodeId, String> {
     let nodes = scenario.node_set();
     let is_called = |node: &NodeId| scenario.names.get(node).is_some_and(|name| name == word);

@@ -62,12 +62,10 @@ impl Index {
         Index { events, text, ends, known: until, requests }
     }
 
-    /// The events that match a query, in run order.
     pub fn find(&self, session: &dyn Session, query: &Query) -> Vec<EventId> {
         self.matches(session, query).events
     }
 
-    /// Like `find`, but also returns the first event of each match.
     pub fn matches(&self, session: &dyn Session, query: &Query) -> Matches {
         if query.is_empty() {
             return Matches { events: self.events.clone(), starts: self.events.clone() };

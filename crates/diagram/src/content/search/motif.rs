@@ -3,10 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// The names of a pattern's lanes.
 pub const LANES: [char; 4] = ['a', 'b', 'c', 'd'];
 
-/// The most events and messages in a pattern.
 pub const MAX_ITEMS: usize = 12;
 
 /// A message from one lane to another, or a local event if both are the same.

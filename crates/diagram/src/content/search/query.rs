@@ -19,7 +19,6 @@ pub struct Query {
     pub(super) motif: Option<Motif>,
 }
 
-/// The prefix of a drawn pattern in a query.
 pub const PATTERN_KEY: &str = "pattern:";
 
 /// The conditions on one event of a chain. All terms must match.
@@ -41,7 +40,6 @@ pub(super) enum Link {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Term {
-    /// Whether the term is negated.
     pub not: bool,
     pub what: Criterion,
 }
@@ -203,7 +201,6 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
     Ok(Term { not, what })
 }
 
-/// An error in the key or the value of a `key:value` term.
 enum BadTerm {
     Key(String),
     Value(String),
@@ -244,7 +241,6 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
     })
 }
 
-/// Resolves each name of a comma-separated list with `read`.
 fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) -> Result<Vec<T>, BadTerm> {
     let mut all = Vec::new();
     for name in list.to_lowercase().split(',') {
@@ -273,7 +269,6 @@ fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
     })
 }
 
-/// The error for an unknown name, which lists valid ones.
 fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> BadTerm {
     let more = names.len().saturating_sub(OFFERED);
     let mut text = match given {

@@ -54,8 +54,11 @@ pub(crate) enum Sign {
     Ring(f64),
     /// A clock's reading, in seconds.
     Face(f64),
-    /// A count against a quorum.
-    Dots { have: u32, need: u32, of: u32 },
+    Dots {
+        have: u32,
+        need: u32,
+        of: u32,
+    },
 }
 
 /// CSS classes for a picture's content (`SAID`), annotations (`ASIDE`) and a client's call (`CALL`).

@@ -63,7 +63,6 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
     reached.into_iter().chain(open).take(MOST).collect()
 }
 
-/// Whether a node is a leader after `count` of its events.
 fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
     let trace = session.trace();
     trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)

@@ -91,7 +91,6 @@ impl Ranking {
         }
     }
 
-    /// The names, most important first.
     pub fn names(mut self) -> Vec<&'static str> {
         self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len())));
         self.0.into_iter().map(|rank| rank.name).collect()

@@ -119,7 +119,6 @@ impl Writer<'_> {
         if arrow.held { 0.3 } else { arrow.part.min(seen) }
     }
 
-    /// Whether a caption with the same text is nearby.
     fn stutters(&self, words: &PlacedText, apart: f64) -> bool {
         let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
         let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);

@@ -20,7 +20,6 @@ struct EventCaption {
     id: EventId,
     /// Lower ranks are placed first.
     rank: u8,
-    /// Alternative texts, in order of preference.
     contents: Vec<String>,
     /// The position along the lane up to which the label applies.
     until: f64,

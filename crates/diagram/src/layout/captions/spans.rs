@@ -12,7 +12,6 @@ use crate::layout::labels::{Caption, CaptionTarget};
 use crate::layout::proposals::in_strip;
 
 impl Writer<'_> {
-    /// Names of partitions and cuts, in their bands.
     pub fn bands(&mut self) {
         let layout = self.layout;
         for band in &layout.bands {
@@ -69,7 +68,6 @@ impl Writer<'_> {
         });
     }
 
-    /// Labels a dense chunk with its message count.
     pub fn density_caption(&mut self) {
         let drawn = self.layout.event_layout.chunks[self.chunk].drawn;
         let content = format!("{} messages here; zoom in to see each", grouped(drawn));

@@ -17,7 +17,6 @@ use crate::layout::measures::CHUNK;
 use crate::layout::proposals::by;
 
 impl Writer<'_> {
-    /// Labels each event with its logical timestamp, where it fits.
     pub(crate) fn stamps(&mut self) {
         let (layout, session, stamps) = (self.layout, self.session, self.layout.view.stamps);
         if stamps == Stamps::None {

@@ -26,7 +26,6 @@ const AROUND: [(f64, f64); 10] = [
 ];
 
 impl Writer<'_> {
-    /// Reserves the area of the spans, so that labels avoid them.
     pub fn take_spans(&mut self) {
         let until = self.layout.hidden_after().map(Key::end_of);
         for span in self.layout.spans(self.session, self.span, until) {

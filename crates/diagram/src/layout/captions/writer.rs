@@ -50,7 +50,6 @@ impl<'a> Writer<'a> {
         Writer::between(layout, session, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
     }
 
-    /// A writer for any part of the axis.
     pub fn between(layout: &'a Layout, session: &'a dyn Session, (from, to): (f64, f64)) -> Writer<'a> {
         let to = to.min(layout.event_layout.length);
         let text = layout.view.text_px;
@@ -185,7 +184,6 @@ impl<'a> Writer<'a> {
         self.captions.push(caption);
     }
 
-    /// Places each violation's text beside its event.
     pub fn violations(&mut self) {
         let trace = self.session.trace();
         let mut violations: Vec<_> = trace.violations().iter().enumerate().collect();
@@ -210,7 +208,6 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Places the user's notes beside their events.
     pub fn notes(&mut self) {
         for entry in &self.session.scenario().script {
             let Action::Note { event, text } = &entry.action else { continue };

@@ -13,7 +13,6 @@ use crate::layout::cluster::places::Places;
 #[derive(Clone, Debug)]
 pub(crate) struct Cut {
     pub entry: EntryId,
-    /// `partition A B | C D E`.
     pub name: String,
     pub form: Form,
 }

@@ -202,7 +202,6 @@ mod tests {
             assert_eq!(crowd.are_dots, are_dots, "{servers}");
             stands_apart(&crowd, (1050.0, 640.0));
         }
-        // With a thousand servers, each dot is 2 px wide.
         let crowd = places(1_000, 1, (1050.0, 640.0), 12.0);
         assert!(crowd.are_dots && crowd.radius == 1.0);
     }

@@ -18,7 +18,6 @@ pub(super) struct Placement {
     pub events: [Vec<Vec<f64>>; 2],
 }
 
-/// Places the events of two runs.
 pub(super) fn common(
     traces: [&Trace; 2],
     view: &View,

@@ -90,7 +90,6 @@ pub(crate) struct Row {
 }
 
 impl Layout {
-    /// Adds the state pictures that the view asks for.
     pub(crate) fn with_tail(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
         let view = &self.view;
         if view.state.as_ref().map_or(view.focus.is_none(), Vec::is_empty) {

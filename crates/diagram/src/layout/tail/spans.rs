@@ -74,7 +74,6 @@ impl Layout {
         all
     }
 
-    /// The spans active after any of these events of a node.
     fn spans_of(&self, session: &dyn Session, node: NodeId, events: RangeInclusive<u32>) -> Vec<Span> {
         let (lane, across) = (self.nodes.index(node).unwrap_or(0), self.lanes.across(node).unwrap_or(0.0));
         let mut spans: Vec<Span> = Vec::new();
@@ -115,7 +114,6 @@ impl Layout {
         spans
     }
 
-    /// The spans active after an event, cached.
     fn lasting(&self, session: &dyn Session, node: NodeId, index: u32) -> Rc<Vec<Picture>> {
         let mut known = self.tail.spans.borrow_mut();
         if let Some(pictures) = known.get(&(node, index)) {

@@ -241,7 +241,6 @@ impl Painter<'_> {
         }
     }
 
-    /// A message's id, label, sender, receiver and current state.
     fn tooltip(&self, flight: &Flight) -> String {
         let name = |node| name_of(self.session.scenario(), node);
         let what = self.session.message(flight.id).map(|content| content.label).unwrap_or_default();
@@ -308,7 +307,6 @@ impl Painter<'_> {
         }
     }
 
-    /// Draws the title of the last event at the bottom.
     fn last_event_caption(&mut self, pen: &mut Pen) {
         let (text, now) = (self.view.text_px, self.frame.now);
         let Some(last) = self.session.trace().last_event(now) else { return };

@@ -29,7 +29,6 @@ struct Summary {
 /// The amount of text that fits inside a server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum DetailLevel {
-    /// Only the name.
     Name,
     /// The name, and one line for role and epoch.
     Role,
@@ -127,7 +126,6 @@ impl Painter<'_> {
         }
     }
 
-    /// Draws the text inside a node: a client's name, or a server's name, role and epoch as far as they fit.
     fn inside(&self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, epoch: Option<u8>) {
         let (text, radius) = (self.view.text_px, self.places.radius);
         let mut put = |key: &str, class: &str, contents: &[&str], down: f64, size: f64| {

@@ -48,7 +48,6 @@ fn cells(session: &dyn Session, view: &View, node: NodeId, now: Key) -> Vec<(&'s
 }
 
 impl Painter<'_> {
-    /// Draws each node's pictures in the largest layout that fits beside it.
     pub(super) fn state(&mut self, pen: &mut Pen) {
         if margin(self.view) == 0.0 || self.places.are_dots {
             return;

@@ -95,7 +95,6 @@ impl Overlay {
         }
     }
 
-    /// A description for screen readers.
     fn desc(&self, two: RunPair<'_>, now: Key) -> String {
         let [first, second] = two.names;
         let (one, other) = self.common.only_until(two.first.trace(), two.second.trace(), now);
@@ -295,7 +294,6 @@ impl Context<'_> {
         }
     }
 
-    /// Draws the violation rings, note flags and captions of one side.
     fn labels(&self, pen: &mut Pen, side: Side, presents: &[PresentLine<'_>; 2], chunk: usize, depth: Depth) {
         self.place_words(chunk);
         let present = &presents[usize::from(side == Side::Second)];
@@ -340,7 +338,6 @@ impl Context<'_> {
         }
     }
 
-    /// Places the captions of both runs in a chunk, unless they are cached.
     fn place_words(&self, chunk: usize) {
         let (first, second) = (&*self.overlay.first, &*self.overlay.second);
         if first.cache.borrow().captions.get(&(chunk as u32)).is_some() {
@@ -378,7 +375,6 @@ impl Context<'_> {
         self.overlay.first.lanes.gap * 0.22
     }
 
-    /// Highlights the selection in gold.
     fn selection(&self, pen: &mut Pen, chosen: Side) {
         let (layout, moment) = (self.overlay.layout(chosen), self.moment(chosen));
         let unit = layout.view.text_px / 12.0;

@@ -16,7 +16,6 @@ use crate::shapes::pen::Pen;
 /// The legend's symbols for the two runs, which prefix their status text.
 pub(super) const SIGNS: [&str; 2] = ["▲ ", "▽ "];
 
-/// A node's fault state, or else its role, in one run at `now`.
 fn state(two: RunPair<'_>, side: Side, node: NodeId, now: Key) -> String {
     let session = two.of(side);
     let trace = session.trace();

@@ -223,7 +223,6 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Draws the legend with the count of a full bar.
 pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
     let text = layout.view.text_px;
     if layout.view.flow == Flow::TopToBottom {

@@ -219,7 +219,6 @@ pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
 }
 
-/// Highlights the selection in gold.
 pub(super) fn selected(pen: &mut Pen, viewport: &Viewport<'_>) {
     let Some(related) = viewport.moment.related else { return };
     let unit = viewport.layout.view.text_px / 12.0;

@@ -24,7 +24,6 @@ use crate::shapes::overview::viewport::Viewport;
 use crate::shapes::pen::Pen;
 use crate::shapes::{axis, bands, cones, describe, heads};
 
-/// The zoomed-out picture of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Overview {
     /// The bulk of the shapes, meant for a canvas. Depends on the window, and on the playhead only if the future is

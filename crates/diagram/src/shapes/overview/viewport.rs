@@ -72,7 +72,6 @@ impl<'a> Viewport<'a> {
     }
 }
 
-/// Two opposite corners of the rectangle with these ranges along and across the axis.
 pub(crate) fn span(from: f64, to: f64, across: (f64, f64)) -> (Place, Place) {
     (at(from, across.0), at(to, across.1))
 }

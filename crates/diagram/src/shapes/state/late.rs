@@ -1,4 +1,4 @@
-//! The lazily linked layers for state pictures. See `Late`.
+//! The lazily linked layers for state pictures. See `LazyFn`.
 
 use lightcone_sim::session::Session;
 
@@ -29,7 +29,6 @@ pub fn load_scenes() {
     LAYERS.load(linked());
 }
 
-/// `None` if the drawing functions have not been loaded yet.
 pub(crate) fn layers() -> Option<Layers> {
     LAYERS.or_linked(linked)
 }

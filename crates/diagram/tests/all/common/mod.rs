@@ -1,4 +1,3 @@
-//! Shared test helpers: runs, scenes, and queries on them.
 #![allow(dead_code)]
 
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, Space, View};
@@ -19,7 +18,6 @@ pub fn run(scenario: Scenario) -> Box<dyn Session> {
     session
 }
 
-/// Raft's default scenario, cut to 1.5 s.
 pub fn raft(seed: u64) -> Scenario {
     let entry = lightcone_protocols::find("raft").expect("raft");
     let mut scenario = (entry.scenario)(None);
@@ -28,7 +26,6 @@ pub fn raft(seed: u64) -> Scenario {
     scenario
 }
 
-/// Raft with many kinds of network, node and clock faults.
 pub fn troubled(seed: u64) -> Scenario {
     let mut scenario = raft(seed);
     let node = |name: &str| name.parse().expect("a node");

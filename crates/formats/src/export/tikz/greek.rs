@@ -37,7 +37,6 @@ const CAPITAL: [&str; 25] = [
 const ACCENTED: [(&str, &str, &str); 2] =
     [("άέήίόύώΆΈΉΊΌΎΏΐΰ", "αεηιουωΑΕΗΙΟΥΩιυ", "acute"), ("ϊϋΪΫ", "ιυΙΥ", "ddot")];
 
-/// A Greek letter in math mode.
 pub(super) fn math(letter: char) -> Option<String> {
     let name = match letter {
         'α'..='ω' => SMALL[letter as usize - 'α' as usize],

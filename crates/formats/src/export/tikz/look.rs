@@ -90,7 +90,6 @@ impl Look {
         self.get(name)?.parse().ok()
     }
 
-    /// Returns a property as a TikZ colour. `None` unless it is a hex colour.
     fn paint(&self, name: &str) -> Option<String> {
         self.get(name).filter(|colour| colour.starts_with('#')).map(colour)
     }
@@ -140,7 +139,6 @@ fn dashes(list: &str) -> Option<String> {
     Some(format!("dash pattern={}", words.join(" ")))
 }
 
-/// Converts a colour such as `#0072b3` to xcolor syntax.
 pub(super) fn colour(hex: &str) -> String {
     let part =
         |from: usize| hex.get(from..from + 2).and_then(|part| u8::from_str_radix(part, 16).ok()).unwrap_or(0);

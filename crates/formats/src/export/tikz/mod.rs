@@ -31,7 +31,6 @@ const LONGEST_PX: f64 = 20_000.0;
 /// Points per pixel.
 const PT: f64 = 0.75;
 
-/// Draws the run in the default view. `state` selects the state pictures.
 pub(super) fn write(session: &dyn Session, until: Ns, state: Option<Vec<String>>) -> String {
     let view = View { lane_gap_px: LANE_GAP_PX, state, ..View::default() };
     let natural = Layout::natural_zoom(session);

@@ -122,14 +122,12 @@ fn tie(slices: &[Slice], points: &mut [Point]) {
     }
 }
 
-/// Returns the next slice to begin on the point's lane. `proper` indexes the slices without `is_point`.
 fn next(slices: &[Slice], proper: &[u32], point: &Point) -> Option<u32> {
     let start = |place: u32| (slices[place as usize].lane, slices[place as usize].from);
     let later = proper.partition_point(|&place| start(place) < (point.lane, point.at));
     proper.get(later).copied().filter(|&place| start(place).0 == point.lane)
 }
 
-/// The instant that has exactly the time of a point.
 fn instant(slices: &[Slice], point: &Point) -> Option<u32> {
     let place = slices.partition_point(|slice| (slice.lane, slice.from) < (point.lane, point.at));
     let slice = slices.get(place)?;

@@ -36,7 +36,6 @@ fn nested(rest: &mut &str, depth: usize) -> Option<Value> {
     atom(rest)
 }
 
-/// A text in quotes, a number, a symbol or a bare word.
 fn atom(rest: &mut &str) -> Option<Value> {
     // Ruby's symbols.
     eat(rest, ":");
@@ -56,7 +55,6 @@ fn atom(rest: &mut &str) -> Option<Value> {
     })
 }
 
-/// Parses a quoted string, which must end on the same line.
 fn quoted(rest: &mut &str, quote: char) -> Option<String> {
     let mut is_escaped = false;
     let inner = &rest[1..];

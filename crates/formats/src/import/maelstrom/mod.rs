@@ -26,7 +26,6 @@ const VERBS: [(&str, bool); 4] = [("Sent", true), ("Sending", true), ("Received"
 /// The verb must start within this many bytes of the line's start, leaving room for a timestamp or log level.
 const PREFIX: usize = 80;
 
-/// A message as one node logged it.
 struct LoggedMessage {
     is_sent: bool,
     src: String,
@@ -43,7 +42,6 @@ impl LoggedMessage {
     }
 }
 
-/// Whether a line of this text begins a message.
 pub(crate) fn has_message(text: &str) -> bool {
     let starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1));
     starts.into_iter().any(|start| message(&text[start..]).is_some())

@@ -48,7 +48,6 @@ fn field<'a>(object: &'a Value, names: &[&str]) -> &'a Value {
     names.iter().find_map(|name| object.get(*name)).unwrap_or(&Value::Null)
 }
 
-/// Returns `[trace id, span id]` for a span or a link.
 fn ids(object: &Value) -> [&Value; 2] {
     let context = field(object, &["context", "SpanContext"]);
     [field(context, &["trace_id", "TraceID"]), field(context, &["span_id", "SpanID"])]

@@ -18,7 +18,6 @@ pub(in crate::import) fn is_node(text: &str) -> bool {
     ["\n  traceId: '", "\n  id: '", "\n  timestamp: "].iter().all(|field| text.contains(field))
 }
 
-/// Reads the spans, skipping the program's other output.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut spans, mut cuts) = (Spans::default(), Vec::new());
     // The line on which the open object began, and its text.

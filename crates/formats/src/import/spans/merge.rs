@@ -70,7 +70,6 @@ fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<
 }
 
 impl Span {
-    /// Fills in what another report of this span adds, except for attributes.
     fn take_in(&mut self, part: Span) {
         if self.name.is_empty() {
             self.name = part.name;

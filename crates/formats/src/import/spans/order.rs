@@ -9,7 +9,6 @@ use super::Span;
 
 /// An order of all spans in which causes come first.
 pub(super) struct Order {
-    /// Each span's place in the order.
     pub ranks: Vec<u32>,
     /// The number of spans placed ahead of an earlier-starting span on their lane.
     pub moved: usize,
@@ -78,7 +77,6 @@ impl<'a> Sorter<'a> {
         None
     }
 
-    /// Returns an unplaced cause of `span`, if any.
     fn waits_for(&mut self, span: u32) -> Option<u32> {
         let causes = &mut self.causes[span as usize];
         while causes.pop_if(|cause| self.order.ranks[*cause as usize] != WAITING).is_some() {}

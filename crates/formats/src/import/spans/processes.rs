@@ -48,7 +48,6 @@ impl Processes {
         })
     }
 
-    /// Returns the index of the process with this service name and these resource attributes.
     pub fn of_resource(&mut self, service: &str, attribute: impl Fn(&str) -> Option<String>) -> u32 {
         let part =
             |(key, word): &(&str, &str)| attribute(key).map(|value| format!("{word}{}", one_line(&value)));

@@ -1,4 +1,4 @@
-//! Says in a few words what a step of a specification changes.
+//! Builds short labels that show the variables changed by a specification's step.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,6 @@ use crate::text::excerpt;
 
 /// Values longer than this many characters are shown as a diff.
 const SHOWN: usize = 60;
-/// The maximum number of changes in a label.
 const NAMED: usize = 5;
 
 /// `Timeout(n1): state = candidate, term = 2`, from the names of variables with their old and new values.

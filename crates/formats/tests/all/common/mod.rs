@@ -1,5 +1,3 @@
-//! Shared test helpers.
-
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

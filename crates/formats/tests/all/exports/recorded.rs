@@ -1,5 +1,3 @@
-//! Tests of imported traces opened as runs.
-
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, ExternalTrace, Kind};
 use lightcone_formats::link::{Document, from_fragment, from_json, to_fragment, to_json};
@@ -22,7 +20,6 @@ fn start(scenario: &Scenario) -> Box<dyn Session> {
     session
 }
 
-/// Maps each trace event's index to its id in the run.
 pub(super) fn ids(trace: &ExternalTrace) -> Vec<EventId> {
     let mut ids = vec![EventId { node: NodeId::server(0), index: 0 }; trace.events().len()];
     for lane in 0..trace.lanes().len() as u32 {
@@ -33,7 +30,6 @@ pub(super) fn ids(trace: &ExternalTrace) -> Vec<EventId> {
     ids
 }
 
-/// Describes the first difference between a trace and its run: in causal pasts, labels or time order.
 pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     let (run, ids) = (open(trace), ids(trace));
     if run.trace().order().len() != ids.len() {
@@ -52,7 +48,6 @@ pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     backward(run.trace())
 }
 
-/// Describes a message or event that goes back in time, if any.
 fn backward(trace: &Trace) -> Option<String> {
     let at = |id: EventId| trace.event(id).map(|event| event.key);
     let line = trace.order().iter().find(|&&id| at(id) <= at(EventId { index: id.index - 1, ..id }));

@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 use super::{arrows, details, extent, lines, opened, run, trace};
 
-/// A line of OTLP with one span of the service `api`.
 fn otlp(resource: &[(&str, Value)], span: Value) -> String {
     let attribute = |(key, value): &(&str, Value)| match value {
         Value::String(_) => json!({"key": key, "value": {"stringValue": value}}),

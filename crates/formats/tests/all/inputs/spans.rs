@@ -11,7 +11,6 @@ fn export(service: &str, span: Value) -> Value {
     json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]})
 }
 
-/// A line of OTLP with one span, whose name is its id.
 fn span(service: &str, id: &str, parent: &str, at: u64) -> String {
     let span = json!({"spanId": id, "name": id, "parentSpanId": parent, "startTimeUnixNano": at});
     format!("{}\n", export(service, span))

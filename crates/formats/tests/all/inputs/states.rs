@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 
 use super::{arrows, extent, lines, opened, read, trace};
 
-/// TLC's output, from each state's action and variables.
 fn tlc(states: &[(&str, &str)]) -> String {
     let state = |(number, (action, variables)): (u32, &(&str, &str))| {
         let variables: String = variables.lines().map(|line| format!("/\\ {line}\n")).collect();

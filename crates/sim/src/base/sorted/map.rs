@@ -9,7 +9,6 @@ use super::iter::{Keys, Pairs, Values};
 use super::order::{Sortable, sort_unique};
 use super::{append, copy};
 
-/// A map in order of its keys.
 #[derive(PartialEq, Eq, Hash)]
 pub struct Map<K, V> {
     items: Vec<(K, V)>,

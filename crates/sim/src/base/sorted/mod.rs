@@ -20,7 +20,7 @@ pub use map::Map;
 pub use order::{sort, sort_by, sort_by_key};
 pub use set::Set;
 
-/// `Vec::push`, written as the insertion that every map and set has compiled anyway.
+/// Like `Vec::push`, but reuses `Vec::insert`, which is already instantiated for every map and set.
 fn append<T>(items: &mut Vec<T>, item: T) {
     items.insert(items.len(), item);
 }

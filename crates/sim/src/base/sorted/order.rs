@@ -29,7 +29,6 @@ fn order(count: usize, less: &dyn Fn(usize, usize) -> bool) -> Vec<usize> {
     places
 }
 
-/// The items of a map or a set, as [`sort_unique`] sees them.
 pub(super) trait Sortable {
     fn less(&self, one: usize, other: usize) -> bool;
     fn swap(&mut self, one: usize, other: usize);

@@ -32,7 +32,6 @@ impl<T> Set<T> {
 }
 
 impl<T: Ord> Set<T> {
-    /// Binary search: returns the item's index, or its insertion point as `Err`.
     fn place<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,

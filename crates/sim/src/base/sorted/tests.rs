@@ -4,7 +4,6 @@ use std::hash::Hasher;
 use super::*;
 use crate::hash::PortableHasher;
 
-/// Deterministic pseudo-random numbers.
 fn numbers(seed: u64, count: usize, below: u64) -> Vec<u64> {
     let mut state = seed;
     let mut next = || {

@@ -84,7 +84,6 @@ pub struct DvvSet<V, K = NodeId> {
     columns: Map<K, Column<V>>,
 }
 
-/// One server's entry in a `DvvSet`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Column<V> {
     /// The number of the server's events that are known.

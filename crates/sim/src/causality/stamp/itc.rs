@@ -24,7 +24,6 @@ pub enum Id {
 }
 
 impl Id {
-    /// The identity with these halves, in normal form.
     fn halves(left: Id, right: Id) -> Id {
         match (&left, &right) {
             (Id::Zero, Id::Zero) => Id::Zero,
@@ -126,7 +125,6 @@ impl Events {
         }
     }
 
-    /// The highest count.
     fn top(&self) -> u32 {
         match self {
             Events::Flat(count) => *count,

@@ -9,9 +9,7 @@ pub mod version;
 /// The causal order of two logical timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Relation {
-    /// The first happened before the second.
     Before,
-    /// The second happened before the first.
     After,
     Equal,
     Concurrent,

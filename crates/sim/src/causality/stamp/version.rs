@@ -49,7 +49,6 @@ impl<K: Ord + Copy> VersionVector<K> {
         self.counts.iter().map(|(&by, &count)| (by, count))
     }
 
-    /// Adds an event of actor `by`, and returns its dot.
     pub fn increment(&mut self, by: K) -> Dot<K> {
         let count = self.counts.or_default(by);
         *count += 1;
@@ -63,7 +62,6 @@ impl<K: Ord + Copy> VersionVector<K> {
         }
     }
 
-    /// Takes the entry-wise maximum.
     pub fn merge(&mut self, other: &VersionVector<K>) {
         for (by, count) in other.iter() {
             self.learn(Dot { by, count });
@@ -78,7 +76,6 @@ impl<K: Ord + Copy> VersionVector<K> {
         dot.count <= self.count(dot.by)
     }
 
-    /// Whether no entry exceeds the corresponding entry of `other`.
     pub fn leq(&self, other: &VersionVector<K>) -> bool {
         self.iter().all(|(by, count)| other.knows(Dot { by, count }))
     }
@@ -95,7 +92,6 @@ impl<K> Default for VersionVector<K> {
 }
 
 impl<K: Ord + Copy> FromIterator<Dot<K>> for VersionVector<K> {
-    /// Builds the smallest vector that covers all the dots.
     fn from_iter<I: IntoIterator<Item = Dot<K>>>(dots: I) -> VersionVector<K> {
         let mut vector = VersionVector::new();
         dots.into_iter().filter(|dot| dot.count > 0).for_each(|dot| vector.learn(dot));

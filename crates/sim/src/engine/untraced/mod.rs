@@ -143,7 +143,6 @@ impl Untraced {
 }
 
 impl Node {
-    /// The index of timer `seq` in `timers`, which is sorted; `None` if it is not set.
     fn timer(&self, seq: u32) -> Option<usize> {
         self.timers.binary_search_by_key(&seq, |&(seq, _)| seq).ok()
     }

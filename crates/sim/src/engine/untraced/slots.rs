@@ -15,7 +15,6 @@ impl Slots {
         Slots { values: column(), count: 0, free: Vec::new() }
     }
 
-    /// Keeps a copy of a value, and returns its slot.
     pub fn keep(&mut self, value: &dyn Any) -> u32 {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.count += 1;

@@ -11,7 +11,6 @@ use crate::time::Ns;
 /// The drift of an ordinary quartz clock, which every protocol here allows for.
 const ORDINARY_DRIFT_PPM: i64 = 200;
 
-/// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Hazard {
@@ -26,15 +25,11 @@ pub enum Hazard {
     ManyCrashes,
     /// A server that had stopped starts again.
     Restart,
-    /// A node loses its disk.
     Amnesia,
-    /// A client stops.
     ClientCrash,
-    /// A client that had stopped starts again.
     ClientRestart,
     /// A node stands still or is slow.
     Pause,
-    /// Writes to disk take time.
     SlowDisk,
     /// A timer fires early, or not at all.
     Timer,
@@ -42,9 +37,7 @@ pub enum Hazard {
     Skew,
     /// A wall clock is set during the run.
     Jump,
-    /// A clock runs fast or slow.
     Drift,
-    /// The network alters a message.
     Corruption,
     /// A server is byzantine.
     Lie,
@@ -81,7 +74,6 @@ impl Hazard {
     }
 }
 
-/// A set of kinds of faults.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Hazards(u32);
 
@@ -109,7 +101,6 @@ impl Hazards {
         self.beyond(Hazards::of(fewer))
     }
 
-    /// The set difference: the kinds in `self` but not in `other`.
     pub const fn beyond(self, other: Hazards) -> Hazards {
         Hazards(self.0 & !other.0)
     }
@@ -118,7 +109,6 @@ impl Hazards {
         self.0 & (1 << hazard as u32) != 0
     }
 
-    /// Whether this set is a subset of `other`.
     pub const fn is_within(self, other: Hazards) -> bool {
         self.beyond(other).0 == 0
     }
@@ -194,7 +184,6 @@ impl Promises {
         found
     }
 
-    /// The kinds of faults that a network has throughout a run.
     pub fn hazards_of_network(&self, network: &Network) -> Hazards {
         let away = network.places.iter().flat_map(|place| &place.away).copied().max().unwrap_or_default();
         let is_slow = |latency: &Latency| match network.timing {

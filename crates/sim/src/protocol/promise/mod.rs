@@ -38,7 +38,6 @@ impl fmt::Display for Guarantee {
     }
 }
 
-/// A guarantee, and the faults under which it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promise {
     pub guarantee: Guarantee,

@@ -43,7 +43,6 @@ macro_rules! collect {
     };
 }
 
-/// Defines `Action` and all that follows from the declarations.
 macro_rules! define_action {
     ($(
         $(#[doc = $doc:literal])+
@@ -71,7 +70,6 @@ macro_rules! define_action {
                 }
             }
 
-            /// Calls `with` on this action's `Kind` implementation.
             pub(crate) fn look<R>(&self, with: impl FnOnce(&dyn Kind) -> R) -> R {
                 match self {
                     $(Action::$kind { $($field),* } => with(&$kind { $($field),* }),)*
@@ -104,7 +102,6 @@ macro_rules! define_action {
             }
         }
 
-        /// Parses an action from an entry's fields.
         pub(super) fn read(fields: &mut Fields) -> Read<Action> {
             match fields.what.as_str() {
                 $($name $(| $alias)* => Ok(Action::$kind {$(
@@ -138,7 +135,6 @@ macro_rules! define_action {
     };
 }
 
-/// Builds the schema of one kind.
 pub(super) struct KindSchema(pub Value);
 
 impl KindSchema {

@@ -15,11 +15,9 @@ use crate::validate::{BadScenario, MAX_OFFSET, MAX_TEXT, MAX_UNTIL, bad, check_l
 /// A limit of a field, beyond those of its type.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Limit {
-    /// The least and the greatest value of a number.
     Range(i64, i64),
     /// The number is a signed clock offset in ns.
     Offset,
-    /// The time must not precede the entry's time.
     NotBeforeEntry,
     NotEmpty,
     Client,
@@ -30,7 +28,6 @@ pub(super) enum Limit {
 pub(super) struct Site<'a> {
     /// The entry's name in error messages.
     pub entry: &'a str,
-    /// The entry's time.
     pub at: Ns,
     pub field: &'a str,
 }
@@ -41,7 +38,6 @@ impl fmt::Display for Site<'_> {
     }
 }
 
-/// The type of a field.
 #[diagnostic::on_unimplemented(
     message = "a field cannot have the type `{Self}`: `kinds/field.rs` has the types"
 )]
@@ -49,7 +45,6 @@ pub(super) trait Field: Sized {
     /// The value of an absent field; `None`: it is required.
     const ABSENT: Option<Self> = None;
 
-    /// Removes and parses the field, if present.
     fn read(fields: &mut Fields, name: &str) -> Read<Option<Self>>;
 
     fn check(&self, _site: Site<'_>, _limit: Option<Limit>) -> Result<(), BadScenario> {
@@ -59,7 +54,6 @@ pub(super) trait Field: Sized {
     fn schema(limit: Option<Limit>) -> Value;
 }
 
-/// Removes and parses a field. The field is required unless it has a default.
 pub(super) fn read<T: Field>(
     fields: &mut Fields,
     name: &str,

@@ -39,7 +39,6 @@ pub(crate) trait Kind {
     /// Adds the entry's effects to the run's plan.
     fn plan(&self, plan: &mut Plan, entry: &Entry);
 
-    /// Describes the entry in a sentence.
     fn sentence(&self, words: &dyn Words) -> String;
 }
 
@@ -47,7 +46,6 @@ pub(crate) trait Kind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     Node(NodeId),
-    /// A node until some time.
     NodeUntil(NodeId, Option<Ns>),
     /// A node and, if its machine is suspended, its clock, which the entry restarts.
     Machine(NodeId),
@@ -105,13 +103,11 @@ pub trait Words {
     fn timer(&self, timer: TimerId) -> String;
     /// Formats a point in time.
     fn clock(&self, at: Ns) -> String;
-    /// Formats a duration.
     fn span(&self, span: Ns) -> String;
     /// Parts in a million, as a percentage.
     fn percent(&self, ppm: i64) -> String;
 }
 
-/// Returns the suffix " until …", or an empty string if there is no end time.
 pub(super) fn ending(until: Option<Ns>, words: &dyn Words) -> String {
     until.map_or_else(String::new, |until| format!(" until {}", words.clock(until)))
 }

@@ -25,7 +25,6 @@ fn end_mark(text: &str) -> Option<char> {
     text.chars().next().filter(|_| rest.starts_with([' ', '\t', ']', '[', '?']))
 }
 
-/// Takes `open … close` from the beginning of a text, and returns the part between them.
 pub(super) fn take_between<'a>(text: &mut &'a str, open: &str, close: &str) -> Option<&'a str> {
     let (inside, rest) = text.strip_prefix(open)?.split_once(close)?;
     *text = rest.trim_start();
@@ -60,7 +59,6 @@ impl<'a> Participant<'a> {
     }
 }
 
-/// A line with an arrow.
 pub(super) struct Message<'a> {
     /// `None` is the edge of the diagram.
     pub left: Option<Participant<'a>>,

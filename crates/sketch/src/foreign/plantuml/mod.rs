@@ -86,7 +86,6 @@ fn block(sequence: &mut Sequence, lines: Lines<'_, '_>, end: &str) -> Vec<String
     body
 }
 
-/// Takes lines until the braces that `first` opens are closed.
 fn skip_braces(sequence: &mut Sequence, first: &str, lines: Lines<'_, '_>) {
     let mut depth = 0;
     for line in [first].into_iter().chain(lines.map(|(_, line)| line.as_str())) {
@@ -98,7 +97,6 @@ fn skip_braces(sequence: &mut Sequence, first: &str, lines: Lines<'_, '_>) {
     sequence.warn_of_missing_end("}");
 }
 
-/// The word that begins a line, in lower case, and the rest.
 fn keyword(line: &str) -> (String, &str) {
     let (word, rest) = name(line).filter(|_| !line.starts_with('"')).unwrap_or(("", line));
     (word.to_lowercase(), rest)

@@ -9,7 +9,6 @@ use super::expression::{Value, Variables, evaluate, identifier};
 use crate::foreign::{Line, Sequence};
 use crate::model::excerpt;
 
-/// The deepest nesting of calls.
 const MAX_DEPTH: usize = 16;
 
 /// A macro or a procedure.
@@ -37,7 +36,7 @@ struct Preprocessor<'a> {
     variables: Variables,
     /// Overloads by name. Functions are unsupported and get an empty list, so that calling one gives a warning.
     macros: BTreeMap<String, Vec<Rc<Macro>>>,
-    /// The local variables of the open calls, each with the entry of `variables` that it hides.
+    /// The local variables of the active calls, each with the entry of `variables` that it shadows.
     shadowed: Vec<(String, Option<Option<Value>>)>,
     depth: usize,
     bytes_left: &'a mut usize,
@@ -57,7 +56,7 @@ pub(super) fn expand(sequence: &mut Sequence, lines: &[Line], bytes_left: &mut u
     .run(&lines)
 }
 
-/// Also joins a line that ends with a backslash to the next.
+/// Removes comments, and joins each line that ends with a backslash to the next.
 fn without_comments(sequence: &mut Sequence, lines: &[Line]) -> Vec<Line> {
     let (mut kept, mut comment_line) = (Vec::<Line>::new(), None);
     for (number, line) in lines {

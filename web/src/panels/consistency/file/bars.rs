@@ -33,7 +33,6 @@ pub struct BarsProps {
     pub text_px: f64,
 }
 
-/// Renders a history's bars, with the selected verdict's evidence on top.
 #[component]
 pub fn Bars(props: &BarsProps) -> Html {
     let node = use_node_ref();

@@ -23,7 +23,6 @@ const SHAPES: [(&str, &str); 5] = [
     ("pareto", "Pareto: a heavy tail"),
 ];
 
-/// Parses a field's text into a JSON value.
 type Read = dyn Fn(&str) -> Result<Value, String>;
 
 impl Editor<'_> {

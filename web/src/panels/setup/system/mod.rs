@@ -27,7 +27,6 @@ pub struct SystemProps {
     pub wrong: UseStateHandle<Vec<Wrong>>,
 }
 
-/// Renders the clients' call and each tier in a collapsible section.
 #[component]
 pub fn System(props: &SystemProps) -> Html {
     let actions = use_actions();
@@ -122,7 +121,6 @@ impl Editor<'_> {
         }
     }
 
-    /// Renders an object's basic fields, then a collapsible section for each other group, then its basic lists.
     fn object(&self, path: &str, fields: &'static [Field]) -> Html {
         let basics = fields.iter().filter(|field| field.group == BASICS);
         let (lists, plain): (Vec<&Field>, Vec<&Field>) =

@@ -11,7 +11,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Tracks the committed entries with their commit terms, and each leader's log at its election.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderCompleteness {
     /// The committed entries, starting at index 1.

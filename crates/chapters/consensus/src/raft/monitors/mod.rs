@@ -22,8 +22,6 @@ use lightcone_sim::monitor::{Monitor, Seen};
 use super::Raft;
 use super::state::{Role, Server, State};
 
-/// Creates the monitors for one run: the five of Figure 3, those for sessions and membership, and those of the enabled
-/// extensions.
 pub(super) fn all(raft: &Raft) -> Vec<Box<dyn Monitor<Raft>>> {
     let mut monitors: Vec<Box<dyn Monitor<Raft>>> = vec![
         Box::<election_safety::ElectionSafety>::default(),
@@ -46,7 +44,6 @@ pub(super) fn all(raft: &Raft) -> Vec<Box<dyn Monitor<Raft>>> {
     monitors
 }
 
-/// Returns the observed node's state if it is a live server.
 fn server<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     match seen.state {
         Some(State::Server(server)) => Some(server),
@@ -54,12 +51,10 @@ fn server<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     }
 }
 
-/// Returns the observed node's state if it is a leader.
 fn leader<'a>(seen: &Seen<'a, Raft>) -> Option<&'a Server> {
     server(seen).filter(|server| matches!(server.role, Role::Leader { .. }))
 }
 
-/// One value per server, indexed by node number.
 #[derive(Clone, Debug)]
 struct PerServer<T>(Vec<T>);
 

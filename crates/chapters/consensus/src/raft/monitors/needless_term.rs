@@ -10,7 +10,6 @@ use crate::raft::Raft;
 #[derive(Clone, Debug, Default)]
 pub(super) struct NeedlessTerm {
     begun: Set<Term>,
-    /// Each server's term when last seen.
     terms: PerServer<Option<Term>>,
     told: Set<Term>,
 }

@@ -12,7 +12,6 @@ use lightcone_sim::sorted::Set;
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Tracks the last committed configuration and each leader's current one.
 #[derive(Clone, Debug)]
 pub(super) struct QuorumsMeet {
     raft: Raft,

@@ -10,7 +10,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 
-/// Records the first state machine seen for each applied log prefix.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SameState {
     /// Keyed by the last applied index and the log digest. Clones of a `Machine` share structure.

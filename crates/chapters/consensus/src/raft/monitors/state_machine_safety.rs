@@ -14,7 +14,6 @@ use crate::raft::Raft;
 pub(super) struct StateMachineSafety {
     /// The first entry applied at each index, starting at index 1.
     applied: Stack<Applied>,
-    /// Each server's `last_applied` when it was last observed.
     last_applied: PerServer<Index>,
     /// Whether a violation was already reported for each server.
     told: PerServer<bool>,

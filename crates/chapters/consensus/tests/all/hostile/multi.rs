@@ -1,5 +1,3 @@
-//! Multi-Paxos under hostile schedules.
-
 use super::*;
 
 /// A's `Ask` to C is delayed. A leads ballot 2 and proposes x=1 for slot 2, which only B accepts. C leads ballot 3 and

@@ -1,5 +1,3 @@
-//! PBFT under hostile schedules.
-
 use super::*;
 
 /// B executes the request using D's commit, which never reaches A. D crashes, and only C has requested a view change. B

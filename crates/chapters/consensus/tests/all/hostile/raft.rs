@@ -1,5 +1,3 @@
-//! Raft under hostile schedules.
-
 use super::*;
 
 /// A leads term 1 and sends B a heartbeat to confirm a read. The heartbeat arrives when A leads term 3. Then A is cut
@@ -29,7 +27,8 @@ fn a_heartbeat_of_an_earlier_term_confirms_no_read() {
     assert_eq!(story.findings(), Vec::<&str>::new());
 }
 
-/// A leads term 1, and soon term 3. B refuses a heartbeat of term 1, hears none of term 3, and so is free to elect C.
+/// Server A leads term 1, and then term 3. B rejects a heartbeat of term 1 and receives none of term 3, so it may vote
+/// for C.
 fn late_heartbeat_with_lease(variant: &str) -> Story {
     let mut script = script("raft", 3).set("variant", variant).set("lease", Ns::ms(140).0);
     script = script.set("election_timeout_max", Ns::s(100).0);
@@ -60,8 +59,8 @@ fn a_heartbeat_of_an_earlier_term_grants_no_lease() {
     assert_eq!(story.findings(), Vec::<&str>::new());
 }
 
-/// The servers are A and B, then A and C. C appends its own removal, which A does not get, and restarts. A needs C's vote, and
-/// lacks that entry: only C can be elected (dissertation, §4.2.2).
+/// The membership changes from {A, B} to {A, C}. C appends its own removal and restarts. Server A lacks that entry and
+/// so cannot get C's vote: only C can be elected (dissertation, §4.2.2).
 #[test]
 fn a_leader_that_restarts_during_its_removal_is_elected_again() {
     let mut script = script("raft", 3).set("members", 2);

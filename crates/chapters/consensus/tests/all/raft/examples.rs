@@ -41,7 +41,6 @@ fn everything_a_person_did_in_an_example_had_its_effect() {
     }
 }
 
-/// Returns the sequence of roles and terms that `node` went through.
 fn roles(stage: &Stage, node: NodeId) -> Vec<(&'static str, u64)> {
     let lane = stage.run.trace().lane(node).expect("it exists");
     lane.statuses.iter().filter_map(|(_, status)| status.and_then(|s| Some((s.role, s.epoch?)))).collect()

@@ -14,7 +14,6 @@ fn three_of_five(change: impl FnOnce(&mut Params)) -> Scenario {
     })
 }
 
-/// The answers, `–` for none.
 fn answers(stage: &Stage) -> Vec<String> {
     stage.answers().into_iter().map(|(_, answer)| answer.unwrap_or_else(|| "–".to_owned())).collect()
 }

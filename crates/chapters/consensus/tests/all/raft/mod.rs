@@ -1,5 +1,3 @@
-//! Raft tests: scripted scenarios, and random hunts that catch each broken variant.
-
 mod clients;
 mod elections;
 mod examples;

@@ -41,7 +41,6 @@ fn deposed() -> Scenario {
     scenario
 }
 
-/// The first client's last answer.
 fn last_read(stage: &Stage) -> Option<String> {
     stage.answers().into_iter().rfind(|(op, _)| op == "get x").and_then(|(_, ret)| ret)
 }

@@ -1,5 +1,3 @@
-//! Tests of log replication, persistence and commitment.
-
 use lightcone_consensus::raft::Raft;
 use lightcone_kit::replicated::{Index, Term};
 use lightcone_sim::ids::EventId;

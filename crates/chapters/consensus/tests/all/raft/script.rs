@@ -2,7 +2,6 @@
 
 use lightcone_sim::ids::NodeId;
 
-/// A command and its expected output.
 pub struct Command<'a> {
     pub words: Vec<&'a str>,
     /// The command's second line, if any: membership changes such as `v2 r1`.

@@ -79,7 +79,6 @@ impl Cluster {
         self.act(Action::Fire { timer: timer.unwrap_or_else(|| panic!("{node} waits for no {what:?}")) });
     }
 
-    /// Messages that wait for one of these nodes.
     fn waiting(&self, to: &[NodeId]) -> Vec<MsgId> {
         let messages = self.run.trace().messages();
         messages
@@ -92,7 +91,6 @@ impl Cluster {
         messages.into_iter().for_each(|message| self.act(Action::Deliver { message }));
     }
 
-    /// Delivers messages to `servers` until none is left.
     fn stabilize(&mut self, servers: &[NodeId]) {
         loop {
             let waiting = self.waiting(servers);
@@ -215,7 +213,6 @@ struct Follower {
     cluster: Cluster,
     /// The index after which etcd's logs start. Subtracted to get our indexes.
     offset: u64,
-    /// The number of facts compared.
     compared: usize,
     /// Expected entries that our servers did not have yet, checked again at the end. We use a joint configuration
     /// earlier than etcd, so a commit may need more replies.

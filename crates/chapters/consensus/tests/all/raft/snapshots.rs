@@ -6,7 +6,6 @@ use lightcone_sim::time::Ns;
 
 use super::stage::*;
 
-/// A busy client, and a snapshot after every ten entries.
 fn busy() -> Scenario {
     let mut scenario = usual(5);
     scenario.workload.every = Ns::ms(20);

@@ -61,7 +61,6 @@ pub fn example(title: &str) -> Scenario {
     found.unwrap_or_else(|| panic!("no example is called {title}")).1
 }
 
-/// An action in which the first client sends an operation to `node`.
 pub fn op(text: &str, node: NodeId) -> Action {
     Action::Op { client: C1, op: text.to_owned(), node: Some(node) }
 }
@@ -104,7 +103,6 @@ impl Stage {
         }
     }
 
-    /// Returns each operation as text, with its result if it has one.
     pub fn answers(&self) -> Vec<(String, Option<String>)> {
         self.run.trace().ops().filter_map(|op| self.run.op(op.id)).collect()
     }
@@ -125,7 +123,6 @@ impl Stage {
         self.run.trace().messages().map(|(id, _)| id).filter(|&id| view(id).is_some()).collect()
     }
 
-    /// The first server that calls an election after a moment.
     pub fn next_candidate(&self, after: Ns) -> Option<NodeId> {
         let trace = self.run.trace();
         let calls = |id: &EventId| {
@@ -137,7 +134,6 @@ impl Stage {
         trace.order().iter().copied().find(calls).map(|id| id.node)
     }
 
-    /// Returns all notes of the run, one per line, each prefixed with its node.
     pub fn notes(&self) -> String {
         let order = self.run.trace().order().iter();
         let notes = order.filter_map(|&id| Some((id.node, self.run.explain(id)?.notes)));
@@ -172,7 +168,6 @@ impl Stage {
         unasked
     }
 
-    /// Asserts that no monitor reported a violation.
     pub fn assert_safe(&self) {
         assert_eq!(self.run.trace().violations(), []);
     }

@@ -1,5 +1,3 @@
-//! Viewstamped Replication: a service that survives without disks.
-
 mod flaws;
 
 use lightcone_consensus::vr::Vr;

@@ -1,5 +1,3 @@
-//! Zab: writes in one order for all, and reads from whatever server a client is connected to.
-
 mod flaws;
 
 use lightcone_consensus::zab::Zab;
@@ -12,7 +10,6 @@ fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
 }
 
-/// The server that leads at a moment, and the others.
 fn servers(story: &Story, at: Ns) -> (NodeId, Vec<NodeId>) {
     let leads = |node: &NodeId| story.role(*node, at) == Some("leader");
     let (leader, others): (Vec<NodeId>, Vec<NodeId>) = [A, B, C].into_iter().partition(leads);
@@ -23,7 +20,6 @@ fn servers(story: &Story, at: Ns) -> (NodeId, Vec<NodeId>) {
 fn a_read_from_a_follower_is_old_until_the_client_says_sync() {
     let (leader, others) = servers(&play::<Zab>(quiet::<Zab>()), Ns::ms(800));
     let (near, far) = (others[0], others[1]);
-    // For a while the leader cannot reach one follower.
     let cut = Action::Cut { from: leader, to: far, until: Some(Ns::ms(1_080)) };
     let script = [
         (Ns::ms(990), cut),

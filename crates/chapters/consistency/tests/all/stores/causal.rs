@@ -1,5 +1,3 @@
-//! A causal store: client histories are checked against the definitions of causal consistency.
-
 use lightcone_check::{Data, Model, Question, judge};
 use lightcone_consistency::causal::Causal;
 use lightcone_sim::ids::NodeId;
@@ -11,7 +9,6 @@ use super::{ask, history};
 
 const SEEDS: u64 = 500;
 
-/// Three clients write and read two keys, each at its own replica. Messages between replicas take 1 to 200 ms.
 fn busy(seed: u64) -> Scenario {
     let mut scenario = Scenario { seed, until: Ns::s(3), ..quiet::<Causal>() };
     scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(200) };
@@ -31,7 +28,6 @@ fn busy(seed: u64) -> Scenario {
     scenario
 }
 
-/// Like `busy`, with two random partitions between replicas. Clients still reach their replicas.
 fn parted(seed: u64) -> Scenario {
     let (mut scenario, mut dice) = (busy(seed), Dice::new(seed));
     for _ in 0..2 {
@@ -61,7 +57,6 @@ fn restless(seed: u64) -> Scenario {
     scenario
 }
 
-/// Counts, for each model, the runs whose histories satisfy it.
 fn hold(models: &[Model], scenario: impl Fn(u64) -> Scenario) -> Vec<u64> {
     let mut held = vec![0; models.len()];
     for seed in 1..=SEEDS {

@@ -1,5 +1,3 @@
-//! Dynamo tests: the guarantees of strict and sloppy quorums.
-
 use std::collections::BTreeSet;
 
 use lightcone_check::{History, OpStatus};
@@ -18,7 +16,6 @@ fn quorums(scenario: Scenario, (n, r, w): (u16, u16, u16), sloppy: bool) -> Scen
     with(scenario, "sloppy", sloppy)
 }
 
-/// c1 writes x = 1, 2, 3, … and c2 reads x, each at random servers. One message in five is duplicated.
 fn one_writes_another_reads(seed: u64) -> Scenario {
     let mut scenario = Scenario { seed, until: Ns::s(4), ..quiet::<Dynamo>() };
     scenario.network.latency = Latency::Exponential { min: Ns::ms(1), mean: Ns::ms(15) };
@@ -92,7 +89,6 @@ fn who_stands_in_keeps_the_write_apart_and_hands_it_over() {
     assert_eq!(story.answers(), [Some("ok".to_owned()), Some("1".to_owned())]);
 }
 
-/// Returns the distinct final stores among the replicas of x.
 fn copies(story: &Story, n: usize) -> BTreeSet<Vec<String>> {
     let until = story.session().scenario().until;
     ring("x", 5).take(n).map(|node| story.field(node, until, "store")).collect()

@@ -12,7 +12,6 @@ use super::{C1, C2, ask, cut_off, history};
 
 const SEEDS: u64 = 200;
 
-/// Three clients call random servers while A is temporarily cut off from B and C. Messages take up to 150 ms.
 fn restless(guarantee: &str, ops: &[&str], seed: u64) -> Scenario {
     let mut scenario = with(quiet::<Hat>(), "guarantee", guarantee);
     let mut dice = Dice::new(seed);
@@ -34,7 +33,6 @@ const TRANSACTIONS: &[&str] =
     &["txn w x #1, w y #1", "txn r x, r y", "txn r y, r x", "txn w x #1, wait 90ms, w x #2"];
 const CALLS: &[&str] = &["put x #", "put y #", "get x", "get y"];
 
-/// Counts the runs whose histories satisfy `model`.
 fn held(guarantee: &str, (data, ops): (Data, &[&str]), model: Model) -> u64 {
     let holds = |seed: &u64| {
         let story = play::<Hat>(restless(guarantee, ops, *seed));

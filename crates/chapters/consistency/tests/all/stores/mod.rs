@@ -1,5 +1,3 @@
-//! Tests of Dynamo, the causal store, highly available transactions and the sharded search.
-
 mod causal;
 mod dynamo;
 mod hat;

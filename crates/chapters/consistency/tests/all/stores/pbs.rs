@@ -29,12 +29,10 @@ struct Wars {
 }
 
 impl Wars {
-    /// Uses `others` for both read requests and replies.
     fn new(write: Latency, others: Latency) -> Wars {
         Wars { write, read: others.clone(), answers: others }
     }
 
-    /// Exponential latencies with the given means.
     fn exponential(write_us: u64, others_us: u64) -> Wars {
         let of = |us| Latency::Exponential { min: Ns(1), mean: Ns::us(us) };
         Wars::new(of(write_us), of(others_us))

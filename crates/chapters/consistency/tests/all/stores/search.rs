@@ -1,5 +1,3 @@
-//! Harvest and yield: one of the two is given up when a shard is late.
-
 use lightcone_check::OpStatus;
 use lightcone_consistency::search::Search;
 use lightcone_sim::protocol::Protocol;
