@@ -70,7 +70,7 @@ pub enum Pop {
     /// The drawing pad for search patterns.
     Pattern,
     /// The import sheet for dropped or chosen files.
-    Files(Vec<web_sys::File>, Goes),
+    Files(Vec<web_sys::File>, ImportTarget),
     Skew,
     /// The menu for changing a run during a presentation.
     WhatIf,
@@ -83,7 +83,7 @@ pub enum Pop {
 
 /// The destination of an imported log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goes {
+pub enum ImportTarget {
     /// Replace the current document.
     Here,
     /// Show the log beside the current one.
@@ -155,7 +155,7 @@ impl Actions {
         self.work.dispatch(WorkAction::Apply(Box::new(scenario)));
     }
 
-    pub fn take(&self, files: Option<web_sys::FileList>, goes: Goes) {
+    pub fn take(&self, files: Option<web_sys::FileList>, goes: ImportTarget) {
         let files = files.map(|files| (0..files.length()).filter_map(|place| files.get(place)).collect());
         if let Some(files) = files.filter(|files: &Vec<_>| !files.is_empty()) {
             self.pop.set(Some(Pop::Files(files, goes)));

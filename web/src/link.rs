@@ -32,9 +32,9 @@ fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
 }
 
 /// Resolves protocol names using the code loaded so far.
-struct Here;
+struct LoadedProtocols;
 
-impl Names for Here {
+impl Names for LoadedProtocols {
     fn scenario(&self, name: &str, nodes: Option<u16>) -> Option<Scenario> {
         let entry = protocol(name)?;
         Some(Scenario { protocol: name.to_owned(), ..(entry.scenario)(nodes) })
@@ -49,7 +49,7 @@ impl Names for Here {
 
 /// The fragment that opens a document, without `#`.
 pub fn fragment(document: &Document) -> String {
-    link::to_fragment(document, Here)
+    link::to_fragment(document, LoadedProtocols)
 }
 
 pub fn is_too_long(fragment: &str) -> bool {
@@ -58,7 +58,7 @@ pub fn is_too_long(fragment: &str) -> bool {
 
 /// Parses a URL or its fragment. Until the protocol's code is loaded, only the protocol name in the result is reliable.
 pub fn from_link(link: &str) -> Result<Document, String> {
-    known(link::from_fragment(link, Here).map_err(|bad| bad.to_string())?)
+    known(link::from_fragment(link, LoadedProtocols).map_err(|bad| bad.to_string())?)
 }
 
 /// Parses a scenario file. Until the protocol's code is loaded, omits script entries that give their target by

@@ -15,7 +15,7 @@ use crate::project::Project;
 
 /// The native `lightcone` binary that generates the labs' figures, texts and cards.
 #[derive(Clone, Copy, Debug)]
-pub enum Artist {
+pub enum FigureTool {
     /// The binary that this run's native tests already built.
     Tested,
     /// A binary built on demand with the `quick` profile.
@@ -30,11 +30,11 @@ const PLACEHOLDER: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" width="960
 </svg>
 "##;
 
-impl Artist {
+impl FigureTool {
     fn command(self, project: &Project) -> Command {
         match self {
-            Artist::Tested => Command::new(Artist::tested(project)),
-            Artist::Quick => {
+            FigureTool::Tested => Command::new(FigureTool::tested(project)),
+            FigureTool::Quick => {
                 let mut cli = command::cargo();
                 cli.args(["run", "--quiet"]).args(QUICK).arg("--");
                 cli
@@ -46,7 +46,7 @@ impl Artist {
     pub fn compiler(self, project: &Project) -> Option<Command> {
         let mut cargo = command::cargo();
         cargo.arg("build").args(QUICK).current_dir(project.root());
-        matches!(self, Artist::Quick).then_some(cargo)
+        matches!(self, FigureTool::Quick).then_some(cargo)
     }
 
     /// The path of the binary that the native tests build.
@@ -57,10 +57,10 @@ impl Artist {
 
 /// Writes the labs' figures, texts and cards into dist/. Call this after `offline::write`, so that the service worker
 /// does not cache them.
-pub fn write(project: &Project, artist: Artist) -> Result<(), Failure> {
-    figures(project, artist)?;
-    lab(project, artist, "texts", &project.dist().join("labs/text"), &[])?;
-    cards(project, artist, None)
+pub fn write(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
+    figures(project, figure_tool)?;
+    lab(project, figure_tool, "texts", &project.dist().join("labs/text"), &[])?;
+    cards(project, figure_tool, None)
 }
 
 pub fn scripts(project: &Project) -> Result<(), Failure> {
@@ -77,8 +77,8 @@ pub fn scripts(project: &Project) -> Result<(), Failure> {
     Ok(())
 }
 
-pub fn figures(project: &Project, artist: Artist) -> Result<(), Failure> {
-    lab(project, artist, "figures", &project.dist().join("figures"), &[])
+pub fn figures(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
+    lab(project, figure_tool, "figures", &project.dist().join("figures"), &[])
 }
 
 /// Writes a placeholder for each figure, so that a page without figures shows no broken picture.
@@ -115,20 +115,32 @@ fn module(name: &str, script: &str) -> Result<String, Failure> {
     })
 }
 
-pub fn covers(project: &Project, artist: Artist) -> Result<(), Failure> {
+pub fn covers(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
     println!("Drawing the covers of the labs.");
-    lab(project, artist, "covers", &project.dist().join("figures"), &[])
+    lab(project, figure_tool, "covers", &project.dist().join("figures"), &[])
 }
 
 /// Writes the labs' preview cards. `address` is the public URL of dist/, needed because preview metadata uses absolute
 /// URLs.
-pub fn cards(project: &Project, artist: Artist, address: Option<&str>) -> Result<(), Failure> {
+pub fn cards(project: &Project, figure_tool: FigureTool, address: Option<&str>) -> Result<(), Failure> {
     let address = address.map(|address| ["--address", address]);
-    lab(project, artist, "cards", &project.dist(), address.as_ref().map_or(&[], |words| words.as_slice()))
+    lab(
+        project,
+        figure_tool,
+        "cards",
+        &project.dist(),
+        address.as_ref().map_or(&[], |words| words.as_slice()),
+    )
 }
 
-fn lab(project: &Project, artist: Artist, what: &str, folder: &Path, more: &[&str]) -> Result<(), Failure> {
-    let mut cli = artist.command(project);
+fn lab(
+    project: &Project,
+    figure_tool: FigureTool,
+    what: &str,
+    folder: &Path,
+    more: &[&str],
+) -> Result<(), Failure> {
+    let mut cli = figure_tool.command(project);
     command::run(cli.args(["lab", what]).arg(folder).args(more).current_dir(project.root()))
 }
 

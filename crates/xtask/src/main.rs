@@ -39,7 +39,7 @@ use std::process::ExitCode;
 
 use args::Task;
 use failure::Failure;
-use hosts::Artist;
+use hosts::FigureTool;
 use page::Quality;
 use project::Project;
 
@@ -68,16 +68,16 @@ fn run() -> Result<ExitCode, Failure> {
             page::write_draft(&project)?;
         }
         Task::Build { address } => {
-            page::build(&project, Artist::Quick)?;
+            page::build(&project, FigureTool::Quick)?;
             if address.is_some() {
-                hosts::covers(&project, Artist::Quick)?;
-                hosts::cards(&project, Artist::Quick, address.as_deref())?;
+                hosts::covers(&project, FigureTool::Quick)?;
+                hosts::cards(&project, FigureTool::Quick, address.as_deref())?;
             }
             println!("The page is in dist/. Any static host can serve it, from any folder.");
         }
         Task::Package { build } => {
             if build {
-                page::build(&project, Artist::Quick)?;
+                page::build(&project, FigureTool::Quick)?;
             }
             let program = package::program(&project)?;
             package::write(&project, &program)?;
@@ -94,7 +94,7 @@ fn run() -> Result<ExitCode, Failure> {
         Task::Test { stages, lean } => return Ok(test::run(&project, &stages, lean)),
         Task::TestQuickly => return test::quick(&project),
         Task::Size => {
-            page::build(&project, Artist::Quick)?;
+            page::build(&project, FigureTool::Quick)?;
             size::measure(&project)?;
         }
         Task::Bench => bench::run(&project)?,
@@ -103,7 +103,7 @@ fn run() -> Result<ExitCode, Failure> {
         Task::BenchLoad => bench::load(&project)?,
         Task::BenchWeb { build, against } => {
             if build {
-                page::build(&project, Artist::Quick)?;
+                page::build(&project, FigureTool::Quick)?;
             }
             bench_web::run(&project, against)?;
         }

@@ -12,7 +12,7 @@ use flate2::Compression;
 use crate::command;
 use crate::course;
 use crate::failure::Failure;
-use crate::hosts::{self, Artist};
+use crate::hosts::{self, FigureTool};
 use crate::html;
 use crate::offline::{self, Keep};
 use crate::packed;
@@ -36,18 +36,18 @@ pub enum Quality {
 }
 
 /// Builds the whole page into dist/, with relative addresses throughout.
-pub fn build(project: &Project, artist: Artist) -> Result<(), Failure> {
+pub fn build(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
     let version = sources::version(project);
-    compile(project, Quality::Release, Some(artist))?;
+    compile(project, Quality::Release, Some(figure_tool))?;
     println!("Putting the page together, and drawing the labs' figures (about a minute).");
-    write(project, artist, &version)
+    write(project, figure_tool, &version)
 }
 
 /// Writes the whole page into dist/, and records that it was built from `version` of the sources.
-pub fn write(project: &Project, artist: Artist, version: &str) -> Result<(), Failure> {
+pub fn write(project: &Project, figure_tool: FigureTool, version: &str) -> Result<(), Failure> {
     sources::forget_built(project);
     write_without_assets(project, Quality::Release)?;
-    hosts::write(project, artist)?;
+    hosts::write(project, figure_tool)?;
     packed::write(project)?;
     sources::record_built(project, version)
 }
@@ -89,11 +89,12 @@ pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
 
 /// Compiles the page, the bundler and optionally the `FigureTool`. They build in parallel, because the page's last
 /// steps leave a core idle.
-pub fn compile(project: &Project, quality: Quality, artist: Option<Artist>) -> Result<(), Failure> {
+pub fn compile(project: &Project, quality: Quality, figure_tool: Option<FigureTool>) -> Result<(), Failure> {
     tools::wasm_target()?;
     println!("{}", quality.time());
-    let artist = || artist?.compiler(project);
-    let tools = || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(artist());
+    let figure_tool = || figure_tool?.compiler(project);
+    let tools =
+        || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(figure_tool());
     thread::scope(|scope| {
         // Discard the output: two progress bars would overwrite each other.
         scope.spawn(|| {

@@ -10,7 +10,7 @@ use lightcone_site::{Prefix, Server, Site};
 
 use crate::command;
 use crate::failure::Failure;
-use crate::hosts::{self, Artist};
+use crate::hosts::{self, FigureTool};
 use crate::page::{self, Quality};
 use crate::program::{self, Kind};
 use crate::project::Project;
@@ -34,7 +34,7 @@ pub fn run(
         Some(Quality::Release) if sources::is_built(project, &version) => {
             let server = start(Site::new(project.built_page()?, under), port)?;
             let cards = compile_artist(project)
-                .and_then(|()| hosts::cards(project, Artist::Quick, Some(server.address())));
+                .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(server.address())));
             report(cards, "Links to labs have no previews.");
             server
         }
@@ -82,8 +82,8 @@ fn optimise(project: &Project, served: &Served, address: &str) {
         command::run(&mut command::in_background(&Quality::Release.compiler(project)))
     });
     let built = compiled
-        .and_then(|()| page::write(project, Artist::Quick, &version))
-        .and_then(|()| hosts::cards(project, Artist::Quick, Some(address)));
+        .and_then(|()| page::write(project, FigureTool::Quick, &version))
+        .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(address)));
     if report(built, "The draft is still served.") {
         served.show_optimised(project.dist());
         println!("The optimised page is ready. Reload to use it: a tab keeps its run.");
@@ -133,8 +133,8 @@ fn next_version(project: &Project, built: &str) -> String {
 fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
     let project = &project.with_dist(served.figures());
     let drawn = compile_artist(project)
-        .and_then(|()| hosts::figures(project, Artist::Quick))
-        .and_then(|()| hosts::cards(project, Artist::Quick, Some(address)));
+        .and_then(|()| hosts::figures(project, FigureTool::Quick))
+        .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(address)));
     let is_drawn = report(drawn, "The labs' figures are not drawn.");
     if is_drawn {
         println!("The labs' figures are ready.");
@@ -143,7 +143,9 @@ fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
 }
 
 fn compile_artist(project: &Project) -> Result<(), Failure> {
-    Artist::Quick.compiler(project).map_or(Ok(()), |cargo| command::run(&mut command::in_background(&cargo)))
+    FigureTool::Quick
+        .compiler(project)
+        .map_or(Ok(()), |cargo| command::run(&mut command::in_background(&cargo)))
 }
 
 /// Returns whether a step worked. A failure is printed with its consequence, and does not stop the server.

@@ -18,7 +18,7 @@ use self::native::{native_stage, native_tests, sample_stage, seeds_stage, write_
 use crate::command;
 use crate::disk;
 use crate::failure::Failure;
-use crate::hosts::Artist;
+use crate::hosts::FigureTool;
 use crate::page::{self, Quality};
 use crate::project::Project;
 use crate::quick::Changes;
@@ -140,18 +140,21 @@ impl Stage {
     }
 
     /// Runs the stage. `Err` means that it was skipped, not that it failed.
-    fn check(self, project: &Project, earlier: &Report) -> Result<Outcome, Failure> {
+    fn check(self, project: &Project, earlier: &Report) -> Result<StageResult, Failure> {
         let has_run =
             |wanted| earlier.iter().any(|(stage, outcome, _)| *stage == wanted && outcome.is_some());
         let is_tested = has_run(Stage::Sample) || has_run(Stage::Native);
-        let artist =
-            if is_tested && Artist::tested(project).is_file() { Artist::Tested } else { Artist::Quick };
-        let golden_cases = || if is_tested { Outcome::default() } else { write_golden_cases(project) };
+        let figure_tool = if is_tested && FigureTool::tested(project).is_file() {
+            FigureTool::Tested
+        } else {
+            FigureTool::Quick
+        };
+        let golden_cases = || if is_tested { StageResult::default() } else { write_golden_cases(project) };
         // The draft must not replace an optimised page in dist/.
         let draft = project.with_dist(project.target().join("draft-page"));
         Ok(match self {
             Stage::Sample => sample_stage(project),
-            Stage::Draft => Outcome::of_step(
+            Stage::Draft => StageResult::of_step(
                 page::compile(&draft, Quality::Draft, None).and_then(|()| page::write_draft(&draft)),
             ),
             Stage::Stories => golden_cases().and(stories_stage(&draft)),
@@ -162,10 +165,10 @@ impl Stage {
             Stage::Native => native_stage(project),
             Stage::Seeds => seeds_stage(project),
             Stage::Wasm => wasm_stage(project),
-            Stage::Page => Outcome::of_step(page::build(project, artist)),
+            Stage::Page => StageResult::of_step(page::build(project, figure_tool)),
             Stage::Packages => match packages(project) {
                 Ok(repository) => packages_stage(project, &repository),
-                Err(failure) => Outcome::of_step(Err(failure)),
+                Err(failure) => StageResult::of_step(Err(failure)),
             },
             Stage::Browser => browser_stage(project, BrowserTools::get(project), |name| {
                 name != GOLDEN && !(has_run(Stage::Stories) && DRAFT_STORIES.contains(&name))
@@ -178,7 +181,7 @@ impl Stage {
             }
             Stage::WholeFirefox => match BrowserTools::with_firefox(project) {
                 Ok(tools) => golden_cases().and(firefox_stage(project, tools, |_| true)),
-                Err(missing) => Outcome::of_step(Err(missing)),
+                Err(missing) => StageResult::of_step(Err(missing)),
             },
         })
     }
@@ -191,29 +194,29 @@ impl fmt::Display for Stage {
 }
 
 #[derive(Debug, Default)]
-pub struct Outcome {
+pub struct StageResult {
     tally: Tally,
     failures: Vec<Failure>,
 }
 
-impl Outcome {
+impl StageResult {
     /// Counts a step without individual tests as one test.
-    fn of_step(result: Result<(), Failure>) -> Outcome {
+    fn of_step(result: Result<(), Failure>) -> StageResult {
         match result {
-            Ok(()) => Outcome { tally: Tally::PASS, failures: Vec::new() },
-            Err(failure) => Outcome { tally: Tally::FAIL, failures: vec![failure] },
+            Ok(()) => StageResult { tally: Tally::PASS, failures: Vec::new() },
+            Err(failure) => StageResult { tally: Tally::FAIL, failures: vec![failure] },
         }
     }
 
     /// A failure without any failed test, such as a compile error, counts as one failed test.
-    fn of_tests(mut tally: Tally, result: Result<(), Failure>) -> Outcome {
+    fn of_tests(mut tally: Tally, result: Result<(), Failure>) -> StageResult {
         if result.is_err() && tally.failed == 0 {
             tally += Tally::FAIL;
         }
-        Outcome { tally, failures: result.err().into_iter().collect() }
+        StageResult { tally, failures: result.err().into_iter().collect() }
     }
 
-    fn and(mut self, other: Outcome) -> Outcome {
+    fn and(mut self, other: StageResult) -> StageResult {
         self.tally += other.tally;
         self.failures.extend(other.failures);
         self
@@ -225,14 +228,14 @@ impl Outcome {
 }
 
 /// Each stage with its result (`None` if skipped) and duration.
-type Report = Vec<(Stage, Option<Outcome>, Duration)>;
+type Report = Vec<(Stage, Option<StageResult>, Duration)>;
 
 pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
     let changes = Changes::find(project)?;
     let names = |packages: &BTreeSet<String>| packages.iter().cloned().collect::<Vec<_>>().join(", ");
     println!("Changed packages: {}", names(&changes.packages.union(&changes.page).cloned().collect()));
     let mut report = Report::new();
-    let mut run = |stage: Stage, check: &dyn Fn() -> Outcome| {
+    let mut run = |stage: Stage, check: &dyn Fn() -> StageResult| {
         println!("\n=== {stage} ===");
         let start = Instant::now();
         let outcome = check();
@@ -262,7 +265,7 @@ pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
 }
 
 /// Runs the package's tests whose names contain one of `modules`, or all its tests if none match.
-fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> Outcome {
+fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> StageResult {
     let scope = ["--locked", "--profile", "quick", "-p", package, "--"];
     let some: Vec<&str> = scope.into_iter().chain(modules.iter().map(String::as_str)).collect();
     let outcome = native_tests(project, &some);
@@ -278,7 +281,7 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     for &stage in stages {
         println!("\n=== {stage} ===");
         let page_failed = report.iter().any(|(earlier, outcome, _)| {
-            Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(Outcome::passed)
+            Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(StageResult::passed)
         });
         if page_failed {
             // Any page in dist/ is stale, so testing it would be misleading.
@@ -374,8 +377,8 @@ fn summarise(report: &Report) -> ExitCode {
     if all_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn fmt_stage(project: &Project) -> Outcome {
-    Outcome::of_step(tools::component("rustfmt", "fmt").and_then(|()| {
+fn fmt_stage(project: &Project) -> StageResult {
+    StageResult::of_step(tools::component("rustfmt", "fmt").and_then(|()| {
         command::run(command::cargo().args(["fmt", "--all", "--check"]).current_dir(project.root()))?;
         // A macro lists these modules, so cargo does not find them.
         let folder = project.root().join("crates/sim/src/scenario/kinds");
@@ -385,16 +388,16 @@ fn fmt_stage(project: &Project) -> Outcome {
     }))
 }
 
-fn eslint_stage(project: &Project, files: &[PathBuf]) -> Outcome {
+fn eslint_stage(project: &Project, files: &[PathBuf]) -> StageResult {
     let eslint = system::eslint(project);
-    Outcome::of_step(eslint.and_then(|mut eslint| command::run(eslint.args(files))))
+    StageResult::of_step(eslint.and_then(|mut eslint| command::run(eslint.args(files))))
 }
 
-fn types_stage(project: &Project) -> Outcome {
-    Outcome::of_step(system::tsc(project).and_then(|mut tsc| command::run(&mut tsc)))
+fn types_stage(project: &Project) -> StageResult {
+    StageResult::of_step(system::tsc(project).and_then(|mut tsc| command::run(&mut tsc)))
 }
 
-fn clippy_stage(project: &Project) -> Outcome {
+fn clippy_stage(project: &Project) -> StageResult {
     let native = clippy(project, &[&["--workspace"][..], &NO_PAGE].concat());
     // Lint for WebAssembly too: the page and some other code compile only for that target.
     let packages =
@@ -403,12 +406,12 @@ fn clippy_stage(project: &Project) -> Outcome {
     let page = ["--features", "lightcone-web-page/split", "--target", tools::WASM];
     native.and(match tools::wasm_target() {
         Ok(()) => clippy(project, &[&packages[..], &page].concat()),
-        Err(missing) => Outcome::of_step(Err(missing)),
+        Err(missing) => StageResult::of_step(Err(missing)),
     })
 }
 
-fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
-    Outcome::of_step(tools::component("clippy", "clippy").and_then(|()| {
+fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> StageResult {
+    StageResult::of_step(tools::component("clippy", "clippy").and_then(|()| {
         let mut clippy = command::cargo();
         // This profile shares compiled macros and build scripts with the WebAssembly tests.
         clippy.args(["clippy", "--locked", "--profile", "quick", "--all-targets"]);
@@ -417,10 +420,10 @@ fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
     }))
 }
 
-fn counted(tests: &mut Command) -> Outcome {
+fn counted(tests: &mut Command) -> StageResult {
     let mut counter = Counter::default();
     let result = command::run_watched(tests, |line| counter.read(line));
-    Outcome::of_tests(counter.tally, result)
+    StageResult::of_tests(counter.tally, result)
 }
 
 #[cfg(test)]
@@ -433,15 +436,15 @@ mod tests {
 
     #[test]
     fn what_fails_without_a_failed_test_counts_as_one() {
-        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 0, skipped: 0 }, Err(broken()));
+        let outcome = StageResult::of_tests(Tally { passed: 3, failed: 0, skipped: 0 }, Err(broken()));
         assert_eq!(outcome.tally, Tally { passed: 3, failed: 1, skipped: 0 });
-        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 2, skipped: 0 }, Err(broken()));
+        let outcome = StageResult::of_tests(Tally { passed: 3, failed: 2, skipped: 0 }, Err(broken()));
         assert_eq!(outcome.tally, Tally { passed: 3, failed: 2, skipped: 0 });
     }
 
     #[test]
     fn two_steps_of_a_stage_count_as_two() {
-        let outcome = Outcome::of_step(Ok(())).and(Outcome::of_step(Err(broken())));
+        let outcome = StageResult::of_step(Ok(())).and(StageResult::of_step(Err(broken())));
         assert_eq!(outcome.tally, Tally { passed: 1, failed: 1, skipped: 0 });
         assert!(!outcome.passed());
     }

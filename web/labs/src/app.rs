@@ -14,7 +14,7 @@ use web_sys::DragEvent;
 use yew::prelude::*;
 
 use crate::class;
-use crate::course::{Known, summary_of};
+use crate::course::{LoadedLab, summary_of};
 use crate::home::Home;
 use crate::lab::fetched::Fetching;
 use crate::lab::page::Page;
@@ -109,7 +109,7 @@ fn use_place() -> (UseStateHandle<Place>, bool) {
 /// Returns the callback that opens a lab file. On mount, opens the lab named by `?lab=`.
 #[hook]
 fn use_opening(
-    opened: UseStateSetter<Option<Known>>,
+    opened: UseStateSetter<Option<LoadedLab>>,
     refused: UseStateSetter<Option<Refused>>,
 ) -> Callback<Opening> {
     let open = use_callback((), move |opening: Opening, ()| match opening {

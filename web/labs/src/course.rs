@@ -13,14 +13,14 @@ use yew::prelude::*;
 use crate::source::Refused;
 
 #[derive(Clone, Debug)]
-pub struct Known {
+pub struct LoadedLab {
     /// For example `raft/election`.
     pub id: Rc<str>,
     pub lab: Rc<Lab>,
 }
 
-impl PartialEq for Known {
-    fn eq(&self, other: &Known) -> bool {
+impl PartialEq for LoadedLab {
+    fn eq(&self, other: &LoadedLab) -> bool {
         self.id == other.id && Rc::ptr_eq(&self.lab, &other.lab)
     }
 }
@@ -30,7 +30,7 @@ pub fn summary_of(id: &str) -> Option<&'static Summary> {
 }
 
 thread_local! {
-    static HERE: RefCell<BTreeMap<Rc<str>, Known>> = const { RefCell::new(BTreeMap::new()) };
+    static HERE: RefCell<BTreeMap<Rc<str>, LoadedLab>> = const { RefCell::new(BTreeMap::new()) };
 }
 
 thread_local! {
@@ -48,7 +48,7 @@ pub async fn ahead() {
     }
 }
 
-fn loaded(id: &str) -> Option<Known> {
+fn loaded(id: &str) -> Option<LoadedLab> {
     HERE.with_borrow(|here| here.get(id).cloned())
 }
 
@@ -56,7 +56,7 @@ fn loaded(id: &str) -> Option<Known> {
 pub enum Fetched {
     /// Loading, or not requested yet.
     Coming,
-    Here(Known),
+    Here(LoadedLab),
     Failed(Refused),
 }
 
@@ -88,13 +88,13 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     ((*fetched).clone(), again)
 }
 
-pub async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
+pub async fn fetch(id: &Rc<str>) -> Result<LoadedLab, Refused> {
     if let Some(known) = loaded(id) {
         return Ok(known);
     }
     let text = text::of_course(id).await.map_err(Refused::Missing)?;
     let lab = lab(&format!("{id}.md"), &text).await?;
-    let known = Known { id: id.clone(), lab: Rc::new(lab) };
+    let known = LoadedLab { id: id.clone(), lab: Rc::new(lab) };
     HERE.with_borrow_mut(|here| here.insert(id.clone(), known.clone()));
     Ok(known)
 }

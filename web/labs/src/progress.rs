@@ -66,7 +66,7 @@ pub enum Ask {
 
 /// A change to the reader's progress. In variants about a step, the first two fields are the lab's id and the step.
 #[derive(Clone, Debug)]
-pub enum Did {
+pub enum ProgressAction {
     /// Visited a step that has the given questions and tasks.
     See(Rc<str>, usize, Vec<Ask>),
     /// Answered the step's question. The flag is whether the answer is right.
@@ -94,11 +94,11 @@ pub fn use_progress() -> UseReducerHandle<Progress> {
     use_effect_with((), move |()| {
         let onstorage = move |event: &Event| {
             let is_removed = Reflect::get(event, &"newValue".into()).is_ok_and(|value| value.is_null());
-            stored.dispatch(if is_removed { Did::Reread } else { Did::Elsewhere });
+            stored.dispatch(if is_removed { ProgressAction::Reread } else { ProgressAction::Elsewhere });
         };
         let listeners = [
             EventListener::new(&window(), "storage", onstorage),
-            EventListener::new(&window(), "pageshow", move |_| shown.dispatch(Did::Reread)),
+            EventListener::new(&window(), "pageshow", move |_| shown.dispatch(ProgressAction::Reread)),
         ];
         move || drop(listeners)
     });
@@ -256,9 +256,9 @@ impl Progress {
     }
 
     /// Returns the stored progress plus the changes that exist only in this tab.
-    fn rebased(&self, stored: &Progress, did: &Did) -> Progress {
+    fn rebased(&self, stored: &Progress, did: &ProgressAction) -> Progress {
         let mut progress = stored.clone();
-        if self.is_unsaved || (matches!(did, Did::Elsewhere) && !stored.is_empty()) {
+        if self.is_unsaved || (matches!(did, ProgressAction::Elsewhere) && !stored.is_empty()) {
             progress.merge(self);
         } else if let Some(opened) = self.labs.get(OPENED) {
             progress.labs.insert(OPENED.to_owned(), opened.clone());
@@ -266,10 +266,10 @@ impl Progress {
         progress
     }
 
-    fn after(&self, did: Did, today: u32) -> Progress {
+    fn after(&self, did: ProgressAction, today: u32) -> Progress {
         let mut progress = self.clone();
         match did {
-            Did::See(id, step, asks) => {
+            ProgressAction::See(id, step, asks) => {
                 let done = progress.done(&id);
                 if done.seen.insert(step) {
                     done.open.extend(asks.into_iter().map(|ask| (step, ask)));
@@ -279,33 +279,33 @@ impl Progress {
                     progress.last = Some((id.to_string(), step));
                 }
             }
-            Did::Answer(id, step, answer, is_right) => {
+            ProgressAction::Answer(id, step, answer, is_right) => {
                 progress.done(&id).answer(step, answer, is_right, today)
             }
-            Did::Solve(id, step) => {
+            ProgressAction::Solve(id, step) => {
                 let done = progress.done(&id);
                 done.solved.insert(step);
                 done.open.remove(&(step, Ask::Task));
             }
-            Did::Edit(id, step, edits, solves) => {
+            ProgressAction::Edit(id, step, edits, solves) => {
                 let done = progress.done(&id);
                 if solves || !done.solved.contains(&step) {
                     done.edits.insert(step, edits);
                 }
             }
-            Did::LookUp(id, step) => drop(progress.done(&id).open.remove(&(step, Ask::Task))),
-            Did::Forget => progress = Progress::default(),
-            Did::Restore(other) => progress.merge(&other),
-            Did::Elsewhere | Did::Reread => {}
+            ProgressAction::LookUp(id, step) => drop(progress.done(&id).open.remove(&(step, Ask::Task))),
+            ProgressAction::Forget => progress = Progress::default(),
+            ProgressAction::Restore(other) => progress.merge(&other),
+            ProgressAction::Elsewhere | ProgressAction::Reread => {}
         }
         progress
     }
 }
 
 impl Reducible for Progress {
-    type Action = Did;
+    type Action = ProgressAction;
 
-    fn reduce(self: Rc<Self>, did: Did) -> Rc<Self> {
+    fn reduce(self: Rc<Self>, did: ProgressAction) -> Rc<Self> {
         let stored = Progress::recall();
         let mut progress = self.rebased(&stored, &did).after(did, today());
         if progress.is_empty() && !self.is_empty() {
@@ -325,7 +325,7 @@ mod tests {
     use super::*;
 
     fn answered(progress: &Progress, answer: &str, is_right: bool, today: u32) -> Progress {
-        progress.after(Did::Answer("raft/election".into(), 0, answer.to_owned(), is_right), today)
+        progress.after(ProgressAction::Answer("raft/election".into(), 0, answer.to_owned(), is_right), today)
     }
 
     #[wasm_bindgen_test(unsupported = test)]
@@ -352,7 +352,7 @@ mod tests {
     }
 
     fn merged(one: &Progress, other: &Progress) -> Progress {
-        one.after(Did::Restore(Rc::new(other.clone())), 0)
+        one.after(ProgressAction::Restore(Rc::new(other.clone())), 0)
     }
 
     #[wasm_bindgen_test(unsupported = test)]
@@ -373,24 +373,25 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_tab_restores_a_change_that_was_overwritten_but_not_one_that_was_forgotten() {
-        let solved = |id: &str| Progress::default().after(Did::Solve(id.into(), 1), 0);
+        let solved = |id: &str| Progress::default().after(ProgressAction::Solve(id.into(), 1), 0);
         let (ours, theirs) = (solved("raft/election"), solved("paxos/single"));
-        assert_eq!(ours.rebased(&theirs, &Did::Elsewhere), merged(&ours, &theirs));
-        assert_eq!(ours.rebased(&theirs, &Did::Reread), theirs);
-        assert!(ours.rebased(&Progress::default(), &Did::Elsewhere).is_empty());
+        assert_eq!(ours.rebased(&theirs, &ProgressAction::Elsewhere), merged(&ours, &theirs));
+        assert_eq!(ours.rebased(&theirs, &ProgressAction::Reread), theirs);
+        assert!(ours.rebased(&Progress::default(), &ProgressAction::Elsewhere).is_empty());
         let unsaved = Progress { is_unsaved: true, ..ours.clone() };
-        assert_eq!(unsaved.rebased(&Progress::default(), &Did::Reread), ours);
+        assert_eq!(unsaved.rebased(&Progress::default(), &ProgressAction::Reread), ours);
     }
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_step_is_finished_by_doing_what_it_asks_and_an_earlier_tick_stays() {
         let id = || Rc::from("raft/election");
-        let see = || Did::See(id(), 0, vec![Ask::Question, Ask::Task]);
+        let see = || ProgressAction::See(id(), 0, vec![Ask::Question, Ask::Task]);
         let is_finished = |progress: &Progress| progress.of(&id()).is_finished(0);
         let skipped = Progress::default().after(see(), 0);
-        let (asked, looked) = (answered(&skipped, "A", false, 0), skipped.after(Did::LookUp(id(), 0), 0));
+        let (asked, looked) =
+            (answered(&skipped, "A", false, 0), skipped.after(ProgressAction::LookUp(id(), 0), 0));
         assert!(![&skipped, &asked, &looked].into_iter().any(is_finished));
-        assert!(is_finished(&asked.after(Did::Solve(id(), 0), 0).after(see(), 0)));
+        assert!(is_finished(&asked.after(ProgressAction::Solve(id(), 0), 0).after(see(), 0)));
         assert!(is_finished(&merged(&asked, &looked)), "a half in each tab");
         assert!(!is_finished(&merged(&Progress::default(), &skipped)), "an export earns no tick");
 

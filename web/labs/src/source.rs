@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, Url};
 use yew::prelude::*;
 
-use crate::course::{Known, lab};
+use crate::course::{LoadedLab, lab};
 use crate::progress_file;
 
 /// The session storage key of the open lab file, for restoring it after a reload.
@@ -35,7 +35,7 @@ pub fn describe_refusal(refused: &Refused) -> (String, String) {
     }
 }
 
-pub type Opening = Result<Known, Refused>;
+pub type Opening = Result<LoadedLab, Refused>;
 
 /// Reads a lab's text and keeps it for a reload.
 async fn opened(name: &str, text: &str) -> Opening {
@@ -45,12 +45,12 @@ async fn opened(name: &str, text: &str) -> Opening {
     }
     let lab = lab(name, text).await?;
     keep::set(KEPT, &format!("{name}\n{text}"));
-    Ok(Known { id: OPENED.into(), lab: Rc::new(lab) })
+    Ok(LoadedLab { id: OPENED.into(), lab: Rc::new(lab) })
 }
 
 thread_local! {
     /// Passes the restored lab file from `ahead` to `recall`.
-    static BEFORE: RefCell<Option<Known>> = const { RefCell::new(None) };
+    static BEFORE: RefCell<Option<LoadedLab>> = const { RefCell::new(None) };
 }
 
 /// Restores this tab's lab file from session storage, before the first render.
@@ -61,7 +61,7 @@ pub async fn ahead() {
     }
 }
 
-pub fn recall() -> Option<Known> {
+pub fn recall() -> Option<LoadedLab> {
     BEFORE.take()
 }
 

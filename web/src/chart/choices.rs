@@ -44,7 +44,7 @@ pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
 }
 
 /// A numeric scenario parameter that a chart can sweep.
-pub struct Knob {
+pub struct SweepParameter {
     /// The parameter's dotted path in the scenario.
     pub key: String,
     pub label: String,
@@ -52,7 +52,7 @@ pub struct Knob {
     is_time: bool,
 }
 
-impl Knob {
+impl SweepParameter {
     /// Builds a sweep around the current value.
     pub fn sweep(&self) -> Value {
         let (from, to) = match self.value {
@@ -66,10 +66,10 @@ impl Knob {
     }
 }
 
-pub fn knobs(scenario: &Scenario) -> Vec<Knob> {
+pub fn knobs(scenario: &Scenario) -> Vec<SweepParameter> {
     let mut all = Vec::new();
     let mut add = |key: &str, label: &str, value, is_time| {
-        all.push(Knob { key: key.to_owned(), label: label.replace('_', " "), value, is_time });
+        all.push(SweepParameter { key: key.to_owned(), label: label.replace('_', " "), value, is_time });
     };
     match scenario.workload.mode {
         WorkloadMode::Poisson(rate) => add("workload.mode.poisson", "calls a second", u64::from(rate), false),

@@ -61,16 +61,16 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
     let chosen = use_state_eq(|| None::<usize>);
     let drawn = (*picture).as_ref().map(|(drawn, _)| drawn.clone());
     let now = playhead.zip(drawn.as_ref()).and_then(|(now, drawn)| drawn.x_px(now.at.as_secs_f64()));
-    let hands = Hands { props: props.clone(), node: node.clone(), drawn: drawn.clone(), chosen };
+    let hands = PlotInput { props: props.clone(), node: node.clone(), drawn: drawn.clone(), chosen };
     let spot = hands.spot();
     let name = if props.plot.title.is_empty() {
         props.plot.lines().map(|(_, line)| line.name.as_str()).collect::<Vec<_>>().join(", ")
     } else {
         props.plot.title.clone()
     };
-    let (onpointermove, onclick) = (hands.on(Hands::point), hands.on(Hands::click));
+    let (onpointermove, onclick) = (hands.on(PlotInput::point), hands.on(PlotInput::click));
     let (onpointerleave, onkeydown) =
-        (hands.on(|hands, _: PointerEvent| hands.chosen.set(None)), hands.on(Hands::key));
+        (hands.on(|hands, _: PointerEvent| hands.chosen.set(None)), hands.on(PlotInput::key));
     let words = spot.map(|spot| props.plot.describe(spot));
     let has_cause = spot.is_some_and(|spot| props.plot.point(spot).cause.is_some());
     let is_right = spot.zip(size).is_some_and(|(spot, size)| spot.x > size.0 / 2.0);
@@ -158,7 +158,7 @@ fn Table(props: &TableProps) -> Html {
 
 /// The plot's pointer and keyboard handlers.
 #[derive(Clone)]
-struct Hands {
+struct PlotInput {
     props: PlotViewProps,
     node: NodeRef,
     drawn: Option<Rc<Drawn>>,
@@ -166,8 +166,8 @@ struct Hands {
     chosen: UseStateHandle<Option<usize>>,
 }
 
-impl Hands {
-    fn on<E: 'static>(&self, handle: fn(&Hands, E)) -> Callback<E> {
+impl PlotInput {
+    fn on<E: 'static>(&self, handle: fn(&PlotInput, E)) -> Callback<E> {
         let hands = self.clone();
         Callback::from(move |event| handle(&hands, event))
     }

@@ -93,7 +93,7 @@ fn area(layout: &Layout, one: Place, other: Place) -> Html {
 
 /// The diagram state that a drag reads, and the actions that it triggers.
 #[derive(Clone, PartialEq)]
-pub struct Ground {
+pub struct DragContext {
     pub plan: Option<Plan>,
     pub run: Run,
     pub scenario: Rc<Scenario>,
@@ -101,10 +101,10 @@ pub struct Ground {
     pub actions: Actions,
 }
 
-impl Ground {
-    pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> Ground {
+impl DragContext {
+    pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> DragContext {
         let (run, scenario) = (work.run.clone(), work.scenario.clone());
-        Ground { plan, run, scenario, now: work.now, actions: actions.clone() }
+        DragContext { plan, run, scenario, now: work.now, actions: actions.clone() }
     }
 
     fn propose(&self, pull: &Pull) -> Option<Proposal> {
@@ -131,7 +131,7 @@ impl Ground {
 }
 
 #[hook]
-pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
+pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
     let pull = use_state_eq(|| None::<Pull>);
     let moved = use_memo((), |()| Rc::new(Cell::new(false)));
     let moved = (*moved).clone();

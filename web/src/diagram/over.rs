@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, use_actions};
 use crate::diagram::click::{Click, NEAR, click_on, clicked, place};
 use crate::diagram::compared::compared;
-use crate::diagram::drag::{Ground, use_drag};
+use crate::diagram::drag::{DragContext, use_drag};
 use crate::diagram::fit::fitting;
 use crate::diagram::layer::Layer;
 use crate::diagram::marks::{Spoken, Step, described_until, menu_of, pick_of};
@@ -105,7 +105,7 @@ fn Over(props: &OverProps) -> Html {
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady: false };
     let window = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     use_fit(props, &runs, size.zip(Some(*natural)), &view, &actions);
-    let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
+    let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
     let onpointerdown = {
         let (drag, run) = (drag.onpointerdown.clone(), work.run.clone());
         // In an overlay, only the playhead can be dragged.

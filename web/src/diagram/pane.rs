@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::actions::use_actions;
 use crate::diagram::beside::Lit;
 use crate::diagram::click::{Click, clicked, meaning};
-use crate::diagram::drag::{Drag, Ground, use_drag};
+use crate::diagram::drag::{Drag, DragContext, use_drag};
 use crate::diagram::fit::{is_far, use_fit, use_shown};
 use crate::diagram::layer::Layer;
 use crate::diagram::marks::{MARKS, MarksProps};
@@ -115,7 +115,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
     use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
-    let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
+    let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
     let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
     let act = {
         let actions = actions.clone();

@@ -15,7 +15,7 @@ use yew::prelude::*;
 use crate::dom;
 use crate::embed::content::Content;
 use crate::embed::host::{HostChannel, use_host};
-use crate::embed::message::{Letter, Notice, Request};
+use crate::embed::message::{HostMessage, Notice, Request};
 use crate::embed::options::{Options, Theme};
 use crate::embed::stage::{Ask, Stage};
 use crate::hooks::media::{DARK, use_media};
@@ -81,8 +81,8 @@ pub fn Frame() -> Html {
     let obey = use_callback((), {
         let (theme, ground, keys) = (theme.setter(), ground.setter(), keys.setter());
         let (host, handler) = (host.clone(), handler.clone());
-        move |letter: Letter, ()| {
-            let Letter { id, of, request } = letter;
+        move |letter: HostMessage, ()| {
+            let HostMessage { id, of, request } = letter;
             let fail = |text: String| host.send(&Notice::Error { text, of: of.clone() }, id.as_ref());
             // These settings also apply to content that is loaded later.
             let is_kept = matches!(request, Ok(Request::Theme(..) | Request::Keys(_)));

@@ -12,7 +12,7 @@ use web_sys::{MessageEvent, Window};
 use yew::prelude::*;
 
 use crate::dom;
-use crate::embed::message::{FIELDS, LONGEST, Letter, Notice, read};
+use crate::embed::message::{FIELDS, HostMessage, LONGEST, Notice, read};
 
 #[derive(Clone, Debug)]
 pub struct HostChannel(Rc<Ends>);
@@ -59,7 +59,7 @@ impl HostChannel {
     }
 
     /// Reads a message from the embedding window. Returns `None` for other senders.
-    fn receive(&self, event: &MessageEvent) -> Option<Letter> {
+    fn receive(&self, event: &MessageEvent) -> Option<HostMessage> {
         let around: &JsValue = self.0.around.as_ref()?.as_ref();
         if event.source().is_none_or(|source| JsValue::from(source) != *around) {
             return None;
@@ -94,7 +94,7 @@ fn plain(value: &JsValue) -> Value {
 }
 
 #[hook]
-pub fn use_host(host: &HostChannel, obey: Callback<Letter>) {
+pub fn use_host(host: &HostChannel, obey: Callback<HostMessage>) {
     use_effect_with((host.clone(), obey), |(host, obey)| {
         let (host, obey) = (host.clone(), obey.clone());
         let listener = EventListener::new(&window(), "message", move |event| {

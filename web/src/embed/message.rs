@@ -39,7 +39,7 @@ pub enum Request {
 
 /// An incoming message that has the `lightcone` field. It may still be invalid.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Letter {
+pub struct HostMessage {
     /// An id chosen by the sender, and echoed in replies.
     pub id: Option<Value>,
     /// The message's `type` field, or empty.
@@ -48,7 +48,7 @@ pub struct Letter {
 }
 
 /// Reads a message by its fields. Returns `None` for foreign messages.
-pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
+pub fn read(fields: &Map<String, Value>) -> Option<HostMessage> {
     let version = fields.get(MARK)?;
     let of = short(fields.get("type").and_then(Value::as_str).unwrap_or_default());
     let id = fields.get("id").filter(|id| match id {
@@ -60,7 +60,7 @@ pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
     } else {
         Err(format!("This frame uses message version {VERSION}: `{MARK}` must be {VERSION}."))
     };
-    Some(Letter { id: id.cloned(), of, request })
+    Some(HostMessage { id: id.cloned(), of, request })
 }
 
 fn request(fields: &Map<String, Value>) -> Result<Request, String> {
@@ -146,7 +146,7 @@ mod tests {
 
     use super::*;
 
-    fn letter(message: Value) -> Option<Letter> {
+    fn letter(message: Value) -> Option<HostMessage> {
         read(message.as_object().unwrap())
     }
 

@@ -8,7 +8,7 @@ use lightcone_formats::import::{BadTrace, Recorded};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::actions::{Goes, use_actions};
+use crate::actions::{ImportTarget, use_actions};
 use crate::dom;
 use crate::icons::Sign;
 use crate::import::job::{How, ReadStatus, use_reading};
@@ -34,7 +34,7 @@ pub struct LogProps {
     pub head: Excerpt,
     /// The initial (event, delimiter) expressions.
     pub how: (String, String),
-    pub goes: Goes,
+    pub goes: ImportTarget,
 }
 
 #[component]
@@ -83,7 +83,8 @@ pub fn Log(props: &LogProps) -> Html {
         onopen.reform(move |_: MouseEvent| wanted.clone())
     };
     let is_wrong = read.is_err().then_some("true");
-    let words = if props.goes == Goes::Beside { "Compare with the log on the page" } else { "Open as a run" };
+    let words =
+        if props.goes == ImportTarget::Beside { "Compare with the log on the page" } else { "Open as a run" };
     let opening = Button::new(Sign::Go, words, onopen).worded().class("strong");
     html! {
         <div class="file-view log-view" ref={node} tabindex="-1" role="dialog" aria-modal="true" aria-label={format!("Log {name}")} data-sheet="log">
@@ -102,7 +103,7 @@ pub fn Log(props: &LogProps) -> Html {
                 <label class="log-field log-parting"><span>{ "What parts executions, if there are several" }</span>
                     <input type="text" spellcheck="false" autocomplete="off" value={(*delimiter).clone()} oninput={written(delimiter.setter())} /></label>
                 { choice(&executions, &chosen) }
-                if props.goes == Goes::Here { { compared(&executions, *chosen, &second) } }
+                if props.goes == ImportTarget::Here { { compared(&executions, *chosen, &second) } }
             </div>
             <div class="log-told" role="status">{ if is_opening { ordering() } else { outcome(&status, *chosen, &onshow) } }</div>
             { match &*read {

@@ -22,7 +22,7 @@ use web_sys::File;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Goes, use_actions};
+use crate::actions::{Actions, ImportTarget, use_actions};
 use crate::import::kind::{Kind, kind};
 use crate::import::log::{Log, SHOWN};
 use crate::import::pieces::{Excerpt, Pieces, excerpt};
@@ -41,7 +41,7 @@ const NO_LOG: &str = "This file is no log, so it cannot be compared with one. No
 pub struct ImportProps {
     /// Never empty.
     pub files: Vec<File>,
-    pub goes: Goes,
+    pub goes: ImportTarget,
     /// Size of the smallest text.
     pub text_px: f64,
 }
@@ -69,7 +69,7 @@ fn Import(props: &ImportProps) -> Html {
                     return;
                 }
                 match looked {
-                    Ok((Kind::Ours | Kind::Sketch | Kind::History, _)) if goes == Goes::Beside => {
+                    Ok((Kind::Ours | Kind::Sketch | Kind::History, _)) if goes == ImportTarget::Beside => {
                         actions.pop.set(None);
                         actions.work.dispatch(WorkAction::Complain(NO_LOG.to_owned()));
                     }

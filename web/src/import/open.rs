@@ -9,7 +9,7 @@ use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Goes, use_actions};
+use crate::actions::{Actions, ImportTarget, use_actions};
 use crate::dom;
 use crate::import::job::{Job, breathe};
 use crate::store::opening::Opening;
@@ -38,7 +38,7 @@ pub fn name_of(execution: &Recorded, place: usize) -> String {
 /// Returns whether an execution is being opened, and the callback that opens one. `name` is the file's name. Unmounting
 /// cancels the work.
 #[hook]
-pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
+pub fn use_open(name: &str, goes: ImportTarget) -> (bool, Callback<Wanted>) {
     let actions = use_actions();
     let request = use_state(|| None::<Wanted>);
     let is_opening = request.is_some();
@@ -58,7 +58,7 @@ pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
     (is_opening, onopen)
 }
 
-async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
+async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget) {
     let Wanted { executions, chosen, second } = wanted;
     let Some(execution) = executions.get(*chosen).or(executions.first()) else { return };
     let opened = read(execution, file).await;
@@ -76,7 +76,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
         Ok(opened) => opened,
         Err(bad) => return actions.open.emit(Opening::Unreadable(bad.to_string())),
     };
-    if goes == Goes::Beside {
+    if goes == ImportTarget::Beside {
         let name = execution.name.clone().unwrap_or_else(|| file.to_owned());
         actions.work.dispatch(WorkAction::CompareWith([String::new(), name], Box::new(scenario)));
     } else {

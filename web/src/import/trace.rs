@@ -3,7 +3,7 @@
 use lightcone_formats::import::Kind;
 use yew::prelude::*;
 
-use crate::actions::{Goes, use_actions};
+use crate::actions::{ImportTarget, use_actions};
 use crate::icons::Sign;
 use crate::import::job::{How, ReadStatus, use_reading};
 use crate::import::log::name;
@@ -15,7 +15,7 @@ use crate::store::work::WorkAction;
 pub struct TraceProps {
     pub files: Vec<web_sys::File>,
     pub kind: Kind,
-    pub goes: Goes,
+    pub goes: ImportTarget,
 }
 
 #[component]

@@ -4,7 +4,7 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Goes};
+use crate::actions::{Actions, ImportTarget};
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
@@ -29,7 +29,7 @@ pub fn begin(actions: &Actions, can_undo: bool) -> Html {
 
 pub fn second_log(actions: &Actions) -> Html {
     let actions = actions.clone();
-    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Beside));
+    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Beside));
     html! { <FileField label="Compare with a log…" {onfiles} /> }
 }
 

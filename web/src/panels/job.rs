@@ -37,21 +37,21 @@ impl Job {
     }
 
     /// Abandons the last search, and returns the ticket of the next.
-    pub fn begin(job: &Rc<RefCell<Job>>) -> Ticket {
+    pub fn begin(job: &Rc<RefCell<Job>>) -> JobToken {
         let number = job.borrow().number + 1;
         job.replace(Job { number, is_cancelled: false });
-        Ticket { job: job.clone(), number }
+        JobToken { job: job.clone(), number }
     }
 }
 
 /// Tells a search whether it should go on.
 #[derive(Debug)]
-pub struct Ticket {
+pub struct JobToken {
     job: Rc<RefCell<Job>>,
     number: u32,
 }
 
-impl Ticket {
+impl JobToken {
     /// Yields to the browser. Returns `None` if the search was abandoned meanwhile.
     pub async fn pause(&self) -> Option<()> {
         TimeoutFuture::new(0).await;

@@ -17,7 +17,7 @@ use crate::player::Order;
 
 /// The contents of the presenter window.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Slip {
+pub struct PresenterState {
     pub title: String,
     /// The position in the run or lecture.
     pub place: String,
@@ -77,12 +77,12 @@ impl Drop for Channel {
 
 /// Sends the state to the notes window, if there is one, and passes its orders to `obey`. `number` names their channel.
 #[hook]
-pub fn use_channel(number: Option<u64>, slip: Option<Slip>, obey: Callback<Order>) {
+pub fn use_channel(number: Option<u64>, presenter_state: Option<PresenterState>, obey: Callback<Order>) {
     let channel = use_mut_ref(|| None::<Channel>);
-    let last_sent = use_mut_ref(Slip::default);
+    let last_sent = use_mut_ref(PresenterState::default);
     let obeys = use_mut_ref(|| obey.clone());
     *obeys.borrow_mut() = obey;
-    if let Some(now) = slip.filter(|now| *last_sent.borrow() != *now) {
+    if let Some(now) = presenter_state.filter(|now| *last_sent.borrow() != *now) {
         channel.borrow().iter().for_each(|channel| channel.send(&now));
         *last_sent.borrow_mut() = now;
     }

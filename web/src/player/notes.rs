@@ -13,7 +13,7 @@ use crate::icons::Sign;
 use crate::lazy::{self, Lazy};
 use crate::parts::button::Button;
 use crate::player::Order;
-use crate::player::channel::{Channel, Slip};
+use crate::player::channel::{Channel, PresenterState};
 use crate::store::preferences::Preferences;
 
 /// Returns the channel number from a URL such as `?notes=17`, or `None` if this is not a presenter window.
@@ -39,7 +39,7 @@ pub fn NotesPage(props: &NotesProps) -> Html {
 
 #[component]
 fn Notes(props: &NotesProps) -> Html {
-    let slip = use_state_eq(|| None::<Slip>);
+    let presenter_state = use_state_eq(|| None::<PresenterState>);
     let channel = use_mut_ref(|| None::<Channel>);
     let seconds = use_state_eq(|| 0_u32);
     let order = {
@@ -47,7 +47,7 @@ fn Notes(props: &NotesProps) -> Html {
         Callback::from(move |order: Order| channel.borrow().iter().for_each(|channel| channel.send(&order)))
     };
     use_effect_with(props.number, {
-        let set = slip.setter();
+        let set = presenter_state.setter();
         move |&number| {
             let opened = Channel::open(number, move |received| set.set(Some(received)));
             opened.send(&Order::ReportState);
@@ -55,11 +55,11 @@ fn Notes(props: &NotesProps) -> Html {
             move || drop(channel.borrow_mut().take())
         }
     });
-    use_ticking(&seconds, &order, slip.is_none());
+    use_ticking(&seconds, &order, presenter_state.is_none());
     use_orders(&order);
     let dark = use_dark(Preferences::recall().shade);
     let class = classes!("page", "notes-page", "large", if dark { "dark" } else { "light" });
-    let Some(slip) = (*slip).clone() else {
+    let Some(presenter_state) = (*presenter_state).clone() else {
         return html! {
             <main {class}><p role="status">{ "Waiting for the lecture window. If you closed it, start the lecture again and reopen the notes from there." }</p></main>
         };
@@ -68,32 +68,34 @@ fn Notes(props: &NotesProps) -> Html {
         let order = order.clone();
         Callback::from(move |_| order.emit(order_of))
     };
-    let plays = slip.playing.unwrap_or(false);
+    let plays = presenter_state.playing.unwrap_or(false);
     let (sign, play) = if plays { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let reset = {
         let seconds = seconds.setter();
         Callback::from(move |_| seconds.set(0))
     };
     // Hide the tip about pinning notes if there are any notes or prose to show.
-    let is_bare = !(slip.coming.is_empty() && slip.remarks.is_empty() && slip.prose.is_empty());
+    let is_bare = !(presenter_state.coming.is_empty()
+        && presenter_state.remarks.is_empty()
+        && presenter_state.prose.is_empty());
     html! {
         <main {class}>
             <header class="notes-head">
-                <h1>{ format!("{}: notes", slip.title) }</h1>
-                <span>{ slip.place }</span>
+                <h1>{ format!("{}: notes", presenter_state.title) }</h1>
+                <span>{ presenter_state.place }</span>
                 <span class="notes-time" role="timer">{ format!("{}:{:02}", *seconds / 60, *seconds % 60) }</span>
                 { Button::new(Sign::Reset, "Reset the clock", reset).class("quiet").html() }
             </header>
-            <section class="notes-part notes-now" aria-label="Now" tabindex="0"><h2>{ "Now" }</h2><p>{ slip.now }</p>{ for slip.prose.into_iter().map(|text| html! { <p class="notes-prose">{ text }</p> }) }{ for slip.remarks.into_iter().map(|text| html! { <p class="notes-remark">{ text }</p> }) }</section>
-            <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ slip.next }</p><p hidden={slip.highlight.is_empty()}><kbd>{ "Page Down" }</kbd>{ " " }{ slip.highlight }</p></section>
+            <section class="notes-part notes-now" aria-label="Now" tabindex="0"><h2>{ "Now" }</h2><p>{ presenter_state.now }</p>{ for presenter_state.prose.into_iter().map(|text| html! { <p class="notes-prose">{ text }</p> }) }{ for presenter_state.remarks.into_iter().map(|text| html! { <p class="notes-remark">{ text }</p> }) }</section>
+            <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ presenter_state.next }</p><p hidden={presenter_state.highlight.is_empty()}><kbd>{ "Page Down" }</kbd>{ " " }{ presenter_state.highlight }</p></section>
             <p class="small notes-how" hidden={is_bare}>{ "Your own notes appear here. Click an event and choose “Pin a note”. The note appears when the run reaches that event." }</p>
-            <section class="notes-part" aria-label="Your notes" hidden={slip.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for slip.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
+            <section class="notes-part" aria-label="Your notes" hidden={presenter_state.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for presenter_state.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
             <footer class="transport-keys" role="group" aria-label="Playhead">
                 { Button::new(Sign::ToStart, "To start", press(Order::ToStart)).html() }
                 { Button::new(Sign::StepBack, "Step back", press(Order::StepBack)).html() }
                 { Button::new(Sign::Step, "Step", press(Order::Step)).worded().class("strong").html() }
-                <span hidden={slip.playing.is_none()}>{ Button::new(sign, play, press(Order::Play)).worded().html() }</span>
-                { Button::new(Sign::Moon, "Dark screen", press(Order::Black)).worded().pressed(slip.black).html() }
+                <span hidden={presenter_state.playing.is_none()}>{ Button::new(sign, play, press(Order::Play)).worded().html() }</span>
+                { Button::new(Sign::Moon, "Dark screen", press(Order::Black)).worded().pressed(presenter_state.black).html() }
             </footer>
         </main>
     }

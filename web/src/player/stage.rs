@@ -15,7 +15,7 @@ use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy;
 use crate::parts::button::Button;
-use crate::player::channel::{Slip, use_channel};
+use crate::player::channel::{PresenterState, use_channel};
 use crate::player::state::Lecture;
 use crate::player::{self, Order};
 use crate::store::gesture;
@@ -44,7 +44,7 @@ fn Stage(props: &StageProps) -> Html {
     let StageProps { work, lecture, caption, lesson } = props;
     let (actions, lecture) = (&use_actions(), *lecture);
     let obey = use_callback(actions.clone(), |order, actions| player::obey(actions, order));
-    use_channel(lecture.window, lecture.window.map(|_| slip(work, lecture)), obey.clone());
+    use_channel(lecture.window, lecture.window.map(|_| presenter_state(work, lecture)), obey.clone());
     let trouble = use_trouble(work, lecture.on);
     if !lecture.on {
         return html! { <div hidden=true /> };
@@ -147,7 +147,7 @@ fn upcoming_highlight(work: &Work) -> String {
     work.story_at(next).map_or_else(happened, str::to_owned)
 }
 
-fn slip(work: &Work, lecture: Lecture) -> Slip {
+fn presenter_state(work: &Work, lecture: Lecture) -> PresenterState {
     let (session, scenario) = (work.run.session(), &*work.scenario);
     let (trace, place) = (session.trace(), work.place());
     let here = trace.last_event(work.now);
@@ -158,7 +158,7 @@ fn slip(work: &Work, lecture: Lecture) -> Slip {
     let mut notes: Vec<_> = notes.collect();
     notes.sort_by_key(|note| note.0);
     let coming = notes.iter().filter(|note| note.0 > work.now);
-    Slip {
+    PresenterState {
         title: protocol(&scenario.protocol).map_or(String::new(), |entry| entry.title.to_owned()),
         place: format!("{} · event {} of {}", words::moment(trace, work.now.at), place.0, place.1),
         now: words::happened(&*session, scenario, work.now),

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use self::footer::Footer;
 use self::views::Views;
-use crate::actions::{Actions, Goes, use_actions};
+use crate::actions::{Actions, ImportTarget, use_actions};
 use crate::commands::use_commands;
 use crate::diagram::other::Elsewhere;
 use crate::hooks::measure::use_size;
@@ -54,7 +54,7 @@ pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
         if !(is_labs() && name.is_some_and(|name| name.ends_with(".md") || name.ends_with(".lecture"))) {
             event.prevent_default();
             event.stop_propagation();
-            actions.take(files, Goes::Here);
+            actions.take(files, ImportTarget::Here);
         }
     });
     html! {

@@ -44,15 +44,19 @@ struct Tip {
 }
 
 /// Converts between client coordinates and sketch points.
-struct Paper<'a> {
+struct DrawingArea<'a> {
     props: &'a PenProps,
     layout: Rc<Layout>,
     body: Element,
 }
 
-impl Paper<'_> {
-    fn of(props: &PenProps) -> Option<Paper<'_>> {
-        Some(Paper { props, layout: props.shown.plan()?.0, body: document().query_selector(BODY).ok()?? })
+impl DrawingArea<'_> {
+    fn of(props: &PenProps) -> Option<DrawingArea<'_>> {
+        Some(DrawingArea {
+            props,
+            layout: props.shown.plan()?.0,
+            body: document().query_selector(BODY).ok()??,
+        })
     }
 
     /// Turns (x, y) into (along, across), or back.
@@ -198,7 +202,7 @@ pub fn Pen(props: &PenProps) -> Html {
 }
 
 fn preview(props: &PenProps, tip: Tip) -> Option<Html> {
-    let paper = Paper::of(props)?;
+    let paper = DrawingArea::of(props)?;
     let ((x, y), (from_x, from_y)) = (paper.place(tip.at)?, paper.place(tip.down.unwrap_or(tip.at))?);
     Some(
         html! { <><path d={format!("M{from_x} {from_y}L{x} {y}")} /><circle cx={x.to_string()} cy={y.to_string()} r="7" /></> },
@@ -220,7 +224,7 @@ fn pressed(props: &PenProps, Tip { at, down }: Tip, key: &str) -> Option<Tip> {
         ("ArrowDown", _) => (0.0, 1.0),
         _ => return None,
     };
-    let paper = Paper::of(props)?;
+    let paper = DrawingArea::of(props)?;
     let at = paper.step(at, way);
     paper.reveal(at);
     Some(Tip { at, down })
@@ -247,7 +251,8 @@ impl Gesture {
         }
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let is_over = target.is_some_and(|target| target.closest(BODY).is_ok_and(|body| body.is_some()));
-        let (tool, paper) = (props.tool?, (is_over || self.down.get().is_some()).then(|| Paper::of(props))??);
+        let (tool, paper) =
+            (props.tool?, (is_over || self.down.get().is_some()).then(|| DrawingArea::of(props))??);
         let place = (f64::from(event.client_x()), f64::from(event.client_y()));
         let at = paper.point(place);
         match kind.as_str() {

@@ -4,7 +4,7 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Goes, Pop};
+use crate::actions::{Actions, ImportTarget, Pop};
 use crate::chart;
 use crate::dom;
 use crate::hooks::store::Handle;
@@ -38,7 +38,7 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
     };
     let onfiles = {
         let actions = actions.clone();
-        Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Here))
+        Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Here))
     };
     let sketch = {
         let actions = actions.clone();

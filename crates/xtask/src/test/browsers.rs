@@ -6,7 +6,7 @@ use std::process::Command;
 
 use lightcone_site::{Prefix, Server, Site};
 
-use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, Outcome, counted};
+use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, StageResult, counted};
 use crate::failure::Failure;
 use crate::project::Project;
 use crate::system::{self, BrowserTools, Program};
@@ -20,10 +20,10 @@ const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
 /// The test program that hashes random latencies.
 const HASHES: &str = "hashes";
 
-pub(super) fn wasm_stage(project: &Project) -> Outcome {
+pub(super) fn wasm_stage(project: &Project) -> StageResult {
     match wasm_tests(project) {
         Ok(mut tests) => counted(&mut tests),
-        Err(failure) => Outcome::of_step(Err(failure)),
+        Err(failure) => StageResult::of_step(Err(failure)),
     }
 }
 
@@ -62,7 +62,7 @@ pub(super) fn firefox_stage(
     project: &Project,
     tools: BrowserTools,
     wanted: impl Fn(&str) -> bool,
-) -> Outcome {
+) -> StageResult {
     // Use the same command as for Chromium, to reuse its build.
     let hashes =
         match tests_for_wasm(project).and_then(|tests| Ok((tests, tools::wasm_test_runner(project)?))) {
@@ -72,7 +72,7 @@ pub(super) fn firefox_stage(
                 tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
                 counted(tools.configure(&mut tests))
             }
-            Err(failure) => Outcome::of_step(Err(failure)),
+            Err(failure) => StageResult::of_step(Err(failure)),
         };
     hashes.and(browser_stage(project, Ok(tools), wanted))
 }
@@ -85,7 +85,7 @@ pub(super) fn packages(project: &Project) -> Result<String, Failure> {
 }
 
 /// Installs each package in an empty folder and tests it in a browser.
-pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
+pub(super) fn packages_stage(project: &Project, repository: &str) -> StageResult {
     let folder = project.browser_tests().join("packages");
     let ready = BrowserTools::get(project).and_then(|tools| Ok((tools, test_files(&folder, |_| true)?)));
     let quarto = quarto::called(project);
@@ -93,7 +93,7 @@ pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
     if let Some(Err(missing)) =
         quarto.as_ref().map(|_| system::get([Program::RsvgConvert, Program::Pdftoppm]))
     {
-        return Outcome::of_step(Err(missing));
+        return StageResult::of_step(Err(missing));
     }
     let on = |mut tests: Command| {
         tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
@@ -105,7 +105,7 @@ pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
     };
     match ready {
         Ok((tools, files)) => counted(on(tools.node()).args(files)),
-        Err(failure) => Outcome::of_step(Err(failure)),
+        Err(failure) => StageResult::of_step(Err(failure)),
     }
 }
 
@@ -115,10 +115,10 @@ const AT_ONCE: &str = "--test-concurrency=2";
 /// Arguments for node. The timeout keeps a hung page from blocking the run.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
 
-pub(super) fn stories_stage(draft: &Project) -> Outcome {
+pub(super) fn stories_stage(draft: &Project) -> StageResult {
     if draft.built_page().is_err() {
         let remedy = "run `cargo xtask test draft` first".to_owned();
-        return Outcome::of_step(Err(Failure::Missing { thing: "the draft".to_owned(), remedy }));
+        return StageResult::of_step(Err(Failure::Missing { thing: "the draft".to_owned(), remedy }));
     }
     browser_stage(draft, BrowserTools::get(draft), |name| name == GOLDEN || DRAFT_STORIES.contains(&name))
 }
@@ -127,14 +127,14 @@ pub(super) fn browser_stage(
     project: &Project,
     tools: Result<BrowserTools, Failure>,
     wanted: impl Fn(&str) -> bool,
-) -> Outcome {
+) -> StageResult {
     let ready = tools.and_then(|tools| {
         let site = Site::new(project.built_page()?, Prefix::parse(UNDER).unwrap_or_else(Prefix::root));
         Ok((tools, test_files(&project.browser_tests(), wanted)?, Server::start(site, Some(0))?))
     });
     match ready {
         Ok((tools, files, server)) => counted(on(project, tools.node(), &server).args(files)),
-        Err(failure) => Outcome::of_step(Err(failure)),
+        Err(failure) => StageResult::of_step(Err(failure)),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{NO_PAGE, Outcome, counted};
+use super::{NO_PAGE, StageResult, counted};
 use crate::command;
 use crate::program::BUNDLER;
 use crate::project::Project;
@@ -15,31 +15,31 @@ const SEEDED: &str = "::seeded_";
 /// The variable that chooses a part of those seeds.
 const SEEDS: &str = "LIGHTCONE_SEEDS";
 
-pub(super) fn native_stage(project: &Project) -> Outcome {
+pub(super) fn native_stage(project: &Project) -> StageResult {
     tool_tests(project).and(counted(workspace_tests(project).env_remove(SEEDS)))
 }
 
-pub(super) fn sample_stage(project: &Project) -> Outcome {
+pub(super) fn sample_stage(project: &Project) -> StageResult {
     tool_tests(project)
         .and(counted(workspace_tests(project).env(SEEDS, "first").args(["--", "--skip", HEAVY])))
 }
 
-pub(super) fn seeds_stage(project: &Project) -> Outcome {
+pub(super) fn seeds_stage(project: &Project) -> StageResult {
     counted(workspace_tests(project).env(SEEDS, "rest").args(["--tests", "--", HEAVY, SEEDED]))
 }
 
 /// Runs the native test that writes the scenarios for tests/browser/golden.test.mjs.
-pub(super) fn write_golden_cases(project: &Project) -> Outcome {
+pub(super) fn write_golden_cases(project: &Project) -> StageResult {
     counted(workspace_tests(project).args(["--test", "hashes", "--", "golden::the_scenarios_are_written"]))
 }
 
 /// The tests of these packages on this machine.
-pub(super) fn native_tests(project: &Project, scope: &[&str]) -> Outcome {
+pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
     counted(&mut cargo_test(project, scope))
 }
 
 /// Tests xtask and the bundler apart from the workspace, so that cargo reuses the libraries that they were compiled with.
-fn tool_tests(project: &Project) -> Outcome {
+fn tool_tests(project: &Project) -> StageResult {
     native_tests(project, &["--locked", "-p", "xtask"]).and(native_tests(project, &BUNDLER))
 }
 

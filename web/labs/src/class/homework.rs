@@ -22,7 +22,7 @@ use super::grading::Grading;
 use super::student::{self, Student};
 use super::{ARRIVED, INBOX, ROUTE, is_open, open_files};
 use crate::course;
-use crate::progress::{Did, Progress};
+use crate::progress::{Progress, ProgressAction};
 use crate::source::describe_refusal;
 
 const KEPT: &str = "lightcone.homework.assignment";
@@ -54,7 +54,7 @@ impl<T> Deref for Shared<T> {
 }
 
 #[derive(Clone, Default)]
-struct Desk {
+struct OpenFiles {
     /// The text of the open assignment, already validated.
     text: Option<String>,
     /// The hand-ins: every opened file except the assignment.
@@ -73,14 +73,18 @@ enum Change {
     Close,
 }
 
-impl Reducible for Desk {
+impl Reducible for OpenFiles {
     type Action = Change;
 
     fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
         let files = match change {
             Change::Open(files) => files,
             Change::Set => {
-                return Rc::new(Desk { is_setting: true, text: self.text.clone(), ..Desk::default() });
+                return Rc::new(OpenFiles {
+                    is_setting: true,
+                    text: self.text.clone(),
+                    ..OpenFiles::default()
+                });
             }
             Change::Close => {
                 store(KEPT, None);
@@ -88,7 +92,7 @@ impl Reducible for Desk {
                 return Rc::default();
             }
         };
-        let mut desk = Desk { refusal: None, ..(*self).clone() };
+        let mut desk = OpenFiles { refusal: None, ..(*self).clone() };
         let (inner, outer): (Vec<_>, Vec<_>) =
             files.into_iter().flat_map(Upload::unpack).partition(|file| file.path.contains('/'));
         for file in outer.into_iter().chain(inner) {
@@ -98,7 +102,7 @@ impl Reducible for Desk {
     }
 }
 
-impl Desk {
+impl OpenFiles {
     fn open(&mut self, file: Upload) {
         let bytes = file.content.as_deref().ok().filter(|bytes| bytes.len() <= MAX_BYTES);
         let text =
@@ -154,7 +158,7 @@ pub fn Homework(props: &Props) -> Html {
     let set = use_callback(desk.dispatcher(), |_, desk| desk.dispatch(Change::Set));
     let close = use_callback((desk.dispatcher(), props.progress.dispatcher()), |_, (desk, progress)| {
         if gloo::dialogs::confirm(FORGET) {
-            progress.dispatch(Did::Forget);
+            progress.dispatch(ProgressAction::Forget);
             desk.dispatch(Change::Close);
         }
     });
@@ -214,8 +218,8 @@ fn opening() -> Html {
 
 /// Returns the opened files. Picks up files from `INBOX`, and an assignment from the URL.
 #[hook]
-fn use_desk() -> UseReducerHandle<Desk> {
-    let desk = use_reducer(|| Desk { text: stored(KEPT), ..Desk::default() });
+fn use_desk() -> UseReducerHandle<OpenFiles> {
+    let desk = use_reducer(|| OpenFiles { text: stored(KEPT), ..OpenFiles::default() });
     use_effect_with(desk.dispatcher(), |desk| {
         let desk = desk.clone();
         let take = move || {

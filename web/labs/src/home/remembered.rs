@@ -10,7 +10,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
-use crate::progress::{Did, Progress};
+use crate::progress::{Progress, ProgressAction};
 use crate::progress_file;
 
 #[derive(Properties, PartialEq)]
@@ -40,13 +40,13 @@ pub fn Remembered(props: &Props) -> Html {
         let (outcome, progress) = (outcome.setter(), progress.clone());
         Callback::from(move |_| {
             outcome.set(Some(Outcome::Forgotten(Rc::new((*progress).clone()))));
-            progress.dispatch(Did::Forget);
+            progress.dispatch(ProgressAction::Forget);
         })
     };
     let undo = |before: &Rc<Progress>| {
         let (before, outcome, progress) = (before.clone(), outcome.setter(), progress.dispatcher());
         Callback::from(move |_| {
-            progress.dispatch(Did::Restore(before.clone()));
+            progress.dispatch(ProgressAction::Restore(before.clone()));
             outcome.set(None);
         })
     };
@@ -90,7 +90,7 @@ fn importer(progress: UseReducerDispatcher<Progress>, outcome: UseStateSetter<Op
             outcome.set(Some(match read(file).await {
                 Ok(imported) => {
                     let labs = imported.labs().count();
-                    progress.dispatch(Did::Restore(Rc::new(imported)));
+                    progress.dispatch(ProgressAction::Restore(Rc::new(imported)));
                     Outcome::Imported(labs)
                 }
                 Err(why) => Outcome::Refused(format!("{name} {why}. Your progress is unchanged.")),

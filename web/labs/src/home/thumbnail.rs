@@ -14,7 +14,7 @@ use lightcone_web::lab::code;
 use yew::prelude::*;
 
 use crate::appearance::use_preferences;
-use crate::course::{Fetched, Known, use_lab};
+use crate::course::{Fetched, LoadedLab, use_lab};
 use crate::home::viewport::use_in_sight;
 
 /// The minimum layout size in px. The image is scaled down for display.
@@ -39,7 +39,7 @@ struct Drawn {
 }
 
 impl Drawn {
-    fn of(known: &Known) -> Option<Rc<Drawn>> {
+    fn of(known: &LoadedLab) -> Option<Rc<Drawn>> {
         let mut scene = Scenes::new(&known.lab, &code::loaded()).cover().ok()?;
         let lanes = scene.run.trace().nodes().len().max(1) as f64;
         let lane_gap_px = ((ROOM.height - 70.0) / lanes).clamp(20.0, 110.0);

@@ -10,11 +10,11 @@ use lightcone_web::actions::Actions;
 use lightcone_web::lab::stage;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::prose::Spot;
-use crate::progress::{Did, Progress, today};
+use crate::progress::{Progress, ProgressAction, today};
 
-pub struct Acts {
+pub struct StepActions {
     /// The number of restarts.
     pub again: u32,
     pub onagain: Callback<()>,
@@ -36,11 +36,11 @@ pub struct Acts {
 #[hook]
 pub fn use_acts(
     sandbox: &Actions,
-    known: &Known,
+    known: &LoadedLab,
     step: usize,
     progress: &UseReducerHandle<Progress>,
     helped: &UseStateHandle<bool>,
-) -> Acts {
+) -> StepActions {
     let again = use_state_eq(|| 0);
     let asks = known.lab.steps.get(step).is_some_and(|step| step.prediction.is_some());
     let is_asked = asks && !progress.of(&known.id).knows(step, today());
@@ -67,7 +67,7 @@ pub fn use_acts(
         let progress = progress.dispatcher();
         Callback::from(move |()| {
             helped.set(true);
-            progress.dispatch(Did::LookUp(known.id.clone(), step));
+            progress.dispatch(ProgressAction::LookUp(known.id.clone(), step));
             sandbox.open_scene(&stage::solution(&known.lab, step));
         })
     };
@@ -83,7 +83,7 @@ pub fn use_acts(
     let onanswer = {
         let (id, progress, onreplay) = (known.id.clone(), progress.dispatcher(), onreplay.clone());
         Callback::from(move |(answer, is_right)| {
-            progress.dispatch(Did::Answer(id.clone(), step, answer, is_right));
+            progress.dispatch(ProgressAction::Answer(id.clone(), step, answer, is_right));
             if is_asked {
                 onreplay.emit(());
             }
@@ -103,7 +103,7 @@ pub fn use_acts(
             sandbox.open_scene(&stage::whole(scenario));
         })
     };
-    Acts {
+    StepActions {
         again: *again,
         onagain,
         onplay,
@@ -117,7 +117,7 @@ pub fn use_acts(
 }
 
 /// Returns a callback that seeks or searches in the sandbox's run, or in the step's run if the sandbox is empty.
-fn going_to(sandbox: &Actions, known: &Known, step: usize) -> Callback<Spot> {
+fn going_to(sandbox: &Actions, known: &LoadedLab, step: usize) -> Callback<Spot> {
     let (sandbox, lab) = (sandbox.clone(), Rc::clone(&known.lab));
     Callback::from(move |spot: Spot| {
         let document = sandbox.document().unwrap_or_else(|| stage::document(&lab, step, None, false));

@@ -17,7 +17,7 @@ use lightcone_web::store::run::Run;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::sandbox::use_scene_state;
 
 /// The debounce delay of a slider in ms, which keeps dragging smooth.
@@ -38,7 +38,7 @@ struct Moved {
 
 #[derive(Clone, PartialEq)]
 pub struct Controls {
-    known: Known,
+    known: LoadedLab,
     step: usize,
     settings: Vec<usize>,
     /// Each control's report on the run in the sandbox.
@@ -62,7 +62,7 @@ pub struct Controls {
 #[hook]
 pub fn use_controls(
     sandbox: &Actions,
-    known: &Known,
+    known: &LoadedLab,
     step: usize,
     is_asked: bool,
     is_presented: bool,
@@ -148,7 +148,7 @@ fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool, is_present
     Document { quiz: is_asked || is_presented, ..scene }
 }
 
-fn controls_of(known: &Known, step: usize) -> &[Control] {
+fn controls_of(known: &LoadedLab, step: usize) -> &[Control] {
     known.lab.steps.get(step).map_or(&[], |step| &step.controls)
 }
 

@@ -6,16 +6,16 @@ use lightcone_web::actions::Actions;
 use lightcone_web::hooks::media::{STILL, matches};
 use yew::prelude::*;
 
-use crate::course::Known;
-use crate::lab::acts::Acts;
+use crate::course::LoadedLab;
+use crate::lab::acts::StepActions;
 use crate::lab::staging::differs;
 use crate::lab::verdict::{Verdict, judge};
-use crate::progress::{Did, Progress};
+use crate::progress::{Progress, ProgressAction};
 
 /// Judges the sandbox's run against the step's task, regardless of the playhead. Returns `Waiting` unless `is_own`,
 /// which means that the run is the reader's work.
 #[hook]
-pub fn use_verdict(sandbox: &Actions, known: &Known, step: usize, is_own: bool) -> Verdict {
+pub fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bool) -> Verdict {
     let work = sandbox.work.get();
     let made = is_own.then(|| (work.scenario.clone(), work.run.clone()));
     let verdict = use_memo((known.clone(), step, made), |(known, step, made)| {
@@ -28,7 +28,7 @@ pub fn use_verdict(sandbox: &Actions, known: &Known, step: usize, is_own: bool) 
 
 /// Plays the run when the reader's edit solves the task, but not when they return to a run that is already solved.
 #[hook]
-pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: bool) {
+pub fn use_mended(acts: &StepActions, place: (usize, u32), is_done: bool, is_known: bool) {
     let onplay = acts.onplay.clone();
     let before = use_mut_ref(|| None);
     use_effect_with((place, is_done, is_known), move |&(place, is_done, is_known)| {
@@ -43,11 +43,11 @@ pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: boo
 }
 
 #[hook]
-pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
+pub fn use_solved(known: &LoadedLab, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
     let progress = progress.dispatcher();
     use_effect_with((known.clone(), step, is_done), move |(known, step, is_done)| {
         if *is_done {
-            progress.dispatch(Did::Solve(known.id.clone(), *step));
+            progress.dispatch(ProgressAction::Solve(known.id.clone(), *step));
         }
     });
 }
@@ -55,7 +55,7 @@ pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReduc
 /// Records the reader's attempt at a task, for homework.
 #[hook]
 pub fn use_edits(
-    known: &Known,
+    known: &LoadedLab,
     step: usize,
     made: Option<&Document>,
     verdict: &Verdict,
@@ -69,7 +69,7 @@ pub fn use_edits(
         (known.id.clone(), step, edits, *verdict == Verdict::Done),
         move |(id, step, edits, solves)| {
             if let Some(edits) = edits.as_ref().and_then(|edits| serde_json::to_string(edits).ok()) {
-                progress.dispatch(Did::Edit(id.clone(), *step, edits, *solves));
+                progress.dispatch(ProgressAction::Edit(id.clone(), *step, edits, *solves));
             }
         },
     );

@@ -8,14 +8,14 @@ use lightcone_web::hooks::latest::use_latest;
 use lightcone_web::{keep, link};
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::progress::RUN_KEY;
 
 /// Marks a stored run as containing a revealed solution.
 const HELPED: &str = "helped";
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Mine {
+pub struct SavedRun {
     pub made: Document,
     /// Whether the run contains a revealed solution, and so does not count as the reader's work.
     pub helped: bool,
@@ -24,7 +24,7 @@ pub struct Mine {
 /// Stores the run on the screen after each edit, and again with its playhead and view when the reader leaves. `own` is the step
 /// and the flag `helped`, or `None` while the run is not the reader's work. The returned callback stores it at once.
 #[hook]
-pub fn use_remembering(sandbox: &Actions, known: &Known, own: Option<(usize, bool)>) -> Callback<()> {
+pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize, bool)>) -> Callback<()> {
     let latest = use_latest(own.map(|own| (own, sandbox.scenes.get().count)));
     let save = use_callback((sandbox.clone(), known.id.clone()), move |(), (sandbox, id)| {
         // Another scene may have opened since the last render, and `own` does not describe that one.
@@ -51,12 +51,12 @@ fn remember(id: &str, step: usize, made: &Document, helped: bool) {
 }
 
 /// Returns the saved run, if it belongs to this step.
-pub fn recall(known: &Known, step: usize) -> Option<Mine> {
+pub fn recall(known: &LoadedLab, step: usize) -> Option<SavedRun> {
     let kept = keep::get(RUN_KEY)?;
     let mut lines = kept.splitn(3, '\n');
     let (place, helped, fragment) = (lines.next()?, lines.next()?, lines.next()?);
     let made = link::from_link(fragment).ok().filter(|_| place == format!("{} {step}", known.id))?;
     // The saved run may come from another lab file, or have another protocol, seed or parameters.
     let is_same = made.scenario.is_same_world(known.lab.scenario_of(step));
-    is_same.then_some(Mine { made, helped: helped == HELPED })
+    is_same.then_some(SavedRun { made, helped: helped == HELPED })
 }

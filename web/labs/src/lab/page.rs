@@ -12,8 +12,8 @@ use lightcone_web::player::Order;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::course::{Known, summary_of};
-use crate::lab::acts::{Acts, use_acts};
+use crate::course::{LoadedLab, summary_of};
+use crate::lab::acts::{StepActions, use_acts};
 use crate::lab::charts::Charts;
 use crate::lab::controls::use_controls;
 use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
@@ -37,7 +37,7 @@ use crate::way;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub known: Known,
+    pub known: LoadedLab,
     /// The step in the URL, from 0.
     pub step: usize,
     pub progress: UseReducerHandle<Progress>,
@@ -135,7 +135,7 @@ pub fn Page(props: &Props) -> Html {
     }
 }
 
-pub fn tables(known: &Known, step: usize, onrun: &Callback<Scenario>) -> Html {
+pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>) -> Html {
     let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
     let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} onrun={onrun.clone()} /> };
     (0..count).map(one).collect()
@@ -144,7 +144,7 @@ pub fn tables(known: &Known, step: usize, onrun: &Callback<Scenario>) -> Html {
 fn asks(
     props: &Props,
     step: usize,
-    (acts, helped): (&Acts, bool),
+    (acts, helped): (&StepActions, bool),
     (verdict, terms): (Verdict, &Explained),
 ) -> Html {
     let Props { known, progress, .. } = props;
@@ -191,7 +191,7 @@ fn keys_line() -> Html {
     }
 }
 
-fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &Progress) -> Html {
+fn intro(known: &LoadedLab, onspot: &Callback<Spot>, terms: &Explained, progress: &Progress) -> Html {
     let renderer = ProseRenderer::new(onspot, &terms.lead);
     html! {
         <>
@@ -202,7 +202,7 @@ fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &P
     }
 }
 
-fn needs(known: &Known, progress: &Progress) -> Html {
+fn needs(known: &LoadedLab, progress: &Progress) -> Html {
     let needs: Vec<_> = known.lab.needs.iter().filter_map(|id| summary_of(id)).collect();
     let one = |lab: &Summary| {
         let knows = way::is_through(lab, &progress.of(&lab.id));
@@ -224,7 +224,7 @@ fn needs(known: &Known, progress: &Progress) -> Html {
     }
 }
 
-fn closing(known: &Known) -> Html {
+fn closing(known: &LoadedLab) -> Html {
     html! {
         <>
             if let Some(recap) = known.lab.recap() {
@@ -247,7 +247,7 @@ fn source(source: &str) -> Html {
 }
 
 /// Renders a notice if the sandbox's run is not the one that the text describes.
-fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
+fn changed(known: &LoadedLab, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
     (of.task.is_none() && differs(known, step, made)).then(|| {

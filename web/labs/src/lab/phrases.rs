@@ -16,7 +16,7 @@ use lightcone_web::store::look::Look;
 use lightcone_web::store::run::Run;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::sandbox::use_scene_state;
 
 /// The phrases of a step, identified by their index in `all`.
@@ -32,7 +32,7 @@ pub struct Phrases {
 }
 
 #[hook]
-pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
+pub fn use_phrases(sandbox: &Actions, known: &LoadedLab, step: usize) -> Phrases {
     // The phrase that is the scene's focus, and the document that it replaced.
     let chosen = use_scene_state::<(usize, Rc<Document>)>(sandbox);
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
@@ -62,7 +62,7 @@ pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
     Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
-fn of_step(known: &Known, step: usize) -> Vec<(Target, Vec<String>)> {
+fn of_step(known: &LoadedLab, step: usize) -> Vec<(Target, Vec<String>)> {
     let lab = &known.lab;
     let Some(of) = lab.steps.get(step) else { return Vec::new() };
     let intro = lab.intro.iter().filter(|_| step == 0);

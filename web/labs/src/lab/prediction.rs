@@ -10,13 +10,13 @@ use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::stage;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::prose::{explained, marked};
 use crate::progress::{Done, today};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub known: Known,
+    pub known: LoadedLab,
     pub step: usize,
     /// The terms that first appear in this question.
     pub terms: Vec<&'static Term>,

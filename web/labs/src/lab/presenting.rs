@@ -6,7 +6,7 @@ use lightcone_web::lab::place::Place;
 use lightcone_web::player::{Order, Player};
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::keys::use_keys;
 use crate::slide::use_presenter_window;
 use crate::way;
@@ -14,7 +14,7 @@ use crate::way;
 /// Listens to the keys and the presenter window, and returns the callback for buttons. `onpresent` is called just before a
 /// presentation replaces the reader's run.
 #[hook]
-pub fn use_orders(player: &Player, known: &Known, onpresent: Callback<()>) -> Callback<Order> {
+pub fn use_orders(player: &Player, known: &LoadedLab, onpresent: Callback<()>) -> Callback<Order> {
     let obey =
         use_callback((player.clone(), known.clone(), onpresent), |order, (player, known, onpresent)| {
             // Read the step from the URL, which may be ahead of the last render, so that rapid key presses are not
@@ -56,7 +56,7 @@ pub fn use_orders(player: &Player, known: &Known, onpresent: Callback<()>) -> Ca
     obey
 }
 
-fn step_in_address(known: &Known) -> Option<usize> {
+fn step_in_address(known: &LoadedLab) -> Option<usize> {
     let Place::Lab { id, step } = Place::current() else { return None };
     (*id == *known.id).then(|| step.min(known.lab.steps.len() - 1))
 }

@@ -12,11 +12,11 @@ use lightcone_web::top::share::embed::{Code, Shown};
 use lightcone_web::top::share::link::copy;
 use yew::prelude::*;
 
-use crate::course::{Known, summary_of};
+use crate::course::{LoadedLab, summary_of};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub known: Known,
+    pub known: LoadedLab,
     /// The step, from 0.
     pub step: usize,
     /// The sandbox, if its run solves the step's task. The link then holds that run.

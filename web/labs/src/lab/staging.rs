@@ -8,11 +8,11 @@ use lightcone_web::lab::stage;
 use lightcone_web::sandbox::open::is_same_run;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::mine::recall;
-use crate::progress::{Ask, Did, Progress, today};
+use crate::progress::{Ask, Progress, ProgressAction, today};
 
-pub fn differs(known: &Known, step: usize, made: &Document) -> bool {
+pub fn differs(known: &LoadedLab, step: usize, made: &Document) -> bool {
     !is_same_run(&made.scenario, known.lab.scenario_of(step))
 }
 
@@ -21,7 +21,7 @@ pub fn differs(known: &Known, step: usize, made: &Document) -> bool {
 #[hook]
 pub fn use_stage(
     sandbox: &Actions,
-    known: &Known,
+    known: &LoadedLab,
     step: usize,
     progress: &UseReducerHandle<Progress>,
     helped: &UseStateHandle<bool>,
@@ -44,7 +44,11 @@ pub fn use_stage(
         let of = lab.steps.get(*step);
         let question = of.and_then(|of| of.prediction.as_ref()).map(|_| Ask::Question);
         let task = of.and_then(|of| of.task.as_ref()).map(|_| Ask::Task);
-        progress.dispatch(Did::See(known.id.clone(), *step, question.into_iter().chain(task).collect()));
+        progress.dispatch(ProgressAction::See(
+            known.id.clone(),
+            *step,
+            question.into_iter().chain(task).collect(),
+        ));
         if sandbox.lecture.get().on {
             return;
         }

@@ -4,11 +4,11 @@ use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::Place;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::progress::{Ask, Done};
 use crate::way;
 
-pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
+pub fn steps(known: &LoadedLab, step: usize, done: &Done) -> Html {
     let lab = &known.lab;
     let last = lab.steps.len().saturating_sub(1);
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
@@ -40,7 +40,7 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     }
 }
 
-pub fn tick(known: &Known, done: &Done) -> Html {
+pub fn tick(known: &LoadedLab, done: &Done) -> Html {
     let steps = &known.lab.steps;
     if done.unfinished(steps.len()).next().is_none() {
         return html! { <p class="tick good">{ icon(Sign::Check) }{ "You have finished this lab." }</p> };

@@ -11,7 +11,7 @@ use lightcone_web::chart::PlotView;
 use lightcone_web::lab::code;
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::charts::TEXT_PX;
 
 /// The cell results computed so far, row by row.
@@ -19,7 +19,7 @@ type Answers = Vec<Result<String, String>>;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub known: Known,
+    pub known: LoadedLab,
     pub step: usize,
     /// The index into the step's tables.
     pub place: usize,
@@ -92,7 +92,7 @@ fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>) -> Opt
     Some(html! { <div class="lab-chart"><PlotView {plot} {oncause} text_px={TEXT_PX.0} /></div> })
 }
 
-fn table(known: &Known, step: usize, place: usize) -> Option<&Contents> {
+fn table(known: &LoadedLab, step: usize, place: usize) -> Option<&Contents> {
     known.lab.steps.get(step)?.tables.get(place)
 }
 

@@ -8,7 +8,7 @@ use lightcone_sim::recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_web::lab::code;
 
-use crate::course::{self, Known};
+use crate::course::{self, LoadedLab};
 use crate::source::describe_refusal;
 
 /// Fetches all items, and returns their beats between a title and an end. An item that fails becomes a slide that says why.
@@ -27,7 +27,7 @@ pub async fn load(lecture: &Lecture) -> Vec<Beat> {
 }
 
 /// Fetches an item's code, and its lab if it names one.
-pub async fn fetch(item: &Item) -> Result<Option<Known>, String> {
+pub async fn fetch(item: &Item) -> Result<Option<LoadedLab>, String> {
     if let Item::Lab { lab, .. } = item {
         return course::fetch(&Rc::from(lab.id.as_str()))
             .await

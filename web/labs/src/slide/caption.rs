@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::fit::use_fit;
 use super::{SlideProps, framed, use_detour};
-use crate::course::Known;
+use crate::course::LoadedLab;
 use crate::lab::charts::Charts;
 use crate::lab::controls::use_controls;
 use crate::lab::page::tables;
@@ -29,7 +29,7 @@ pub struct Props {
 pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
     let (sandbox, lab, of, step, part) =
         (&slide.player.actions, &beat.lab, beat.source(), beat.step, beat.part);
-    let known = Known { id: beat.id.clone(), lab: lab.clone() };
+    let known = LoadedLab { id: beat.id.clone(), lab: lab.clone() };
     let is_asked = of.prediction.is_some() && matches!(part, Beat::Tell | Beat::Table | Beat::Ask);
     let controls = use_controls(sandbox, &known, step, is_asked, true);
     let onrun =
@@ -151,7 +151,7 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     }
 }
 
-fn deeds(known: &Known, step: usize) -> Vec<String> {
+fn deeds(known: &LoadedLab, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };
     let document = stage::solved(known.lab.scenario_of(step), &task.solution);

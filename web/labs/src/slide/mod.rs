@@ -8,7 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_web::hooks::store::{use_store, use_store_by};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::code;
-use lightcone_web::player::channel::{NOT_OPENED, Slip, use_channel};
+use lightcone_web::player::channel::{NOT_OPENED, PresenterState, use_channel};
 use lightcone_web::player::stage::over_all;
 use lightcone_web::player::{Order, Player};
 use lightcone_web::transport::caption::Caption;
@@ -134,7 +134,7 @@ pub fn use_presenter_window(
     let detour = use_detour(player);
     let notes =
         use_memo((lecture.window, index), |(window, _)| window.map(|_| player.beat().notes(&code::loaded())));
-    let slip = (*notes).clone().map(|prose| {
+    let presenter_state = (*notes).clone().map(|prose| {
         let (place, now) = (place(player), sentence(player.beat()));
         let (place, now, next) = match (detour, player.beats.get(index + 1)) {
             (Some(detour), _) => (
@@ -146,17 +146,17 @@ pub fn use_presenter_window(
             (None, Some(next)) if next.press == 0 => (place, now, format!("Next item: {}", next.label)),
             (None, Some(next)) => (place, now, sentence(next)),
         };
-        Slip {
+        PresenterState {
             title: player.beats[0].label.clone(),
             place,
             now,
             next,
             prose,
             black: lecture.black,
-            ..Slip::default()
+            ..PresenterState::default()
         }
     });
-    use_channel(lecture.window, slip, obey);
+    use_channel(lecture.window, presenter_state, obey);
 }
 
 /// Returns the beat's own sentence, or else the caption of its last event.

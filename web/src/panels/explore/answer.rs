@@ -10,12 +10,12 @@ use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::icons::Sign;
-use crate::panels::explore::job::{Outcome, Over, Story, Under};
+use crate::panels::explore::job::{Outcome, Over, SearchProgress, Story};
 use crate::panels::job::{bring_into_sight, facts};
 use crate::parts::button::Button;
 use crate::words::{self, grouped};
 
-pub fn progress(under: &Under) -> Html {
+pub fn progress(under: &SearchProgress) -> Html {
     let report = &under.report;
     let speed = if under.ms > 0.0 { (report.distinct as f64 / under.ms * 1e3) as u64 } else { 0 };
     facts(&[

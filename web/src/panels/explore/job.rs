@@ -11,14 +11,14 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::dom;
-use crate::panels::job::{Job, PROGRESS_INTERVAL_MS, SLICE_MS, Ticket};
+use crate::panels::job::{Job, JobToken, PROGRESS_INTERVAL_MS, SLICE_MS};
 
 /// The number of states expanded between checks of the clock.
 const STEP: u64 = 64;
 
 /// The progress of a search.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Under {
+pub struct SearchProgress {
     pub report: Report,
     /// The elapsed wall-clock time.
     pub ms: f64,
@@ -49,7 +49,7 @@ pub struct Story {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
-    pub under: Under,
+    pub under: SearchProgress,
     pub over: Over,
     /// For an unfinished search, the parts of the state that keep growing.
     pub growing: Vec<String>,
@@ -67,7 +67,7 @@ pub struct Outcome {
 pub enum JobStatus {
     Idle,
     Refused(String),
-    Running(Under),
+    Running(SearchProgress),
     Answer(Rc<Outcome>),
 }
 
@@ -81,7 +81,7 @@ pub fn begin(
     put: impl FnOnce(&Scenario, &RunQuestion) -> Result<Query, String> + 'static,
 ) {
     let ticket = Job::begin(job);
-    set_status.set(JobStatus::Running(Under { report: Report::default(), ms: 0.0 }));
+    set_status.set(JobStatus::Running(SearchProgress { report: Report::default(), ms: 0.0 }));
     spawn_local(async move {
         // Render the click first.
         let Some(()) = ticket.pause().await else { return };
@@ -96,7 +96,7 @@ pub fn begin(
 }
 
 async fn search(
-    ticket: &Ticket,
+    ticket: &JobToken,
     mut query: Query,
     (scenario, asking): (&Scenario, &RunQuestion),
     set_status: &UseStateSetter<JobStatus>,
@@ -118,15 +118,17 @@ async fn search(
         }
         if dom::ms() - last_report > PROGRESS_INTERVAL_MS {
             last_report = dom::ms();
-            set_status
-                .set(JobStatus::Running(Under { report: query.search.report(), ms: last_report - begin }));
+            set_status.set(JobStatus::Running(SearchProgress {
+                report: query.search.report(),
+                ms: last_report - begin,
+            }));
         }
         ticket.pause().await?;
         if ticket.is_cancelled() {
             break Over::Stopped;
         }
     };
-    let under = Under { report: query.search.report(), ms: dom::ms() - begin };
+    let under = SearchProgress { report: query.search.report(), ms: dom::ms() - begin };
     let story = under.report.found.as_ref().map(|found| story(&query, found, scenario));
     // Do not report growth if the search finished or hit its depth limit.
     let is_cut = under.report.finished || asking.limits.depth <= under.report.depth;

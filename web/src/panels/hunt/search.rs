@@ -7,7 +7,7 @@ use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::dom;
-use crate::panels::job::{PROGRESS_INTERVAL_MS, SLICE_MS, Ticket};
+use crate::panels::job::{JobToken, PROGRESS_INTERVAL_MS, SLICE_MS};
 use crate::store::run::{Run, protocol};
 
 /// A hunt stops at each multiple of this many runs.
@@ -95,7 +95,7 @@ impl Search {
 
     /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS`, or is cancelled, reporting progress
     /// along the way. Returns `None` if the hunt was abandoned.
-    pub async fn run(&mut self, ticket: &Ticket, report: &Callback<Status>) -> Option<Stage> {
+    pub async fn run(&mut self, ticket: &JobToken, report: &Callback<Status>) -> Option<Stage> {
         // Render the click first.
         ticket.pause().await?;
         let mut pace = Pace { ticket, report, slice_began: dom::ms(), reported: dom::ms() };
@@ -122,7 +122,7 @@ impl Search {
 
 /// Cuts a computation into slices.
 struct Pace<'a> {
-    ticket: &'a Ticket,
+    ticket: &'a JobToken,
     report: &'a Callback<Status>,
     slice_began: f64,
     reported: f64,

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::ShareProps;
 use super::page::SavePage;
-use crate::actions::{Goes, use_actions};
+use crate::actions::{ImportTarget, use_actions};
 use crate::dom;
 use crate::icons::Sign;
 use crate::link;
@@ -17,7 +17,7 @@ use crate::parts::file_field::FileField;
 #[component]
 pub fn File(props: &ShareProps) -> Html {
     let actions = use_actions();
-    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Here));
+    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Here));
     let onsave = Callback::from({
         let document = link::document(&props.work, &props.look);
         move |_| {
