@@ -35,7 +35,6 @@ fn main() {
     }
 }
 
-/// The expression that includes a packed page.
 fn included(packed: &Path) -> Result<String, String> {
     let list = packed.join("page.rs");
     if !packed.is_absolute() || !list.is_file() {

@@ -16,7 +16,7 @@ pub fn document(work: &Work, look: &Look) -> Document {
     sealed(work, look, Seal::of(&*work.run.session(), work.now))
 }
 
-/// The document for the address, which follows every step and so takes the checksum that the run keeps.
+/// Captures the document for the address bar. The URL changes at every step, so this uses the run's cached checksum.
 pub fn address_document(work: &Work, look: &Look) -> Document {
     sealed(work, look, work.run.seal(work.now, work.scenario.until))
 }

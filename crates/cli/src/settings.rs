@@ -90,7 +90,6 @@ fn set(
     Ok(())
 }
 
-/// Applies `--transport`.
 fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -> Result<(), Failure> {
     let own = usual_params(entry);
     let name = match transport {
@@ -112,7 +111,6 @@ fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -
     Ok(())
 }
 
-/// Fills in the default of every missing parameter.
 pub(crate) fn complete(scenario: &mut Scenario, entry: &ProtocolEntry) {
     for (key, value) in usual_params(entry.carried(&scenario.params)) {
         scenario.params.entry(key).or_insert(value);

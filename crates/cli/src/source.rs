@@ -105,7 +105,6 @@ fn find(
     Ok((document, content.into_owned()))
 }
 
-/// Whether `content` is a sketch, or a Mermaid or PlantUML sequence diagram.
 pub(crate) fn is_sketch(content: &str, args: &SourceArgs) -> bool {
     let is_alone = args.log.parser.is_none() && args.more.is_empty();
     is_alone
@@ -174,7 +173,6 @@ pub(crate) fn with_files_of_folder(args: &SourceArgs) -> SourceArgs {
     args
 }
 
-/// The content of the file or of stdin, or the link itself.
 pub(crate) fn content(args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Text<'static>, Failure> {
     let text = args.scenario.as_str();
     let content = match text {
@@ -191,12 +189,10 @@ pub(crate) fn content(args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Te
     content.map_err(unreadable).map_err(|failure| failure.about(named(args)))
 }
 
-/// Prints each note to stderr, prefixed with the input's name.
 pub(crate) fn warn(notes: &[String], args: &SourceArgs, streams: &mut Streams<'_>) -> io::Result<()> {
     notes.iter().try_for_each(|note| writeln!(streams.err, "lightcone: {}: {note}", named(args)))
 }
 
-/// Whether `text` looks like a link.
 fn is_link(text: &str) -> bool {
     let packed = text.split_once('~').is_some_and(|(version, _)| version.parse::<u64>().is_ok());
     packed || text.contains('#') || text.contains('?') || text.contains("://")

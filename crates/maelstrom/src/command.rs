@@ -15,9 +15,7 @@ pub const BAD_ARGUMENTS: u8 = 254;
 pub const CRASHED: u8 = 255;
 
 pub struct Host<'a> {
-    /// Standard output, for results.
     pub out: &'a mut dyn Write,
-    /// Standard error, for progress and error messages.
     pub err: &'a mut dyn Write,
     /// Returns the single-script build of the page, from the given folder or the default locations, or an error
     /// message.
@@ -37,7 +35,6 @@ pub enum Next {
     Serve { store: PathBuf, port: u16 },
 }
 
-/// An exit code and an error message.
 struct Refusal(u8, String);
 
 /// Runs the command with the arguments after `maelstrom`.

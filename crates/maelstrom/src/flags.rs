@@ -200,7 +200,6 @@ struct Ignored {
     ssh_private_key: Option<String>,
 }
 
-/// The challenges of Gossip Glomers and their flags.
 const CHALLENGES: [(&str, &str); 14] = [
     ("1", "-w echo --node-count 1 --time-limit 10"),
     (

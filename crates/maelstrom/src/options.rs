@@ -22,7 +22,6 @@ pub const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 pub struct Options {
     /// The options that the record keeps.
     pub test: Test,
-    /// The program that runs a node.
     pub bin: PathBuf,
     pub arguments: Vec<OsString>,
     /// The distribution of latencies around [`Test::latency`].

@@ -100,7 +100,6 @@ pub struct Test {
     pub seed: u64,
 }
 
-/// Maelstrom's workloads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Workload {
     Echo,
@@ -163,7 +162,6 @@ pub enum Ending {
     Aborted,
 }
 
-/// A sender or receiver of messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
     /// The address, such as `n0`, `lin-kv` or `c3`.
@@ -187,7 +185,7 @@ pub struct Entry {
     pub time: Nanos,
     /// `:process`; `None` is `:nemesis`.
     pub process: Option<u64>,
-    /// `:type`: `None` is `:invoke`, and [`Outcome::Unknown`] is `:info`. The nemesis writes two `:info` entries per
+    /// `:type`: `None` is `:invoke`, and `OpStatus::Unknown` is `:info`. The nemesis writes two `:info` entries per
     /// action.
     #[serde(with = "saved::outcome")]
     pub outcome: Option<OpStatus>,
@@ -251,12 +249,10 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// The message with this id, if it was kept.
     pub fn get(&self, id: MessageId) -> Option<&Message> {
         self.messages.get(usize::try_from(id).ok()?)
     }
 
-    /// The number of messages that were counted but not kept.
     pub fn omitted(&self) -> u64 {
         (self.clients.sent + self.servers.sent).saturating_sub(self.messages.len() as u64)
     }

@@ -4,9 +4,7 @@ use std::{fmt, io};
 
 #[derive(Debug)]
 pub enum Failure {
-    /// The port could not be bound.
     Address { port: u16, source: io::Error },
-    /// The server stopped accepting connections.
     Serving(io::Error),
 }
 

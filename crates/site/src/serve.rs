@@ -69,7 +69,6 @@ fn accept(listener: &TcpListener, site: &Arc<Site>) {
     }
 }
 
-/// Answers one request, and closes the connection.
 fn serve(mut stream: TcpStream, site: &Site) -> io::Result<()> {
     stream.set_read_timeout(Some(TIMEOUT))?;
     stream.set_write_timeout(Some(TIMEOUT))?;
@@ -80,7 +79,6 @@ fn serve(mut stream: TcpStream, site: &Site) -> io::Result<()> {
     io::copy(&mut stream.take(MAX_HEAD_BYTES as u64), &mut io::sink()).map(drop)
 }
 
-/// Reads the head of a request, and makes its response.
 fn respond(stream: &mut impl Read, site: &Site) -> io::Result<Response> {
     let (mut head, mut filled) = (vec![0; MAX_HEAD_BYTES], 0);
     loop {
@@ -116,7 +114,6 @@ mod tests {
         (Server::start(Site::new(folder.to_owned(), Prefix::root()), Some(0)).unwrap(), folder)
     }
 
-    /// Sends raw bytes and reads the answer to its end.
     fn ask(server: &Server, request: &[u8]) -> String {
         let host = server.address().split('/').nth(2).unwrap();
         let mut stream = TcpStream::connect(host).unwrap();

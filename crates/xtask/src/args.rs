@@ -17,7 +17,6 @@ pub enum Task {
         port: Option<u16>,
         /// The quality to build. `None` serves the existing dist/.
         build: Option<Quality>,
-        /// The path below which the page appears.
         under: Prefix,
     },
     BuildDraft,
@@ -26,7 +25,6 @@ pub enum Task {
         address: Option<String>,
     },
     Package {
-        /// Whether the page is built first.
         build: bool,
     },
     /// Build the page and pack it for embedding in the `lightcone` binary.
@@ -36,7 +34,6 @@ pub enum Task {
         build: Option<Quality>,
     },
     Test {
-        /// The stages, in the order in which they run.
         stages: Vec<Stage>,
         /// Whether to delete build output that later stages do not need, if disk space is low.
         lean: bool,
@@ -50,12 +47,11 @@ pub enum Task {
     BenchLoad,
     BenchWeb {
         build: bool,
-        /// The folder of another built page, to be measured in turn.
+        /// The folder of another build of the page to compare against.
         against: Option<PathBuf>,
     },
 }
 
-/// The tasks that take no arguments.
 const PLAIN: [(&str, Task, &str); 5] = [
     ("size", Task::Size, "Builds the page and measures what its first view transfers"),
     ("bench", Task::Bench, "Measures how fast runs are, natively and in WebAssembly in turn"),

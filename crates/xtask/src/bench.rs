@@ -22,7 +22,6 @@ const LOAD: Package = ("lightcone-bench-load", "bench-load");
 /// The Node.js script that runs a benchmark's WebAssembly build.
 const SCRIPT: &str = "run.cjs";
 
-/// Benchmarks the simulator.
 pub fn run(project: &Project) -> Result<(), Failure> {
     in_turn(project, RUNS, "engine")
 }

@@ -35,7 +35,6 @@ pub fn in_background(cargo: &Command) -> Command {
     command
 }
 
-/// Runs a command to completion. Fails if its exit status is not zero.
 pub fn run(command: &mut Command) -> Result<(), Failure> {
     let status = command.status().map_err(|source| not_started(command, source))?;
     succeeded(command, status)

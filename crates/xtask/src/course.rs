@@ -42,7 +42,6 @@ pub fn write_names(project: &Project) -> Result<(), Failure> {
     fs::write(page, named).map_err(failed("write"))
 }
 
-/// Writes the path of the labs into the page in a folder of dist/.
 fn write_course_path(dist: &Path, course: &str) -> Result<(), Failure> {
     let page = dist.join("index.html");
     let html = fs::read_to_string(&page).map_err(|source| Failure::File {

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 pub enum Failure {
     /// The command line is wrong: clap's message.
     Usage(String),
-    /// A required tool or file is missing.
     Missing {
         thing: String,
         remedy: String,

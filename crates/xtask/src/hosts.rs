@@ -49,7 +49,6 @@ impl FigureTool {
         matches!(self, FigureTool::Quick).then_some(cargo)
     }
 
-    /// The path of the binary that the native tests build.
     pub fn tested(project: &Project) -> PathBuf {
         project.target().join("debug/lightcone").with_extension(env::consts::EXE_EXTENSION)
     }

@@ -17,7 +17,6 @@ use crate::page;
 use crate::project::Project;
 use crate::system::{self, Program};
 
-/// The licence files in the binary's archive.
 const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
 pub fn folder(project: &Project) -> PathBuf {

@@ -26,7 +26,6 @@ const PACKAGE: &str = "lightcone-web-page";
 /// The name of the page's binary, and the prefix of its built files.
 pub const NAME: &str = "lightcone-web";
 
-/// The page's build mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Quality {
     /// Optimised and split into chunks, for publishing.
@@ -87,8 +86,8 @@ pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
     quality.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
-/// Compiles the page, the bundler and optionally the `FigureTool`. They build in parallel, because the page's last
-/// steps leave a core idle.
+/// Compiles the page, the bundler and optionally the binary that draws the figures. They build in parallel, because the
+/// page's last steps leave a core idle.
 pub fn compile(project: &Project, quality: Quality, figure_tool: Option<FigureTool>) -> Result<(), Failure> {
     tools::wasm_target()?;
     println!("{}", quality.time());
@@ -144,7 +143,6 @@ impl Quality {
         if self == Quality::Release { Kind::Split } else { Kind::Whole }
     }
 
-    /// Bundles the compiled WebAssembly and reads the result.
     fn program(self, project: &Project) -> Result<Program, Failure> {
         let compiled = project.target().join(WASM).join(self.profile()).join(NAME).with_extension("wasm");
         let folder = project.target().join("bundle").join(self.profile());

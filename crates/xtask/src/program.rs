@@ -16,7 +16,6 @@ const CHUNKS: &str = include_str!("chunks.js");
 /// Fetches a program file from the script's folder.
 const MODULE: &str = include_str!("module.js");
 
-/// The cargo arguments that select the bundler.
 pub const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +27,6 @@ pub enum Kind {
     Node,
 }
 
-/// Returns the command that builds the bundler with the features needed for `kind`.
 pub fn compiler_of_bundler(project: &Project, kind: Kind) -> Command {
     cargo_on_bundler(project, "build", kind)
 }
@@ -74,7 +72,6 @@ pub struct Program {
 }
 
 impl Program {
-    /// Reads what the bundler wrote into a folder.
     pub fn read(folder: &Path) -> Result<Program, Failure> {
         let unread = |source| Failure::File { doing: "read", path: folder.to_owned(), source };
         let mut program = Program::default();

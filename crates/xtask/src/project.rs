@@ -89,7 +89,6 @@ impl Project {
         self.root.join("tests").join("browser")
     }
 
-    /// Returns dist/, or an error if the page has not been built.
     pub fn built_page(&self) -> Result<PathBuf, Failure> {
         let dist = self.dist();
         if dist.join("index.html").is_file() {
@@ -102,7 +101,6 @@ impl Project {
         }
     }
 
-    /// The version of a package in Cargo.lock.
     pub fn locked_version(&self, package: &str) -> Result<String, Failure> {
         let id =
             command::output(command::cargo().args(["pkgid", "--locked", package]).current_dir(&self.root));

@@ -6,7 +6,6 @@ use std::process::Command;
 use crate::command;
 use crate::project::Project;
 
-/// The package to install if Quarto is missing.
 const PACKAGE: &str = "quarto=1.9";
 
 /// Returns the command that runs Quarto, one argument per line. If Quarto is not on PATH, tries to install it from

@@ -25,7 +25,6 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Lists the changed files with git and maps them to cargo packages.
     pub fn find(project: &Project) -> Result<Changes, Failure> {
         let mut files = git(project, &["diff", "--name-only", "-z", "HEAD"])?;
         files.extend(git(project, &["ls-files", "--others", "--exclude-standard", "-z"])?);
@@ -54,7 +53,6 @@ struct Package {
     uses: BTreeSet<String>,
 }
 
-/// This project's packages by name.
 #[derive(Debug)]
 struct Packages(BTreeMap<String, Package>);
 

@@ -4,7 +4,6 @@ use std::fs;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
-/// Deletes its folder on drop.
 pub struct Scratch(PathBuf);
 
 impl Scratch {

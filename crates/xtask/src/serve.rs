@@ -21,7 +21,7 @@ use crate::sources;
 /// down xtask's first build.
 const POLL: Duration = Duration::from_millis(400);
 
-/// Serves until the program is stopped. `build` is the quality that the page reaches in the end.
+/// Serves until the program is stopped. `build` is the quality of the final build.
 pub fn run(
     project: &Project,
     port: Option<u16>,
@@ -90,14 +90,14 @@ fn optimise(project: &Project, served: &Served, address: &str) {
     }
 }
 
-/// Builds another draft after each edit.
 fn follow_edits(project: &Project, served: &Served, address: &str, mut version: String) {
     println!(
         "This is a draft, and is built again after each edit. The labs' figures are drawn once, in the background."
     );
     let (shown, drafts) = mpsc::channel();
     thread::scope(|scope| {
-        // An unfinished edit may break the `FigureTool`'s build, so retry after each successful draft.
+        // An unfinished edit may break the build of the binary that draws the figures, so retry after each successful
+        // draft.
         scope.spawn(move || while !draw_figures(project, served, address) && drafts.recv().is_ok() {});
         loop {
             version = next_version(project, &version);

@@ -54,7 +54,6 @@ pub fn forget_built(project: &Project) {
     let _ = fs::remove_file(record(project));
 }
 
-/// Whether dist/ holds the whole optimised page of this version of the sources.
 pub fn is_built(project: &Project, version: &str) -> bool {
     fs::read_to_string(record(project)).is_ok_and(|recorded| recorded == build(project, version))
 }

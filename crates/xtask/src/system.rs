@@ -145,7 +145,7 @@ fn node_version(output: &str) -> Option<(u32, u32)> {
     Some((numbers.next()??, numbers.next()??))
 }
 
-/// Whether this is a Debian on which we may install packages.
+/// Whether this is Debian and we run as root, so that apt can install packages.
 fn apt_is_ours() -> bool {
     Path::new("/etc/debian_version").exists()
         && command::on_path("apt-get").is_some()
@@ -170,7 +170,6 @@ pub struct BrowserTools {
 }
 
 impl BrowserTools {
-    /// Finds or installs Chromium, node, and the tests' library.
     pub fn get(project: &Project) -> Result<BrowserTools, Failure> {
         let [chromium, node, npm] = get([Program::Chromium, Program::Node, Program::Npm])?;
         install_library(project, &npm)?;
@@ -194,13 +193,11 @@ impl BrowserTools {
         node
     }
 
-    /// Sets the browser's environment variables on a command that will run node.
     pub fn configure<'command>(&self, command: &'command mut Command) -> &'command mut Command {
         command.envs(self.environment.iter().map(|(name, value)| (name, value)))
     }
 }
 
-/// ESLint, with this project's rules.
 pub fn eslint(project: &Project) -> Result<Command, Failure> {
     let mut eslint = node_tool(project, "eslint/bin/eslint.js")?;
     eslint.arg("--config").arg(project.browser_tests().join("eslint.config.mjs"));

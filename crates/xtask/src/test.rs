@@ -30,7 +30,6 @@ use crate::tools;
 pub enum Stage {
     /// The native tests with the first seeds, and without the heavy ones.
     Sample,
-    /// Builds a draft of the page.
     Draft,
     /// The golden runs and the main stories on the draft, in Chromium.
     Stories,
@@ -45,13 +44,12 @@ pub enum Stage {
     Seeds,
     /// The tests compiled to WebAssembly, in Chromium.
     Wasm,
-    /// Builds the page.
     Page,
     /// Installs and tests each release package in an empty folder.
     Packages,
     /// The browser tests, in Chromium.
     Browser,
-    /// The golden runs and the main stories in Firefox, where it is to be had.
+    /// The golden runs and the main stories in Firefox, if it is available.
     Firefox,
     /// The golden runs and all browser tests, in Firefox. Slow, so it runs only with `--firefox`.
     WholeFirefox,
@@ -60,7 +58,6 @@ pub enum Stage {
 /// The package that checks runs against their golden hashes.
 const DETERMINISM: &str = "lightcone-determinism";
 
-/// Cargo arguments that exclude the page from native builds.
 const NO_PAGE: [&str; 6] =
     ["--exclude", "lightcone-web", "--exclude", "lightcone-web-labs", "--exclude", "lightcone-web-page"];
 

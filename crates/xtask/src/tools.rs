@@ -54,7 +54,6 @@ fn runner_in(folder: &Path, version: &str) -> Option<PathBuf> {
     (answer.split_whitespace().nth(1) == Some(version)).then_some(path)
 }
 
-/// Installs a rustup component, such as clippy, if it is missing.
 pub fn component(name: &str, subcommand: &str) -> Result<(), Failure> {
     if command::succeeds(command::cargo().args([subcommand, "--version"])) {
         return Ok(());
@@ -62,7 +61,6 @@ pub fn component(name: &str, subcommand: &str) -> Result<(), Failure> {
     rustup(&format!("cargo {subcommand}"), &["component", "add", name])
 }
 
-/// Installs the WebAssembly target if it is missing.
 pub fn wasm_target() -> Result<(), Failure> {
     let rustc = env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
     let libraries = command::output(Command::new(rustc).args(["--print", "target-libdir", "--target", WASM]));

@@ -11,16 +11,16 @@ const MOST_WORDS: u32 = 400;
 const SLACK: f64 = 1.0;
 
 const WORDS: &str = "svg.body > g:not(.layer-now) text";
-/// `true` or `false` on a word that has been measured.
+/// The attribute that says whether a label is cut off. Absent until the label is measured.
 const CUT: &str = "data-cut";
 
-/// Has a word measured again, after it has changed.
+/// Clears a changed label's measurement, so that it is measured again.
 pub(super) fn forget(word: &Element) {
     let _ = word.remove_attribute(CUT);
 }
 
-/// Marks the words in this scrolling element that are only partly in sight along the time axis.
-/// Unless `edges_moved`, only added and changed words are measured.
+/// Marks the labels in a scroll container that are only partly visible along the time axis. Unless `edges_moved`,
+/// measures only added and changed labels.
 pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
     let mut words = element.query_selector_all(WORDS).ok().filter(|words| words.length() <= MOST_WORDS);
     if words.is_some() && !edges_moved {

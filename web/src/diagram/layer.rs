@@ -1,7 +1,7 @@
-//! One layer of a scene as SVG. A layer whose shapes are the same as before costs nothing.
+//! Renders one layer of a scene as SVG, skipping unchanged layers.
 //!
-//! A layer updates its elements itself. A step changes a few of its hundreds of shapes, and Yew would format and compare the
-//! attributes of all.
+//! Patches the DOM directly: a step changes only a few of hundreds of shapes, but Yew would format and compare the
+//! attributes of all of them.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -44,7 +44,7 @@ impl Group {
         Group { element, shapes: Rc::default(), children: Vec::new() }
     }
 
-    /// A shape keeps its element as long as its key, its tag and its order among the others stay.
+    /// Updates the DOM. Reuses a shape's element if its key, tag and relative order are unchanged.
     fn update(&mut self, shapes: &Rc<Vec<Shape>>) {
         let before = std::mem::replace(&mut self.shapes, shapes.clone());
         let mut elements = std::mem::take(&mut self.children).into_iter();
@@ -78,7 +78,7 @@ pub(super) fn tag(shape: &Shape) -> &'static str {
     }
 }
 
-/// Writes the differences between two shapes of the same tag. Without `old`, the element is empty.
+/// Updates `element` from `old` to `new`, which must have the same tag. `old` is `None` for a fresh element.
 fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
     if old == Some(new) {
         return;
@@ -159,7 +159,7 @@ fn rounded(px: f64) -> f64 {
     (px * 100.0).round() / 100.0
 }
 
-// web-sys takes `&str` here. Decoding those strings costs more than the calls themselves.
+// These bindings take JavaScript strings. web-sys takes `&str`, and decoding that costs more than the DOM call.
 #[wasm_bindgen]
 extern "C" {
     type RawNode;
@@ -184,7 +184,8 @@ fn set(element: &Element, name: &str, value: &JsValue) {
     element.unchecked_ref::<RawNode>().set_attribute(&interned(name), value);
 }
 
-/// A JavaScript string that is never freed: for names and classes, not for a run's texts.
+/// Returns a cached JavaScript string. Entries are never freed, so use this for names and classes, not for text from a
+/// run.
 fn interned(name: &str) -> Rc<JsValue> {
     NAMES.with_borrow_mut(|names| {
         names.get(name).cloned().unwrap_or_else(|| {

@@ -132,7 +132,8 @@ pub struct MarksProps {
     pub plan: Plan,
     pub work: Handle<Work>,
     pub pick: Option<Pick>,
-    /// A clicked mark is not scrolled to: it must stay under the pointer.
+    /// Whether the mark was selected by a click. If so, the diagram does not scroll, to keep the mark under the
+    /// pointer.
     pub is_clicked: bool,
 }
 

@@ -350,7 +350,7 @@ fn stage(
                 { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
-                // One child without a key, and Yew would build all layers again whenever a chunk comes into sight.
+                // Every child needs a key, or Yew rebuilds all layers whenever a chunk scrolls into view.
                 <desc key="desc">{ &scene.desc }</desc>
                 { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
                 <g key="chosen">{ marks }</g>

@@ -190,7 +190,7 @@ struct ActsProps {
     open: UseStateSetter<Option<PendingWhat>>,
 }
 
-/// A row's buttons. They are a component, so that a step does not render them again.
+/// A row's buttons. A separate component avoids rendering them again at every step.
 #[component]
 fn Acts(props: &ActsProps) -> Html {
     let actions = use_actions();

@@ -42,9 +42,10 @@ struct CardProps {
     node: NodeId,
     name: String,
     run: Run,
-    /// The node's last event. With this in place of the playhead, a step replays only the node that took it.
+    /// The node's last event up to the playhead. Passed instead of the playhead, so that a step replays only the
+    /// affected node.
     last: Option<Key>,
-    /// The moment before the last step, if this node took it.
+    /// The moment before the last step, or `None` if that step did not involve this node.
     before: Option<Key>,
     skew: String,
 }
@@ -140,7 +141,7 @@ fn log(view: &View, old: Option<&View>) -> Html {
             if view.log_before > 0 {
                 <li key="before" class="log-before">{ format!("{} earlier", view.log_before) }</li>
             }
-            // A list of its own: Yew matches by key only if all siblings have one.
+            // Wrap the entries in a fragment: Yew matches by key only if all siblings have one.
             <>{ for view.log.iter().map(item) }</>
         </ol>
     }

@@ -11,7 +11,8 @@ use lightcone_sim::sorted::Map;
 use crate::store::gesture;
 use crate::words;
 
-/// Caches each node's condition in one run, with its count of events then. The session replays the node to find it.
+/// Caches each node's condition in one run, since computing it replays the node. An entry is valid while the node's
+/// event count is unchanged.
 #[derive(Default)]
 pub struct Conditions(RefCell<Map<NodeId, (u32, Condition)>>);
 

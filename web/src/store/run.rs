@@ -47,7 +47,7 @@ pub fn fitted(mut scenario: Scenario) -> Scenario {
 #[derive(Clone)]
 pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,
-    /// The last result of [`Run::seal`].
+    /// The checksum cached by `Run::seal`.
     seal: Rc<RefCell<Option<Seal>>>,
     version: u32,
     progress: Progress,
@@ -214,8 +214,9 @@ impl Run {
         Ref::map(self.session.borrow(), |session| &**session)
     }
 
-    /// The checksum for the address, in a run that ends at `until`. Early in the run it ends at the playhead. Later it covers
-    /// the events that the page computes before it checks a link, wherever the playhead is, and is computed once.
+    /// Returns the checksum for the URL of a run that ends at `until`. Within the first `FEW_EVENTS` events, the
+    /// checksum covers the run up to `now`. Beyond them, it is cached and covers up to `FIRST_EVENTS` events, which the
+    /// page computes before it verifies a link.
     pub fn seal(&self, now: Key, until: Ns) -> Seal {
         let session = self.session();
         let trace = session.trace();

@@ -79,7 +79,6 @@ pub(crate) struct MeasureArgs {
     pub(crate) progress: bool,
 }
 
-/// Parses `text` as a JSON number, falling back to a string.
 fn value(text: &str) -> Value {
     text.trim().parse().map_or_else(|_| text.trim().into(), Value::Number)
 }

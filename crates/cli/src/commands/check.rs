@@ -69,7 +69,6 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     })
 }
 
-/// Returns the error message for a history whose data type cannot be inferred.
 fn data_choices(history: &History) -> String {
     let names: BTreeSet<&str> =
         history.operations.iter().map(|operation| &*operation.f).take(1_000).collect();
@@ -200,7 +199,6 @@ impl Answer<'_> {
         })
     }
 
-    /// Explains a violated or unknown verdict. Returns `None` if the model holds.
     fn why(&self, verdict: &Verdict) -> Option<Value> {
         let edge = |edge: &Edge| {
             json!({

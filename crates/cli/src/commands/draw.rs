@@ -18,7 +18,6 @@ use crate::simulation::Simulation;
 
 /// Above this length, the command suggests ways to shorten the picture.
 const LONG_PX: f64 = 1_600.0;
-/// Text below this height is hard to read.
 const SMALL_PX: f64 = 7.0;
 
 /// The maximum number of pixels in a GIF frame. Encoding holds five frames in memory, at four bytes per pixel.
@@ -117,7 +116,6 @@ fn write_film(
     write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
-/// Prints a hint if the picture is very long or its text is too small to read.
 fn advise(layout: &PictureLayout, picture: &Picture, streams: &mut Streams<'_>) -> Result<(), Failure> {
     if picture.size.is_some() && layout.text_px() < SMALL_PX {
         writeln!(

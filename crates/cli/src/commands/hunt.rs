@@ -82,7 +82,6 @@ pub(super) fn run(
     Ok(if report.found.is_some() { Code::Violated } else { Code::Fine })
 }
 
-/// The paths into the scenario that `--set` changes.
 fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
     let keys = args.source.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0));
     keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect()
@@ -200,7 +199,6 @@ fn print(
     }
 }
 
-/// The failing run as `--json` prints it.
 fn found(
     registry: &[ProtocolEntry],
     entry: &ProtocolEntry,

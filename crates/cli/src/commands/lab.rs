@@ -75,7 +75,6 @@ fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> 
     labs::read(source, &text, registry).map_err(bad)
 }
 
-/// Checks one lab and returns whether all its claims hold.
 fn check(
     registry: &[ProtocolEntry],
     source: &str,

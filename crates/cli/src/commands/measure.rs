@@ -162,7 +162,6 @@ fn quantities(names: &[impl AsRef<str>]) -> Result<Vec<Query>, Failure> {
     names.iter().map(|name| quantity(name.as_ref()).map_err(Failure::BadInput)).collect()
 }
 
-/// Parses a chart from `text`, which is either JSON or the path of a JSON file.
 fn read(text: &str) -> Result<Chart, Failure> {
     let json =
         if text.trim_start().starts_with('{') { Ok(text.to_owned()) } else { fs::read_to_string(text) };

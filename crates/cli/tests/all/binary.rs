@@ -1,5 +1,3 @@
-//! Tests that run `lightcone` as a separate process.
-
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 

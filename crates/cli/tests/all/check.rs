@@ -1,5 +1,3 @@
-//! Tests of `lightcone check` and `lightcone history`.
-
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::{Value, json};
 

@@ -1,5 +1,3 @@
-//! Tests of `lightcone lecture` and `lightcone lab grade`.
-
 use std::fs;
 use std::path::Path;
 

@@ -1,5 +1,3 @@
-//! Tests of `lightcone draw`.
-
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 
 #[test]

@@ -1,5 +1,3 @@
-//! `lightcone explore`
-
 use crate::common::{lightcone, printed};
 use serde_json::Value;
 

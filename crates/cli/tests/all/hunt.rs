@@ -1,5 +1,3 @@
-//! `lightcone hunt`
-
 use serde_json::{Value, json};
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};

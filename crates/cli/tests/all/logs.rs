@@ -1,5 +1,3 @@
-//! Tests of opening other systems' logs as runs.
-
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 
 const LOG: &str = "a note\nmary {\"mary\": 1}\nasks\nbob {\"bob\": 1, \"mary\": 1}\nhears\nmary {\"mary\": 2, \"bob\": 1}\nis told\n";

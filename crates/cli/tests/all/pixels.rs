@@ -13,7 +13,6 @@ use lightcone_sim::recorded::{self, Detail, LoggedEvent, Recording};
 
 use crate::common::printed;
 
-/// The background colour of the light theme.
 pub const LIGHT: [u8; 4] = [0xfb, 0xfc, 0xfe, 0xff];
 const DARK: [u8; 4] = [0x10, 0x16, 0x1f, 0xff];
 /// A shape gets this colour if its style is missing or not understood. No theme has it.

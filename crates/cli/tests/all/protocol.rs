@@ -1,5 +1,3 @@
-//! `lightcone protocol`
-
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use crate::common::{lightcone, printed};
 use crate::pixels::{LIGHT, assert_drawn};
 
-/// A temporary folder, deleted on drop.
 struct Folder(PathBuf);
 
 impl Folder {

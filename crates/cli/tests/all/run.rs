@@ -1,5 +1,3 @@
-//! Tests of `lightcone run`, `lightcone hash` and `lightcone export`.
-
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::Value;
 

@@ -1,5 +1,3 @@
-//! Tests of `lightcone save`.
-
 use crate::common::{TempFile, lightcone, printed};
 
 const SCRIPT: &str = "//sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=\nbegin();";

@@ -1,5 +1,3 @@
-//! Tests of `lightcone serve`.
-
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

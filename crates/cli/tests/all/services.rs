@@ -26,7 +26,6 @@ fn points(file: &TempFile, quantity: &str, flags: &str) -> Vec<Value> {
     serde_json::from_str(&said.out).expect(&said.err)
 }
 
-/// Returns the measured values of a quantity, rounded to two decimals.
 fn values(file: &TempFile, quantity: &str, flags: &str) -> Vec<f64> {
     let rounded = |point: &Value| (point["value"].as_f64().expect("a number") * 100.0).round() / 100.0;
     points(file, quantity, flags).iter().map(rounded).collect()

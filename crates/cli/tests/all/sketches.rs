@@ -1,5 +1,3 @@
-//! Tests of opening sketches as runs.
-
 use crate::common::{lightcone, lightcone_reading};
 
 const SKETCH: &str =

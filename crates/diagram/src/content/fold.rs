@@ -29,7 +29,7 @@ pub(crate) struct MessageSummary {
     /// Whether the view hides this kind of message.
     pub hidden: bool,
     pub folded: bool,
-    /// See [`inked_kinds`].
+    /// Whether the arrow's shaft uses the text colour. See `inked_kinds`.
     pub inked: bool,
 }
 
@@ -70,7 +70,7 @@ pub(crate) struct Folds {
     pub bunches: Vec<Vec<FoldedEvents>>,
     /// The end times of events that have a duration.
     pub ends: Vec<Instant>,
-    /// Whether the arrow's shaft uses the text colour. See `inked_kinds`.
+    /// The message kinds whose arrow shafts use the text colour.
     pub inked: Vec<&'static str>,
 }
 
@@ -194,7 +194,8 @@ fn summaries(
     let mut last: Vec<Option<LastMessage>> = vec![None; nodes.len()];
     let mut summaries = Vec::with_capacity(lane.messages.len());
     for (message, seq) in lane.messages.iter().zip(1..) {
-        // Describing a message is slow. One that arrives and is not routine never folds, so its label is not needed.
+        // Describing a message is slow, so reuse its summary. A delivered, non-routine message never folds and needs no
+        // label.
         let is_plain = |known: &&MessageSummary| !known.routine && message.fate.kind == FateKind::Delivered;
         if let Some(known) = known.get(seq as usize - 1).filter(is_plain) {
             summaries.push(MessageSummary { folded: false, ..*known });

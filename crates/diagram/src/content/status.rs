@@ -83,7 +83,7 @@ pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> &'static str {
 #[derive(Debug, Default)]
 pub(crate) struct Faults {
     scanned: usize,
-    /// Places in the lane, ascending.
+    /// Indices into the lane's events, ascending.
     places: Vec<usize>,
 }
 

@@ -109,7 +109,8 @@ impl Layout {
         Layout::whole(Some(self), None, session, view, space)
     }
 
-    /// The same as [`Layout::new`], but faster if `session` is an edit or a continuation of `old`, the run of this layout.
+    /// Like `Layout::new`, but faster if `session` is an edit or a continuation of `old`. `self` must be the layout of
+    /// `old`.
     #[must_use]
     pub fn edited(&self, old: &dyn Session, session: &dyn Session, view: &View, space: Space) -> Layout {
         let cone = Cone::of_edit((old.scenario(), old.trace()), (session.scenario(), session.trace()));
@@ -375,7 +376,7 @@ impl Layout {
         related
     }
 
-    /// A node's condition, without a pass over its events at every step.
+    /// Returns a node's fault state. Uses a cache to avoid scanning the node's events at every step.
     pub(crate) fn condition(&self, trace: &Trace, node: NodeId, now: Key) -> &'static str {
         self.cache.borrow_mut().faults.or_default(node).condition(trace, node, now)
     }

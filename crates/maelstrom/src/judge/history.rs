@@ -75,7 +75,6 @@ impl Calls {
         [self.history.operations[place].began as usize, self.completions[place]].map(|at| &record.history[at])
     }
 
-    /// The node that an operation was sent to.
     pub fn node(&self, record: &Record, place: usize) -> Option<PartyId> {
         match record.parties.get(self.entries(record, place)[0].client? as usize)?.role {
             Role::Client { node } => Some(node),

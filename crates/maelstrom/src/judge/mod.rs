@@ -67,10 +67,8 @@ pub enum Figures {
 
 #[derive(Clone, Debug)]
 pub struct Judgement {
-    /// The operations that the evidence refers to.
     pub calls: Calls,
     pub stats: Stats,
-    /// The result of the workload's own checker.
     pub workload: Findings,
     /// All anomalies that make the run invalid in Maelstrom: the workload's first, then those from `stats`.
     pub failures: Vec<Evidence>,
@@ -79,7 +77,6 @@ pub struct Judgement {
     /// The challenge's performance targets. They do not affect the verdict.
     pub marks: Vec<Mark>,
     pub validity: Validity,
-    /// Maelstrom's exit code.
     pub exit_code: u8,
 }
 

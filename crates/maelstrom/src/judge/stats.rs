@@ -12,7 +12,6 @@ const CRASH: &str = "crash";
 /// The maximum number of unsuccessful operations to show as examples.
 const EXAMPLES: usize = 3;
 
-/// Operation counts by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
     pub ok: u64,
@@ -58,12 +57,10 @@ impl Stats {
         self.per_operation(self.all.ok).unwrap_or(1.0)
     }
 
-    /// A count divided by the number of operations, if there are any.
     pub fn per_operation(&self, count: u64) -> Option<f32> {
         (self.all.count() > 0).then(|| (count as f64 / self.all.count() as f64) as f32)
     }
 
-    /// The kinds of operation that never succeeded.
     pub fn never_ok(&self) -> impl Iterator<Item = (&'static str, Tally)> {
         self.by_f.iter().map(|(&f, &tally)| (f, tally)).filter(|&(f, tally)| tally.ok == 0 && f != CRASH)
     }

@@ -26,7 +26,6 @@ pub(super) fn latency(record: &Record, calls: &Calls) -> String {
     chart(record, "latency of each operation", Axis::logarithmic("latency", "ms"), series)
 }
 
-/// Charts the completed operations per second.
 pub(super) fn rate(record: &Record, calls: &Calls) -> String {
     let began = record.began.unwrap_or(0);
     let length = record.ended.saturating_sub(began).max(1);

@@ -10,7 +10,6 @@ use crate::numbers;
 use crate::record::{Entry, Error, Record};
 use crate::saved::outcome;
 
-/// Displays a JSON value as EDN.
 pub(super) struct Edn<'a> {
     value: &'a Value,
     style: Style,
@@ -47,7 +46,6 @@ impl<'a> Edn<'a> {
     }
 }
 
-/// Writes `text` as a keyword if `as_keyword` is set and it is a valid keyword, otherwise as a string.
 fn text(to: &mut Formatter<'_>, text: &str, as_keyword: bool) -> fmt::Result {
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_'));
@@ -109,7 +107,6 @@ fn error(error: &Error) -> String {
     }
 }
 
-/// Formats one line of `history.edn`.
 pub(super) fn operation(record: &Record, index: usize) -> String {
     let entry = &record.history[index];
     let (Entry { time, f, .. }, kind, process) = (entry, outcome::name(entry.outcome), process(entry));

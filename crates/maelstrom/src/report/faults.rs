@@ -92,7 +92,6 @@ pub(super) fn lost(record: &Record, message: &Message) -> String {
     )
 }
 
-/// Describes the fault that caused a message's loss, if any.
 pub(super) fn behind(record: &Record, message: &Message) -> Option<String> {
     record.faults.iter().find(|fault| touches(record, fault, message)).map(|fault| meanwhile(record, fault))
 }

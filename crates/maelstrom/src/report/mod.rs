@@ -39,7 +39,6 @@ const CAVEAT: &str = "This run is a recording: the seed fixes the workload and t
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The summary, ready to print.
     pub text: String,
     /// Maelstrom's exit code: 0 valid, 1 invalid, 2 unknown, 255 aborted.
     pub exit_code: u8,

@@ -22,7 +22,6 @@ pub(super) struct Selection {
 }
 
 impl Selection {
-    /// The first messages of the workload.
     pub fn beginning(record: &Record) -> Selection {
         let all = &record.journal.messages;
         let first = all.partition_point(|message| Some(message.sent) < record.began);

@@ -20,7 +20,6 @@ pub(super) struct Story {
     pub operations: Vec<usize>,
     /// A line for each operation, and for each step of a cycle.
     pub proof: Vec<String>,
-    /// Sentences that explain the failure's causes.
     pub causes: Vec<String>,
     pub messages: Vec<MessageId>,
     /// The message that is most to blame, with a sentence about it.

@@ -37,7 +37,6 @@ pub(super) fn is_list_of(value: &Value, fits: impl Fn(&Value) -> bool) -> bool {
 }
 
 pub(super) struct Request {
-    /// The body's `type` field.
     pub kind: &'static str,
     /// The body's fields other than `type` and `msg_id`, as a JSON object.
     pub fields: Value,
@@ -48,7 +47,6 @@ pub(super) struct Request {
 pub(super) struct Client {
     pub party: PartyId,
     pub node: PartyId,
-    /// The `type` of the last request.
     pub kind: &'static str,
     /// The deadline of the outstanding request, if any.
     pub deadline: Option<Nanos>,

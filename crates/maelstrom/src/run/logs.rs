@@ -26,7 +26,6 @@ pub(super) struct Logs {
     pub omitted: u64,
     /// The lines for `--log-stderr` that have not been printed.
     pub unprinted: Vec<(PartyId, String)>,
-    /// The first failure to write a file.
     pub error: Option<io::Error>,
     prints: bool,
     bytes: usize,

@@ -34,7 +34,6 @@ struct Node {
     has_erred: bool,
 }
 
-/// A pipe with something to read.
 #[derive(Clone, Copy)]
 pub(super) enum Pipe {
     Output(PartyId),
@@ -164,7 +163,6 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// Queues a message for a node's input.
     pub fn deliver(&mut self, network: &mut Network, now: Nanos, packet: &Packet) {
         let node = &mut self.nodes[packet.dest as usize];
         let Some(process) = &mut node.process else { return network.lose(now, packet, Loss::Down) };
@@ -276,7 +274,6 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// Finds out why a node has not answered its handshake.
     fn explain_silence(&mut self, now: Nanos, id: PartyId, kind: &'static str) {
         let waited = self.options.init_timeout;
         let output =
@@ -314,7 +311,6 @@ impl<'a> Nodes<'a> {
     }
 }
 
-/// Parses a line of a node's stdout and sends the message.
 fn route(network: &mut Network, now: Nanos, node: PartyId, line: &str) -> Result<(), Mistake> {
     let envelope = wire::parse(line)?;
     // A node may use another's name: Maelstrom's Raft forwards a client's request to the leader like this.

@@ -71,7 +71,6 @@ impl Process {
         self.stderr.iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))
     }
 
-    /// Whether there is queued input that the gate lets through.
     pub fn has_input(&self) -> bool {
         !self.unread.is_empty() && self.gate != Gate::Closed
     }

@@ -60,7 +60,6 @@ impl<'a> Request<'a> {
     }
 }
 
-/// Normalises whitespace, escapes and key order, so that equal JSON values have equal text.
 fn canonical(json: &str) -> String {
     numbers::parse(json).map_or_else(|_| json.to_owned(), |value| value.to_string())
 }

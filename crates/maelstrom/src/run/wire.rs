@@ -69,7 +69,6 @@ fn eat(rest: &mut &str, wanted: char) -> bool {
     rest.trim_ascii_start().strip_prefix(wanted).map(|after| *rest = after).is_some()
 }
 
-/// Takes the text of the next JSON value.
 fn value<'a>(rest: &mut &'a str) -> Result<&'a str, BadLine> {
     let text = rest.trim_ascii_start();
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();

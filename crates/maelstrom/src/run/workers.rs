@@ -39,7 +39,6 @@ pub(super) struct Workers {
     /// answered.
     unanswered: BTreeMap<&'static str, Option<PartyId>>,
     node_count: usize,
-    /// The worker whose turn is next.
     turn: usize,
     /// The next operation's due time, relative to the workload's start. `None` while it waits for a free worker.
     due: Option<Nanos>,

@@ -1,5 +1,3 @@
-//! Tests of argument parsing.
-
 use std::time::Duration;
 
 use lightcone_maelstrom::options::{Nemesis, Options, Topology};

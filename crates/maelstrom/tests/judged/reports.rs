@@ -37,7 +37,6 @@ impl Store {
         assert!(self.0.text.contains(text), "`{text}` is not in\n{}", self.0.text);
     }
 
-    /// Loads the run embedded in the HTML report.
     fn run(&self) -> (Document, Box<dyn Session>) {
         let html = fs::read_to_string(self.0.html.as_ref().unwrap()).unwrap();
         let fragment = html.split("data-run=\"").nth(1).unwrap().split('"').next().unwrap();

@@ -11,7 +11,6 @@ pub const MS: Nanos = 1_000_000;
 /// Each node has one worker and one client. An operation takes 1 ms, and the next begins 9 ms later.
 pub struct Script {
     pub record: Record,
-    /// Whether the following operations are final.
     pub is_final: bool,
 }
 

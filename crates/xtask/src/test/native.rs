@@ -1,4 +1,4 @@
-//! The native tests: whole, or in two parts that use the same test programs.
+//! The native tests, run either all at once or in two stages that share their test binaries.
 
 use std::process::Command;
 
@@ -33,7 +33,6 @@ pub(super) fn write_golden_cases(project: &Project) -> StageResult {
     counted(workspace_tests(project).args(["--test", "hashes", "--", "golden::the_scenarios_are_written"]))
 }
 
-/// The tests of these packages on this machine.
 pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
     counted(&mut cargo_test(project, scope))
 }

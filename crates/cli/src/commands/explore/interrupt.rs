@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use signal_hook::consts::SIGINT;
 use signal_hook::{flag, low_level};
 
-/// While this lives, the first Ctrl+C only sets a flag. A second one ends the process at once.
+/// A guard during whose lifetime the first Ctrl+C only sets a flag. A second Ctrl+C ends the process at once.
 pub(crate) struct Interrupt(Arc<AtomicBool>);
 
 impl Interrupt {

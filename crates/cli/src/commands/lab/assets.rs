@@ -11,7 +11,6 @@ use lightcone_protocols::all;
 use super::{bad, cards, figures, put, texts};
 use crate::failure::Failure;
 
-/// Writes all figures, texts and cards into the page's folder.
 pub(crate) fn write(folder: &Path) -> Result<(), Failure> {
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, all()).map_err(bad)?;

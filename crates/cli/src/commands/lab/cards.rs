@@ -20,7 +20,6 @@ const SIZE: (u32, u32) = (960, 540);
 
 const ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='6' fill='%2310202e'/%3E%3Cpath d='M16 16 27 6v20zM16 16 5 6v20z' fill='%2356b4e9'/%3E%3Ccircle cx='16' cy='16' r='3.5' fill='%23e69f00'/%3E%3C/svg%3E";
 
-/// Writes a card for each lab of the course into `lab/` in the folder of the built page.
 pub(super) fn write(folder: &Path, address: Option<&str>) -> Result<Code, Failure> {
     let address = address.map(checked).transpose()?;
     for lab in course() {

@@ -86,7 +86,6 @@ fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     Ok(paths)
 }
 
-/// Reads a file, or enough of it to tell that it is too large.
 fn read(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;

@@ -50,7 +50,6 @@ pub(super) fn steps(id: &str, lab: &Lab) -> String {
     (0..lab.steps.len()).map(|place| step(id, lab, place)).collect()
 }
 
-/// Renders one step with its Back and Next links.
 fn step(id: &str, lab: &Lab, place: usize) -> String {
     let Some(step) = lab.steps.get(place) else { return String::new() };
     let (title, chapter, heading) =
@@ -89,7 +88,6 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
     )
 }
 
-/// Renders a step's prediction question and task, without interaction.
 fn task_html(step: &Step) -> String {
     let mut html = String::new();
     if let Some(prediction) = &step.prediction {

@@ -161,7 +161,6 @@ fn read(file: &Path) -> Result<String, Failure> {
     fs::read_to_string(file).or_else(|error| Failure::bad(format!("cannot read {}: {error}", file.display())))
 }
 
-/// Inserts `pub mod NAME;` into a chapter's `lib.rs`, in alphabetical order.
 fn with_module(text: &str, name: &str) -> String {
     let line = format!("pub mod {name};");
     let mut lines: Vec<&str> = text.lines().collect();

@@ -30,7 +30,6 @@ pub fn printed(words: &[&str]) -> String {
     said.out
 }
 
-/// Deletes its file on drop.
 pub struct TempFile(PathBuf);
 
 impl TempFile {

@@ -123,7 +123,6 @@ fn raise(offsets: &mut Offsets, key: &str, offset: i64) {
     offsets.entry(key.to_owned()).and_modify(|highest| *highest = offset.max(*highest)).or_insert(offset);
 }
 
-/// The highest offset of each log that has messages.
 fn last_offsets(logs: &Value) -> Offsets {
     let last = |log: &Value| log.as_array()?.iter().filter_map(|pair| pair[0].as_i64()).max();
     logs.as_object().into_iter().flatten().filter_map(|(key, log)| Some((key.clone(), last(log)?))).collect()

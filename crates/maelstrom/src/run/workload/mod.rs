@@ -27,9 +27,7 @@ impl Operation {
 }
 
 pub(super) enum Step {
-    /// Send this request, and wait for the reply.
     Send(Request),
-    /// Complete the operation with this value.
     Ok(Value),
     /// Replace the client.
     Crash,
