@@ -77,7 +77,7 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
     }
     let target = out.join("target");
     let built = cargo.current_dir(root).env("CARGO_TARGET_DIR", &target).env(VARIABLE, "none").status();
-    // The target folder takes gigabytes.
+    // Delete the nested build's target folder, which takes gigabytes.
     let _ = fs::remove_dir_all(target);
     match built {
         Ok(status) if status.success() => Ok(packed),

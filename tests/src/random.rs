@@ -101,7 +101,7 @@ impl Random {
         scenario
             .script
             .retain(|entry| !matches!(entry.action, Action::Recover { node } if forgetful.contains(&node)));
-        // Randomise ranks and list order, on which correctness must not depend.
+        // Randomise the entries' ranks and their order in the list. Correctness must not depend on either.
         for entry in &mut scenario.script {
             entry.rank = self.below(3) as u32;
         }

@@ -30,11 +30,11 @@ use crate::{dom, keep, link};
 const LATER: u32 = 250;
 /// The storage key of the highest document number in this tab.
 const COUNT: &str = "lightcone.count";
-/// The storage key of the number of the document that last replaced its own address.
+/// The storage key that records which document (by number) last rewrote its URL. See `number_at_start`.
 const REPLACED: &str = "lightcone.replaced";
 
 thread_local! {
-    /// A window has one address, and the panic hook must reach it.
+    /// Global, because a window has only one URL and the panic hook needs access to it.
     static ADDRESS: RefCell<Address> = RefCell::default();
 }
 
@@ -79,7 +79,7 @@ pub fn start() -> Option<Actions> {
     Some(Actions { open, back: Callback::from(|()| dom::back()), ..actions })
 }
 
-/// Records the current document. If a link to it would differ, schedules writing the address.
+/// Records the current document, and schedules a URL update if the change affects its link.
 fn record(work: Rc<Work>, look: Rc<Look>) {
     ADDRESS.with_borrow_mut(|address| {
         let is_same = address.documents.get(&address.current).is_some_and(|(old, old_look)| {
@@ -206,7 +206,8 @@ fn write(address: &mut Address) {
     let fragment = write_down(work, look);
     let is_own = state_number() == Some(work.number);
     if dom::fragment().trim_start_matches('#') != fragment || !is_own {
-        // After an address that could not be opened, a reload tries that address again.
+        // If the history entry is not this document's, as after a link that failed to open, clear the key so that a
+        // reload retries the link.
         keep::set(REPLACED, &if is_own { work.number.to_string() } else { String::new() });
         let _ = history_replace(work.number, &fragment);
     }

@@ -42,7 +42,7 @@ const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown
 
 fn obey(actions: &Actions, command: Command) {
     let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
-    // In the labs, the route has the keys of a presentation.
+    // The labs handle presentation keys themselves, so act as if nothing were being presented.
     let Lecture { on: presenting, black: dark, .. } =
         if is_labs() { Lecture::default() } else { *actions.lecture.get() };
     let order = |order| player::obey(actions, order);

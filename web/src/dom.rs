@@ -126,7 +126,7 @@ pub fn labs() -> &'static str {
     if is_labs() { "" } else { "labs/" }
 }
 
-/// Returns the window's size in px. A hidden frame has no size, so it gets that of a slide.
+/// Returns the window's size in px, or 960 × 540 in a hidden frame, which has no size.
 pub fn window_size() -> (f64, f64) {
     let px = |size: Result<JsValue, _>| size.ok().and_then(|size| size.as_f64()).unwrap_or(0.0);
     let size = (px(window().inner_width()), px(window().inner_height()));
@@ -163,8 +163,8 @@ pub fn full_screen(on: bool) -> bool {
     root.is_some_and(|root| request(&root, "requestFullscreen"))
 }
 
-/// Calls a method that the browser may refuse later, and says whether it could be called. `web_sys` drops the promise of such
-/// a method, so that a refusal would be an uncaught error.
+/// Calls a method that returns a promise, and ignores a rejection. Returns whether the call was made. The `web_sys`
+/// binding discards the promise, which would turn a rejection into an uncaught error.
 fn request(target: &JsValue, method: &str) -> bool {
     let method = Reflect::get(target, &method.into()).and_then(JsCast::dyn_into::<Function>);
     let Ok(promise) = method.and_then(|method| method.call0(target)) else { return false };

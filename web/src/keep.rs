@@ -91,8 +91,8 @@ fn history_place(number: u32) -> String {
     format!("lightcone.history.{number}")
 }
 
-/// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. In each stack, the next entry
-/// comes last.
+/// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. Each stack is written with its
+/// top entry last.
 pub fn keep_history(number: u32, history: &History) {
     set(&history_place(number), &text_of(history, MOST_BYTES));
 }

@@ -1,4 +1,4 @@
-//! Pointing at a phrase of a lab lights its marks in the diagram, and the other way round.
+//! Hovering over a phrase in a lab's text highlights its marks in the diagram, and vice versa.
 
 use std::rc::Rc;
 
@@ -16,7 +16,7 @@ use crate::hooks::latest::use_latest;
 use crate::hooks::store::use_store;
 use crate::store::run::Run;
 
-/// The attribute of a lit mark, and of the diagram while it has any.
+/// The attribute set on each highlighted mark, and on the diagram while any mark is highlighted.
 const LIT: &str = "data-pointed";
 
 /// The phrases of a lab's step that name marks of the diagram.

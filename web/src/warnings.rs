@@ -1,11 +1,11 @@
-//! Warnings about the current scenario. Only chunks use this, so that the first view stays small.
+//! Warnings about the current scenario. Used only by lazily loaded chunks, to keep the initial download small.
 
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::store::run::protocol;
 
-/// A list that is hidden while it is empty.
+/// Renders the scenario's warnings as a list, which is hidden if there are none.
 pub fn list(scenario: &Scenario, class: &'static str) -> Html {
     let warnings = protocol(&scenario.protocol)
         .map(|entry| lightcone_protocols::warnings(scenario, entry))

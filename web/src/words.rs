@@ -35,7 +35,8 @@ pub fn time(text: &str) -> Result<Ns, String> {
     text.parse()
 }
 
-/// A time that may be below zero. It is rounded down like [`clock`], so that the two differ by the clock's offset.
+/// Formats a node's local time, which may be negative. Rounds down like [`clock`], so that the displayed local and
+/// global times differ by the node's clock offset.
 pub fn local(ns: i64) -> String {
     let sign = if ns < 0 { "−" } else { "" };
     format!("{sign}{}", clock(Ns(ns.div_euclid(1_000_000).unsigned_abs() * 1_000_000)))

@@ -10,9 +10,9 @@ use wasmparser::BinaryReader;
 
 use crate::Result;
 
-/// The file of the small pieces that several chunks need.
+/// The name of the file that holds the small pieces needed by several chunks.
 const SHARED: &str = "shared";
-/// Shared pieces get their own file if those used by the same chunks total at least this many bytes.
+/// A group of pieces shared by the same chunks gets its own file if it has at least this many bytes.
 const LARGE: usize = 60_000;
 /// This chunk uses the code of most others. It fetches their files, and is ignored when shared pieces are grouped.
 const GREEDY: &str = "explore";

@@ -48,7 +48,7 @@ pub struct Request {
     pub operation: u32,
     pub server: NodeId,
     pub fate: Fate,
-    /// Whether the client also sent all its earlier operations to this server first.
+    /// Whether the client has been sticky so far: this server was the first one contacted for each of its operations.
     pub is_loyal: bool,
     /// Whether this server was connected to a majority of the servers throughout the request.
     pub in_majority: bool,

@@ -21,7 +21,7 @@ pub enum OpStatus {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Operation {
-    /// The `index` of the invocation in the source file. Messages identify the operation by this number.
+    /// The `index` of the invocation in the source file. Errors and explanations refer to the operation by this number.
     pub index: u64,
     /// The client, as an index into [`History::processes`]. A client has at most one open operation.
     pub process: u32,

@@ -54,13 +54,14 @@ impl<'a> Judge<'a> {
         if weak != Model::Valid {
             return map::implies(strong, weak);
         }
-        // Linearizability implies validity only if all operations have a key or none has: the set and counter rules
-        // treat a mix as one object.
+        // Linearizability implies validity only if all operations have a key or none has. If only some do, the set and
+        // counter rules treat the whole history as one object.
         let mut keys = self.history.operations.iter().map(|operation| operation.key.is_some());
         strong == Model::Linearizable && keys.next().is_none_or(|first| keys.all(|other| other == first))
     }
 
-    /// Returns whether the verdict on `model` is known or implied to equal `holds`. Records an implied verdict.
+    /// Returns whether `model` is known to hold (if `holds` is true) or to be violated (if false). If that follows from
+    /// another model's verdict, records a verdict for `model`.
     fn infer(&mut self, model: Model, holds: bool) -> bool {
         if let Some(known) = self.holds(model) {
             return known == holds;

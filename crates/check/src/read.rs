@@ -37,9 +37,11 @@ pub use faults::Fault;
 
 /// The maximum size of a file after decompression.
 pub const MAX_BYTES: usize = 128 << 20;
-/// The approximate limit on the values in a file. Nested lists take far more memory than their text.
+/// The approximate maximum number of values in a file. A byte limit is not enough, because nested lists take far more
+/// memory than their text.
 const MAX_VALUES: usize = 1 << 24;
-/// The extra cost of a map against `MAX_VALUES`: the memory that a one-entry map takes, in values.
+/// Each map counts as this many extra values towards `MAX_VALUES`, which reflects the memory that a one-entry map
+/// takes.
 const MAP_VALUES: usize = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

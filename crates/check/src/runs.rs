@@ -191,10 +191,11 @@ pub fn data(history: &History) -> Option<Data> {
     let has_steps = |operation: &Operation| crate::read::is_transaction(&operation.asked);
     let reads = || history.operations.iter().filter(|read| read.f == "read" && read.outcome == OpStatus::Ok);
     let is_set = |read: &Operation| crate::value::elements(&read.told).is_some();
-    // Without writes a register would return nil, so other results reveal another type.
+    // A register that is never written returns nil. So if a history has only reads, any other result points to another
+    // data type.
     let has_only_reads = reads().next().is_some() && history.operations.iter().all(|read| read.f == "read");
     let is_sum = |read: &Operation| read.told == 0 || read.told.is_i64() && read.asked == FINAL;
-    // Other systems have operations called `send` and `poll`, without Jepsen's steps.
+    // Look for Jepsen's Kafka steps in the argument, since other systems also have operations named `send` and `poll`.
     let is_kafka = |operation: &Operation| matches!(operation.asked[0][0].as_str(), Some("send" | "poll"));
     Some(match () {
         () if history.operations.iter().any(is_kafka) => Data::Kafka,

@@ -1,4 +1,5 @@
-//! Histories as Maelstrom writes them for echo, unique ids and Kafka: right ones, and a wrong one for each anomaly.
+//! Tests Maelstrom's echo, unique-ids and Kafka workloads, with valid histories and with an invalid one for each
+//! anomaly.
 
 #![allow(clippy::unwrap_used)]
 

@@ -227,7 +227,7 @@ fn what_is_written_is_read_as_the_same_history() {
     let mut lines = Vec::new();
     write::json_lines(&expected, &mut lines).unwrap();
     let mut again = read::history(&lines, None).unwrap();
-    // The writer omits the `info` line, so restore its position.
+    // The writer omits the `info` line, which shifts later positions. Undo that shift before comparing.
     again.times.insert(4, None);
     again.operations[2].ended = Some(5);
     assert_eq!(again, expected);

@@ -8,7 +8,7 @@ use lightcone_sim::trace::Trace;
 
 use crate::exercise::{Blank, Dice, Exercise, Form, NODES, run};
 
-/// The label that keeps a cut's verdict out of the picture.
+/// A cut with this label is drawn without its verdict, so that the picture does not give away the answer.
 pub(crate) const ASKING: &str = ": consistent?";
 
 /// An event of the sketch. The event with index `n` happens at time `n + 1`.
@@ -197,7 +197,8 @@ fn path(events: &[Event], trace: &Trace, first: &Event, last: &Event) -> String 
     names.join(" → ")
 }
 
-/// The blank for a cut at these times, if it has the wanted answer and a message crosses it.
+/// Builds the question for the cut at `times`. Returns `None` if the cut is straight, no message crosses it, or its
+/// consistency differs from `is_yes`.
 fn cut(events: &[Event], trace: &Trace, times: [usize; 3], is_yes: bool) -> Option<Blank> {
     let holds = |place: usize| place < times[events[place].lane];
     let count =

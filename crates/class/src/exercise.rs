@@ -139,7 +139,7 @@ impl Exercise {
 
     /// As [`Exercise::picture`], for a phone: time runs down.
     pub fn narrow_picture(&self, is_solved: bool, theme: Theme) -> (String, (f64, f64)) {
-        // A history's labels run along their bars, and need that length.
+        // A history needs more height, because its labels are written along the operations' bars.
         let height = if self.kind == ExerciseKind::Linearizable { 720.0 } else { 380.0 };
         self.picture_in(Room { width: 360.0, height, ..Room::PHONE }, is_solved, theme)
     }

@@ -32,8 +32,8 @@ impl Row {
 }
 
 impl Grades {
-    /// Inserts a row unless both its file name and content are duplicates. Equal content alone may be another
-    /// student's.
+    /// Inserts a row, unless one with the same file name and content exists. The same content in another file is kept,
+    /// since it may come from another student.
     pub(crate) fn add(&mut self, row: Row) {
         if self.rows.iter().all(|other| other.file != row.file || other.work != row.work) {
             let key = (sort_key(&row.work.name), &row.file);
@@ -42,7 +42,8 @@ impl Grades {
         }
     }
 
-    /// A sentence for each name that has several rows. Only the lecturer can tell namesakes from a repeated hand-in.
+    /// Returns a warning for each name that has several rows. Only the lecturer can tell whether two students share a
+    /// name or one handed in twice.
     pub fn warnings(&self) -> Vec<String> {
         let groups =
             self.rows.chunk_by(|one, other| one.work.name.to_lowercase() == other.work.name.to_lowercase());

@@ -142,7 +142,7 @@ fn composed(text: &str) -> String {
     unicode_normalization::UnicodeNormalization::nfc(text).collect()
 }
 
-/// Unicode's form NFC. The browser has the tables, so the page need not fetch them.
+/// Normalizes to Unicode NFC with the browser's own function, so that the page need not download Unicode tables.
 #[cfg(target_arch = "wasm32")]
 fn composed(text: &str) -> String {
     js_sys::JsString::from(text).normalize("NFC").into()

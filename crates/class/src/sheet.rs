@@ -47,7 +47,8 @@ pub fn svg(exercise: &Exercise, version: u64, is_key: bool) -> String {
     page + "</svg>\n"
 }
 
-/// One HTML file that prints these versions, two a page. Their keys begin on a new page.
+/// Returns a printable HTML file with these exercise versions, two per page. The answer keys follow, starting on a new
+/// page.
 pub fn html(versions: &[(u64, Exercise)]) -> String {
     let mut html = "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>Exercises</title>\n<style>@page { margin: 8mm } \
         img { display: block; width: 100%; max-width: 180mm; break-inside: avoid } section + section { break-before: page }</style>\n"

@@ -30,7 +30,7 @@ impl Upload {
         path.rsplit_once('.').is_some_and(|(_, ending)| ending.eq_ignore_ascii_case("zip"))
     }
 
-    /// The number of bytes to read from a file. One byte over the limit shows that the file is too large.
+    /// The number of bytes to read from a file: its size limit plus one, so that an oversized file can be detected.
     pub fn bytes_to_read(path: &str) -> u64 {
         1 + if Upload::is_archive(path) { MAX_ARCHIVE_BYTES } else { MAX_BYTES } as u64
     }
@@ -45,7 +45,7 @@ impl Upload {
         })
     }
 
-    /// The files in this archive, or else this file itself.
+    /// Returns the files inside this upload if it is an archive, and otherwise just the upload itself.
     pub fn unpack(self) -> Vec<Upload> {
         let mut unpacker = Unpacker::default();
         unpacker.add(self, 0);
@@ -62,7 +62,7 @@ struct Unpacker {
 impl Unpacker {
     fn add(&mut self, file: Upload, depth: usize) {
         match &file.content {
-            // The content alone does not decide, because a Word document is a zip archive too.
+            // Check the file extension as well as the magic bytes, because a Word document is a zip archive too.
             Ok(bytes) if Upload::is_archive(&file.path) && bytes.starts_with(b"PK") => {
                 if let Err(why) = self.add_archive(&file.path, bytes, depth) {
                     self.files.push(Upload { path: file.path, content: Err(why) });

@@ -85,7 +85,7 @@ fn fits(kind: Kind, text: &str, bytes: u64) -> bool {
     if size * OBJECT < bytes {
         return true;
     }
-    // Brackets within strings count too. They mostly come in pairs.
+    // Brackets inside strings are counted too. They mostly come in pairs, so the estimate stays close.
     let (mut depth, mut record, mut largest) = (0u32, 0, 0);
     for byte in text.bytes() {
         match byte {

@@ -70,7 +70,8 @@ pub(crate) fn apply(
     if !lightcone_sim::recorded::is_sketch(scenario) {
         (entry.fit)(scenario);
     }
-    // If the parameters decide the number of servers, starting the run reports a `--nodes` that differs.
+    // Apply `--nodes` again, since `fit` may have overwritten it. If it contradicts the parameters, starting the run
+    // reports an error.
     scenario.nodes = args.nodes.unwrap_or(scenario.nodes);
     described.resolve_nodes(scenario).map_err(|bad| Failure::from(bad).about(crate::source::named(args)))?;
     others.into_iter().try_for_each(|(setting, path, value)| set(scenario, entry, setting, &path, value))

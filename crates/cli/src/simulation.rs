@@ -64,8 +64,8 @@ impl<'a> Simulation<'a> {
         if is_full { Err(simulation.out_of_memory("compute more")) } else { Ok(simulation) }
     }
 
-    /// Fails unless the given bytes per event and per message are free. `to` names the action in the error, such as
-    /// "draw it".
+    /// Fails unless there is enough free memory for `per_event` bytes per event plus `per_message` bytes per message.
+    /// `to` names the action in the error message, such as "draw it".
     pub(crate) fn needs(&self, per_event: u64, per_message: u64, to: &str) -> Result<(), Failure> {
         let trace = self.session.trace();
         let messages: usize = trace.lanes().map(|(_, lane)| lane.messages.len()).sum();

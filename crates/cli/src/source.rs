@@ -52,7 +52,7 @@ pub(crate) fn open<'a>(
     let before = document.scenario.clone();
     settings::apply(&mut document.scenario, &mut described, entry, args)?;
     if document.scenario != before {
-        // The seal describes the unmodified run.
+        // Drop the seal, because it describes the run before the flags changed it.
         document.sealed = None;
     }
     let is_shortened = document.scenario.until < before.until;

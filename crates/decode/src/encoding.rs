@@ -165,8 +165,8 @@ fn wide(head: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-/// Guesses the code page of `rest`, which follows the ASCII text `before`. `None` if the invalid bytes look like
-/// strays.
+/// Guesses the code page of `rest`, which follows the ASCII text `before`. Returns `None` if the input looks like UTF-8
+/// with a few corrupt bytes.
 fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
     let window = &rest[..rest.len().min(WINDOW)];
     if is_mostly_utf8(window) {
@@ -183,8 +183,8 @@ fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
     (likely > unlikely).then_some(encoding)
 }
 
-/// Counts the non-ASCII characters as `(plausible, implausible)`. Letters within words and symbols such as dashes are
-/// plausible.
+/// Judges a trial decoding: counts its non-ASCII characters as `(plausible, implausible)`. Letters within words and
+/// symbols such as dashes are plausible.
 fn looks(text: &str) -> (usize, usize) {
     let (mut likely, mut unlikely) = (0, 0);
     for word in text.split(|letter: char| !letter.is_alphabetic()) {

@@ -157,7 +157,7 @@ impl Budgets {
     }
 }
 
-/// The properties to check. States omit the history that only unchecked properties need.
+/// The properties to check. States record only the history that these properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Watched {
     #[default]

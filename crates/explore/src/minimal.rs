@@ -106,7 +106,7 @@ fn play(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Opt
 
 /// The node and the messages that an action affects.
 struct Footprint {
-    /// The index of the affected node. `None` means all nodes, unless `is_of_message`.
+    /// The index of the affected node. `None` means no node if `is_of_message` is set, and all nodes otherwise.
     place: Option<usize>,
     /// Whether the action affects only messages.
     is_of_message: bool,

@@ -71,7 +71,8 @@ pub(crate) struct SystemState<'a> {
 
 /// A type-erased protocol, with its interned states, messages, timers and results.
 pub(crate) trait Model: Any + Send + Sync {
-    /// Returns a node's state before its first boot. `ticks` is the duration of a tick, if the node's clocks advance.
+    /// Returns a node's state before its first boot. `ticks` is the duration of one tick, or `None` if the node's
+    /// clocks stand still.
     fn first_local(
         &mut self,
         tables: &mut Tables,

@@ -19,8 +19,9 @@ pub struct Runs {
 }
 
 impl Runs {
-    /// `start` must start runs of protocol `P`. It is a parameter so that callers can reuse an existing instance: each
-    /// crate that names [`lightcone_sim::registry::start`] compiles the engine for `P` again.
+    /// `start` must start runs of protocol `P`. It is a parameter to save compile time: every crate that instantiates
+    /// [`lightcone_sim::registry::start`] compiles the engine for `P` again, so callers should pass an existing
+    /// instantiation.
     pub const fn of<P: Explored>(start: StartRun) -> Runs {
         Runs { start, milestones: milestones::<P>, traffic: |run| typed::<P>(run).traffic() }
     }

@@ -85,7 +85,8 @@ pub struct Counterexample {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     pub distinct: u64,
-    /// The number of states that the visited ones represent. Equals `distinct` without symmetry reduction.
+    /// The number of visited states, counting all symmetric permutations of each. Equals `distinct` without symmetry
+    /// reduction.
     pub stand_for: u64,
     /// The number of states generated, including initial states and duplicates.
     pub generated: u64,

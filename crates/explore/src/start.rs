@@ -37,7 +37,7 @@ impl<P: Explored> Start<P> {
 pub struct AnyStart {
     /// The scenario, without the script entries after `at`.
     pub(crate) base: Scenario,
-    /// In true time.
+    /// The moment at which the search starts, in true time rather than on a node's clock.
     pub(crate) at: Ns,
     /// The milestones reached up to `at`.
     pub(crate) milestones: BTreeSet<Milestone>,

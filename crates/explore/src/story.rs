@@ -114,8 +114,8 @@ impl<'a> ScenarioBuilder<'a> {
         ScenarioBuilder { space, scenario, now, step: STEP, part: PART }.holding_all()
     }
 
-    /// Holds all messages and timers until the script releases them. The entry ids below this one are reserved for
-    /// client calls.
+    /// Adds a script entry that holds all messages and timers until later entries release them. Its id comes after
+    /// those reserved for client calls.
     fn holding_all(mut self) -> ScenarioBuilder<'a> {
         let id = self.space.tables.first_after_calls();
         let first = Entry { id, at: self.now, rank: 0, action: Action::HoldAll { on: true } };

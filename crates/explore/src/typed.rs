@@ -41,7 +41,7 @@ pub(crate) struct Typed<P: Explored> {
     rets: Vec<P::Ret>,
 }
 
-/// A protocol that is ready to be searched, without its type. Code that uses it is compiled once for all protocols.
+/// A type-erased protocol that is ready to be searched. Code that uses it is compiled once for all protocols.
 pub struct AnyModel {
     pub(crate) model: Box<dyn Model>,
     pub(crate) nodes: Nodes,

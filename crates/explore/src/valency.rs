@@ -196,8 +196,8 @@ impl Game {
         Ok(schedule)
     }
 
-    /// Builds a `Stop`. Actions of `before` that are still enabled keep their order, except for `done`; the others go
-    /// last.
+    /// Builds the `Stop` for `state`, with its enabled actions oldest first. Those already in `before` keep their
+    /// order. Newly enabled actions go last, as does `done` if it is still enabled.
     fn stop(
         space: &mut StateSpace,
         state: Vec<u32>,

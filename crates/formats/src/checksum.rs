@@ -47,8 +47,8 @@ pub enum SealVerdict {
     Same,
     /// The first difference is at or after this event.
     DiffersFrom(EventId, Ns),
-    /// The runs differ after this event, which is the current run's last one up to `Seal::at`. `None` if the run has no
-    /// such event.
+    /// The runs differ after this event, which is the current run's last event at or before `Seal::at`. `None` if the
+    /// run has no events by then.
     DiffersAfter(Option<(EventId, Ns)>),
     /// The run has not been computed up to the seal's moment.
     NotComputed,

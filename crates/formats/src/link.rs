@@ -80,7 +80,8 @@ impl Document {
             return;
         }
         if self.sealed.is_some() {
-            // An earlier release may have read other nodes from the same text.
+            // The release that saved this document may have parsed different nodes from the same text, so update them
+            // if they differ.
             let mut fitted = self.scenario.clone();
             (entry.fit)(&mut fitted);
             if fitted.nodes != self.scenario.nodes || fitted.names != self.scenario.names {

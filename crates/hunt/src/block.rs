@@ -1,8 +1,9 @@
 //! A block of runs that share coverage information.
 //!
 //! Runs come in chains. A chain begins with a freshly drawn system, or at a situation that few runs have reached. Each
-//! next run repeats the one before up to some moment, and adds faults there. By the light-cone law, the past of that
-//! moment stays as it was. So a fault can be aimed at a leader, a message or a timer that only this run has.
+//! later run replays the previous one up to some moment, and adds faults there. A fault cannot affect earlier events,
+//! so both runs are identical up to that moment. So a fault can be aimed at a leader, a message or a timer that only
+//! this run has.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -20,7 +21,8 @@ use crate::trial::{Finding, Scope, Trial};
 /// The number of runs in a block. Blocks share nothing.
 pub const BLOCK: u64 = 2_000;
 
-/// Chains continue only from a run's first `LAST_EVENT` events: long runs cost more than they find.
+/// A chain branches off only within a run's first `LAST_EVENT` events, because longer runs are slow and find few extra
+/// bugs.
 const LAST_EVENT: usize = 1_200;
 
 /// The number of runs at the start of a block that have no fault storms. Failures with few faults shrink better.
@@ -29,10 +31,11 @@ const CALM_RUNS: u64 = 200;
 /// The percentage of runs that are repeated with a permanent fault.
 const LASTING: u64 = 8;
 
-/// The maximum number of systems for which a situation keeps a run.
+/// The maximum number of runs kept per situation, each from a different system.
 const SYSTEMS: usize = 4;
 
-/// A run replaces the kept run of the same system if it reaches the situation at most this much later.
+/// A new run replaces the one kept for the same situation and system, unless it takes more than this much longer to
+/// reach the situation.
 const LATER: Ns = Ns::ms(30);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -80,14 +83,15 @@ struct Plan {
     left: u64,
     /// Whether this run only sets up a stale read, which the next run then attempts.
     is_prepared: bool,
-    /// The link from which the next run tries again.
+    /// If set, the next run retries from this point instead of continuing from this run.
     again: Option<Link>,
 }
 
 /// A situation that the block has reached.
 #[derive(Default)]
 struct Reached {
-    /// For each of a few systems, the run that reached it soonest. Such a run is quick to repeat, and has few faults in the way.
+    /// For each of a few systems, a run that reached this situation early. Such a run is quick to replay, and has few
+    /// unrelated faults.
     links: Vec<Link>,
     /// The number of runs that reached this situation or started from it.
     visits: u64,
@@ -125,7 +129,7 @@ impl Block {
         &self.tally
     }
 
-    /// Draws, plays and judges the next run. Returns it if it fails.
+    /// Generates, simulates and checks the next run. Returns a finding if the run fails.
     pub fn step(&mut self) -> Option<Finding> {
         let seed = self.first_seed.wrapping_add(self.tally.runs);
         let dice = &mut Dice::new(seed);
@@ -175,7 +179,7 @@ impl Block {
             if is_storm {
                 draw::storm(&mut scenario, &mix, dice);
             }
-            // Some faults matter only once counters and logs have grown.
+            // Sometimes delay the first fault, because some faults matter only once counters and logs have grown.
             let calm = dice.one_of([Ns::ZERO, Ns::ZERO, Ns::ZERO, scenario.until.min(Ns::s(1))]);
             let left = if is_storm { 0 } else { dice.between(2, 8) };
             return (scenario, Plan { mix, times: [Ns::ZERO, calm], left, is_prepared: false, again });

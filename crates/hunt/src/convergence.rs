@@ -21,7 +21,8 @@ pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
     }
 }
 
-/// Two servers that differ at the end of a run, after [`GRACE`] without faults and calls.
+/// Returns evidence if two servers still differ in `field` at the end of a run, after [`GRACE`] without faults or
+/// calls.
 pub(crate) fn violation(
     session: &dyn Session,
     scenario: &Scenario,
@@ -42,7 +43,8 @@ pub(crate) fn violation(
     Some((scenario.named_of_all(text), until, None))
 }
 
-/// A server, a value that it shows in this field, and a server that lacks the value. Servers that are down do not count.
+/// Finds two running servers that disagree on `field` at time `at`. Returns (server with a value, the value, server
+/// without it).
 pub(crate) fn difference(session: &dyn Session, field: &str, at: Ns) -> Option<(NodeId, String, NodeId)> {
     let values = |node| {
         let fields = session.node(node, Key::end_of(at))?.view?.fields.into_iter();

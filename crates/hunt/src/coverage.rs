@@ -46,7 +46,8 @@ pub(crate) enum Situation {
     /// A server leads for a second time, so that its old messages of this kind could be taken for current ones.
     Reelected {
         kind: &'static str,
-        /// Whether the server has sent many such messages, so that their numbers are ahead of those in its new epoch.
+        /// Whether the server sent many such messages in the past, so that their sequence numbers are ahead of those in
+        /// its new epoch.
         are_many: bool,
     },
     /// A server becomes leader while the old leader has recently heard from a peer. Holds a message kind that the old
@@ -54,7 +55,7 @@ pub(crate) enum Situation {
     Overtaken(&'static str),
     /// A restarted server leaves its initial role on receiving a message of this kind.
     Rejoined(&'static str),
-    /// A new and a deposed leader coexist, in a protocol with rare operations. Holds the number of servers.
+    /// A new and a deposed leader coexist, in a protocol that declares `rare_ops`. Holds the number of servers.
     TwoLeaders(u16),
     /// A server begins to lead, or a client is answered, while a server of an older epoch still leads.
     Rivals {
@@ -193,7 +194,7 @@ fn has_rejoined(trace: &Trace, event: EventId) -> bool {
     matches!(so_far, [.., (_, Some(_)), (_, None), (_, Some(first)), (_, Some(now))] if first.role != now.role)
 }
 
-/// A server that leads, although another one leads in a newer epoch.
+/// Returns a server that still acts as leader at `now`, although another server leads in a newer epoch.
 pub(crate) fn deposed_leader(trace: &Trace, now: Key) -> Option<NodeId> {
     let statuses = servers(trace).map(|node| (trace.status(node, now), node));
     let leaders: Vec<_> = statuses
@@ -253,7 +254,7 @@ fn logs(session: &dyn Session, leader: NodeId, now: Key) -> Vec<Situation> {
 
 #[derive(Clone, Copy)]
 struct Sent {
-    /// The index of the event that sent the first one.
+    /// The index of the event that sent the first message of this kind.
     first: u32,
     count: u32,
 }

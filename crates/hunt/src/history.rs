@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::trial::Evidence;
 
-/// The checker's step budget, which costs about as much as a hundred runs.
+/// The checker's step budget. Exhausting it takes about as long as simulating a hundred runs.
 const STEPS: u64 = 100_000;
 
 /// Checks the history up to `until` against `model`. Returns evidence of a violation, if any, or an error if the
@@ -57,7 +57,7 @@ pub(crate) fn violation(session: &dyn Session, model: &str, until: Ns) -> Result
     Ok(None)
 }
 
-/// A client that restarts has lost its session, so it goes on as another process.
+/// Assigns a client's calls after each restart to a new process, because a restart ends the client's session.
 fn split_at_restarts(history: &mut History, ids: &[OpId], trace: &Trace) {
     for (client, lane) in trace.lanes().filter(|(node, _)| node.is_client()) {
         let boots = lane.events.iter().zip(1..).filter(|(event, _)| event.kind == EventKind::Boot);

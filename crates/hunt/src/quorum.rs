@@ -1,4 +1,4 @@
-//! Finds the quorum that a lasting fault leaves.
+//! Finds a quorum that still works during a permanent fault.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -36,7 +36,8 @@ pub(crate) fn find(trace: &Trace, promises: &Promises, from: Ns) -> Option<Vec<N
     })
 }
 
-/// Whether a client has all its links to a quorum, and the script sends none of its calls elsewhere.
+/// Whether, after time `from`, `client` is connected to every member of `quorum` and has no scripted call to a server
+/// outside it.
 pub(crate) fn is_open_to(
     trace: &Trace,
     scenario: &Scenario,
@@ -53,7 +54,7 @@ pub(crate) fn is_open_to(
     !is_sent_elsewhere && quorum.iter().all(|&server| links(trace, client, server, from) == [true; 2])
 }
 
-/// For each direction between two nodes, whether it works from this time on.
+/// Whether the links `one` → `other` and `other` → `one`, in that order, stay uncut from time `from` on.
 fn links(trace: &Trace, one: NodeId, other: NodeId, from: Ns) -> [bool; 2] {
     [(one, other), (other, one)]
         .map(|link| trace.cuts().iter().all(|cut| (cut.sender, cut.receiver) != link || cut.to.0 <= from))

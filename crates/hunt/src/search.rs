@@ -1,4 +1,4 @@
-//! Runs the blocks of a hunt on several threads, with the result that one thread would have.
+//! Runs the blocks of a hunt on several threads. The result is the same as on a single thread.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
@@ -10,7 +10,7 @@ use crate::trial::Finding;
 
 #[derive(Clone, Debug, Default)]
 pub struct HuntResult {
-    /// The runs up to the first failure, or all of them.
+    /// Statistics of the runs up to the first failure, or of all runs if none failed.
     pub tally: Tally,
     /// The first failure, not yet shrunk.
     pub finding: Option<Finding>,

@@ -18,7 +18,7 @@ pub(crate) const GRACE: Ns = Ns::s(10);
 /// A client counts as active if it has a call open, or began one within this time.
 const RECENT: Ns = Ns::s(2);
 
-/// A client that has called throughout the last [`GRACE`] of a run, on a healed system, and was not served.
+/// Returns evidence if a client kept calling a healed system during the run's last [`GRACE`], but was never served.
 pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &Promises) -> Option<Evidence> {
     let (trace, until) = (session.trace(), scenario.until);
     let from = Ns(until.0.checked_sub(GRACE.0)?);
@@ -33,7 +33,8 @@ pub(crate) fn quorum_grace(scenario: &Scenario) -> Ns {
     GRACE.max(Ns::s(scenario.nodes.into()))
 }
 
-/// A client that has called throughout the last [`quorum_grace`] of a run, could reach a quorum, and was not served.
+/// Returns evidence if a client could reach a quorum and kept calling during the run's last [`quorum_grace`], but was
+/// never served.
 pub(crate) fn violation_during_faults(
     session: &dyn Session,
     scenario: &Scenario,
@@ -94,7 +95,7 @@ pub(crate) fn are_all_served(session: &dyn Session, since: Ns) -> bool {
     clients(trace).all(|client| is_served(session, client, since) || is_idle(client))
 }
 
-/// Whether no fault is left from this time on.
+/// Whether the system is free of faults from time `from` on.
 pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
     is_steady(trace, scenario, promises, from)
         && trace.cuts().iter().all(|cut| cut.to.0 <= from)
@@ -103,7 +104,7 @@ pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises,
 
 /// Whether no fault begins or ends after `from`, and the only faults still active are crashes and cuts.
 fn is_steady(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
-    // A crash inside a step can come later than its entry says.
+    // Check the trace too, because a `CrashInside` can take effect later than its script entry's time.
     let is_steady = |node: NodeId| {
         let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
         let mut late = events.iter().rev().take_while(|event| event.at() > from);
@@ -131,8 +132,8 @@ fn calls(trace: &Trace, client: NodeId) -> impl DoubleEndedIterator<Item = (&OpR
         .filter_map(move |op| Some((op, at(op.invoked)?, op.returned.and_then(at))))
 }
 
-/// Whether one of the client's calls has succeeded after `since`. An abort counts for an atomic commit. It also counts
-/// for a transaction if other writes succeed, since no protocol here promises fairness.
+/// Whether one of the client's calls has succeeded after `since`. In atomic commit, an abort counts as success. An
+/// aborted transaction also counts if other writes succeed, since no protocol here promises fairness.
 fn is_served(session: &dyn Session, client: NodeId, since: Ns) -> bool {
     let answers = |client| {
         let late = calls(session.trace(), client)

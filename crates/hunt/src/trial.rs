@@ -187,7 +187,7 @@ impl Trial {
         }
     }
 
-    /// Computes until an invariant breaks, `is_enough` says so, or the scenario ends. Then judges.
+    /// Simulates until an invariant breaks, `is_enough` returns true, or the scenario ends. Then judges the run.
     fn play(mut self, scope: Scope, is_enough: impl Fn(&Trial, Ns) -> bool) -> (Trial, Judgement) {
         let mut now = Ns::ZERO;
         while now < self.scenario.until
@@ -253,7 +253,8 @@ impl Trial {
         let (trial, judgement) =
             trial.play(scope, |trial, now| now >= least && (now >= most || !is_unsettled(trial)));
         if judgement.failure.is_none() && network != Hazards::NONE && is_unsettled(&trial) {
-            // Random network faults never end. Script those up to the last fault, and rerun without the rest.
+            // Random network faults never end, so the system cannot heal. Turn those before `calm` into script entries,
+            // and rerun without the later ones.
             let pinned = script::pin_chance(&*trial.session, &trial.scenario, calm);
             let rest = trial.promises.hazards_of_network(&pinned.network);
             if rest == Hazards::NONE {

@@ -139,7 +139,8 @@ macro_rules! listed {
     }};
 }
 
-/// The entry of a protocol. If connections can carry it, a scenario's parameters choose between two entries.
+/// Builds a protocol's registry entry. With `connections`, the entry runs the protocol over connections if a scenario
+/// asks for them.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! entry {

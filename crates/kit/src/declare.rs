@@ -111,7 +111,8 @@ macro_rules! operations {
     };
 }
 
-/// Returns the choice that a setting of the explorer names by its index. `plural` names the choices in the error.
+/// Returns `choices[index]`, for an explorer setting given as a number. If `index` is out of range, the error uses
+/// `plural` as the noun for the choices.
 pub fn numbered<T: Copy>(plural: &str, index: u64, choices: &[T]) -> Result<T, String> {
     let choice = usize::try_from(index).ok().and_then(|index| choices.get(index));
     choice.copied().ok_or_else(|| match choices.len() {

@@ -9,7 +9,7 @@ pub fn digest(what: impl Hash) -> u64 {
     hasher.finish()
 }
 
-/// A 64-bit hash that grows word by word, such as that of a log up to an entry. It is the same on every machine.
+/// An incremental 64-bit hash, for example of a log prefix. Gives the same value on every machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Digest(pub u64);
 

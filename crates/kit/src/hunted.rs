@@ -1,9 +1,9 @@
-//! Fault models and workloads that the promises of several protocols share.
+//! Fault models and workloads for `lightcone hunt`, shared by several protocols.
 
 use lightcone_sim::promise::{Hazard, Hazards};
 use lightcone_sim::time::Ns;
 
-/// Servers crash and restart, and messages arrive in time. So a server that is silent is down.
+/// The fail-stop model: servers may crash and restart, but messages arrive on time, so a silent server must be down.
 pub const FAIL_STOP: Hazards = Hazards::of(&[
     Hazard::Crash,
     Hazard::ManyCrashes,

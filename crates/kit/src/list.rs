@@ -1,4 +1,4 @@
-//! A list that is cheap to keep a copy of: nodes are copied every few steps, and their logs and queues may be long.
+//! A list that is cheap to clone: nodes are checkpointed every few steps, and their logs and queues may be long.
 //!
 //! Items are pushed at the back and popped at the front. They are stored in a [`Stack`], so clones share them. Popped
 //! items are freed only when the list becomes empty.

@@ -209,7 +209,7 @@ impl<P: Protocol + Clone> Monitor<P> for OneCommandASlot<P> {
         let Some(log) = (self.log)(seen.state, seen.stable) else { return };
         let node = seen.event.node;
         let last = log.last_index();
-        // A server that has lost its disk begins again.
+        // A server that has lost its disk learns the log again from slot 1.
         let known = self.known.insert(node, last).unwrap_or_default().min(last);
         for index in known.0 + 1..=last.0 {
             let (Some(entry), Some(digest)) = (log.get(Index(index)), log.digest_at(Index(index))) else {

@@ -21,9 +21,10 @@ pub const fn fast_quorum(servers: usize, classic: usize) -> usize {
 pub enum Quorum {
     /// Any set of this many servers.
     Any(usize),
-    /// One full row of a grid with this row length: for 3, A B C or D E F. Each row intersects each column.
+    /// One full row, with the servers arranged in a grid of this width. For width 3, the rows are A B C and D E F.
+    /// Every row intersects every column.
     Row(usize),
-    /// One full column of a grid with this row length.
+    /// One full column, with the servers arranged in a grid of this width.
     Column(usize),
 }
 
@@ -62,8 +63,8 @@ pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vo
     }
 }
 
-/// The highest value that at least `quorum` of the values reach: 3, for 2, 5, 3 and a quorum of two. `None` if there
-/// are too few values.
+/// Returns the `quorum`-th largest value, which is the highest that a quorum has reached. For example, `[2, 5, 3]` with
+/// a quorum of 2 gives 3. `None` if there are too few values.
 pub fn reached_by<T: Ord>(values: Vec<T>, quorum: usize) -> Option<T> {
     nth_greatest(values.into_iter(), quorum)
 }
@@ -135,7 +136,7 @@ mod tests {
         for (servers, length) in [(4, 2), (6, 3), (6, 2), (9, 3), (3, 3), (3, 1)] {
             let (row, column) = (Quorum::Row(length), Quorum::Column(length));
             for set in 0..1_u32 << servers {
-                // The complement of a set that includes a row includes no column.
+                // If a set contains a full row, the remaining servers cannot contain a full column.
                 assert!(!(includes(row, servers, set) && includes(column, servers, !set)), "{set:b}");
             }
         }

@@ -38,7 +38,8 @@ impl Op {
     }
 }
 
-/// Reserved words of results. A read that returned one as a value would be ambiguous.
+/// Words that have a special meaning as results. They cannot be values, because a read that returned one would be
+/// ambiguous.
 const ANSWERS: [&str; 5] = ["nil", "ok", "failed", "refused", "aborted"];
 
 impl FromStr for Op {
@@ -242,7 +243,7 @@ pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scena
     scenario
 }
 
-/// *No stale read*: a read returns no version older than one that any client had read or written before the read began.
+/// *No stale read*: once any client has read or written a version, no read that begins later returns an older one.
 #[derive(Clone, Debug)]
 pub struct NoStaleRead<V>(Map<EcoString, RealTime<Option<(V, EcoString)>>>);
 

@@ -34,7 +34,8 @@ fn retimed(entry: &Entry) -> Option<MsgId> {
     }
 }
 
-/// Whether two entries begin and end one fault of a node, or heal both directions of its links at once.
+/// Whether two entries count as one change: a crash or pause and its recovery, or simultaneous heals of a node's
+/// outgoing and incoming links.
 fn are_a_pair(first: &Entry, second: &Entry) -> bool {
     match (&first.action, &second.action) {
         (Action::Crash { node } | Action::Amnesia { node }, Action::Recover { node: other })

@@ -58,7 +58,7 @@ impl StepChart {
         let Block { mut expect, chart } = parse(source)?;
         let chart = Chart::deserialize(Value::Object(chart)).map_err(|error| placed(error.to_string()))?;
         let plan = Plan::new(&chart, scenario, registry).map_err(placed)?;
-        // The protocol reads its parameters only when a run starts.
+        // Start one run to validate the protocol's parameters, which are not parsed before then.
         plan.start(0).map_err(placed)?;
         for claim in &mut expect {
             let given = bounds((claim.at_least, claim.at_most), claim.about, claim.tolerance);

@@ -72,7 +72,8 @@ impl Report {
         }
     }
 
-    /// Formats the report from a run without a trace. `None` if the report needs one.
+    /// Computes the report by running the scenario without recording a trace. Returns `None` if the report needs a
+    /// trace.
     pub fn untraced(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Option<String> {
         let Report::Measure(measure, text) = self else { return None };
         Some(line(measure, text, measure.untraced(scenario, registry)?))
@@ -122,7 +123,8 @@ impl Lab {
     }
 }
 
-/// Values are set last and all at once: one may be valid only together with another.
+/// Applies `changes` to `base`. All `Change::Value`s are applied together at the end, because one value may be valid
+/// only in combination with another.
 fn applied(base: &Scenario, changes: &[&Change], registry: &[ProtocolEntry]) -> Result<Scenario, TextError> {
     let entry = |scenario: &Scenario| protocol_of(scenario, registry).map_err(TextError::new);
     let mut scenario = base.clone();
@@ -167,7 +169,7 @@ impl Control {
                 runs.iter().position(|run| run == scenario).ok_or_else(|| TextError::new(text))?
             }
         };
-        // If every other setting fails, as with an unknown key, report the error.
+        // Report an error if all settings but the initial one fail, as happens with an unknown key.
         let others = || settings.iter().filter(|setting| **setting != settings[initial]).map(tried);
         if !others().any(|run| run.is_ok()) {
             others().next().transpose()?;
@@ -289,7 +291,7 @@ fn number(value: &toml::Value) -> Option<f64> {
 
 /// Returns a setting's display name and its value in the scenario.
 fn numbered(number: f64, is_time: bool, factor: Option<f64>) -> (String, Value) {
-    // Steps of 0.1 add up to 0.30000000000000004.
+    // Round away floating-point error: three steps of 0.1 add up to 0.30000000000000004.
     let tidy = |number: f64| if number.fract() == 0.0 { number } else { (number * 1e6).round() / 1e6 + 0.0 };
     let sign = if number < 0.0 { "-" } else { "" };
     let name = if is_time { format!("{sign}{}", Ns(number.abs() as u64)) } else { tidy(number).to_string() };

@@ -46,7 +46,8 @@ impl Judge<'_> {
         }
     }
 
-    /// The first moment that makes an `ever` true or an `always` false, and the predicate within.
+    /// For an `ever` or `always`, returns the inner predicate and the first moment at which it holds (`ever`) or fails
+    /// (`always`).
     fn witness<'p>(&self, predicate: &'p Predicate, now: Key) -> Option<(&'p Predicate, Key)> {
         let (part, wanted) = match predicate {
             Predicate::Ever(part) => (&**part, true),

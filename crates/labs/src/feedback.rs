@@ -44,8 +44,8 @@ impl Judge<'_> {
         sentences.into_iter().map(|text| self.session.scenario().named(text)).collect()
     }
 
-    /// Returns `Some(true)` if the reader's changes came too late, and `Some(false)` if too early. `None` if they also
-    /// fail at the solution's times.
+    /// Retries the reader's changes at the solution's times. If they then solve the task, returns whether the reader
+    /// was too late (`true`) or too early (`false`). Otherwise returns `None`.
     fn is_late(&self, task: &Task, registry: &[ProtocolEntry]) -> Option<bool> {
         let mut own: Vec<&Entry> = self.added().collect();
         own.sort_by_key(|entry| entry.at);

@@ -123,8 +123,8 @@ pub struct AnswerView {
     pub from: Option<Ns>,
     /// The time at which the playhead stops.
     pub at: Option<Ns>,
-    /// The question's `ordered` key. Stored here because adding a field to [`Prediction`] would break code that
-    /// constructs one.
+    /// Whether the choices keep the author's order instead of being shuffled (the question's `ordered` key). Stored
+    /// here because adding a field to [`Prediction`] would break code that constructs one.
     #[serde(skip)]
     pub(crate) keeps_choice_order: bool,
 }

@@ -22,7 +22,7 @@ pub struct Lesson {
     pub name: String,
     pub title: String,
     pub keywords: Vec<String>,
-    /// A presenter's note on the detail to point out.
+    /// A note that tells the presenter what to point out.
     pub point: String,
     pub ask: String,
     pub answer: String,

@@ -144,8 +144,8 @@ impl Measure {
         calls
     }
 
-    /// Returns the equivalent `Quantity`, if this scenario should use one. Percentiles do under load, so that a pending
-    /// call counts with its age so far.
+    /// Returns the `Quantity` that computes this measure, or `None` if it is computed from the trace. In scenarios
+    /// under load, percentiles use a `Quantity`, which counts a pending call's age as its latency.
     fn quantity(&self, scenario: &Scenario) -> Option<Quantity> {
         let is_under_load =
             scenario.protocol == "services" || matches!(scenario.workload.mode, WorkloadMode::Poisson(_));

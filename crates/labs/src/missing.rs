@@ -34,7 +34,8 @@ impl Judge<'_> {
         if goals.is_empty() { changes } else { goals }
     }
 
-    /// Returns the parts responsible for the unwanted value `whole.holds`. Alternatives are not split up.
+    /// Returns the sub-predicates that give `whole` its unwanted value, `whole.holds`. If changing any one part would
+    /// suffice, as in a false `any`, the predicate is returned unsplit.
     fn parts_unlike<'p>(&self, whole: Fact<'p>) -> Vec<Fact<'p>> {
         if self.holds(whole.predicate, whole.now) != whole.holds {
             return Vec::new();

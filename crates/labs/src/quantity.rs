@@ -33,7 +33,7 @@ pub struct Quantity {
     pub(crate) query: Query,
     changes: Map<String, Value>,
     seeds: u64,
-    /// Set by `bind`. Measuring starts other runs, and a `Judge` has no registry to pass in.
+    /// The protocol registry, set by `bind`. Measuring needs it to start runs, and a `Judge` has none to pass in.
     registry: OnceLock<Vec<ProtocolEntry>>,
 }
 

@@ -11,7 +11,7 @@ use crate::judge::{Judge, end};
 use crate::lab::{Choice, Prediction};
 use crate::read::{protocol_of, run};
 
-/// Enough for the runs of a step, its choices and the previous step.
+/// The cache's capacity: enough for the runs of a step, its choices and the previous step.
 const KEPT: usize = 6;
 
 /// An LRU cache of finished runs, the most recent last.

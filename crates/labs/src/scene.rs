@@ -224,8 +224,8 @@ impl<'a> Scenes<'a> {
         self.lab.steps.get(step).ok_or_else(|| format!("there is no step {}", step + 1))
     }
 
-    /// Returns the step whose `look` frames this step's picture. A step without a scenario, time, selection or focus
-    /// inherits the previous one.
+    /// Returns the index of the step whose `look` frames this step's picture: the latest one up to `step` that sets a
+    /// scenario, time, selection or focus.
     pub(crate) fn aimed(&self, step: usize) -> usize {
         let aims = |place: &usize| {
             let Step { look, scenario, .. } = &self.lab.steps[*place];

@@ -79,7 +79,7 @@ impl Scenes<'_> {
     /// Reports a question whose answer is already visible, in this step or the previous one.
     fn given_away(&self, place: usize) -> Option<String> {
         let question = self.lab.steps[place].prediction.as_ref().filter(|question| !question.reading)?;
-        // The picture does not show what would happen in another run.
+        // Skip "what if" answers: they are decided in a different run, so this picture cannot reveal them.
         let right = self.right(place).ok().filter(|right| right.given.is_empty())?;
         let scene = self.at(place, Beat::Ask).ok()?;
         let run = &*scene.run;

@@ -79,7 +79,8 @@ impl Table {
                 )));
             }
             let (usual, entry) = if row.scenario.contains_key("protocol") {
-                // Apply only the protocol and node count here. The row's other settings may depend on the table's.
+                // Apply only the row's protocol and node count here. Its other settings come later, since they may
+                // depend on the table's shared settings.
                 let mut named = row.scenario.clone();
                 named.retain(|name, _| name == "protocol" || name == "nodes");
                 of_protocol(&named, registry)?

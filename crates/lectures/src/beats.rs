@@ -99,8 +99,8 @@ impl Beat {
         }
     }
 
-    /// Computes the scene, with the future hidden. A slide of words has none. If a lab's scene cannot be computed, the result is
-    /// the plain scenario, so that opening it reports the error.
+    /// Computes the scene, with the future hidden. Returns `None` for a text-only slide. If a lab's scene cannot be
+    /// computed, returns the plain scenario, so that opening it reports the error.
     pub fn scene(&self, registry: &[ProtocolEntry]) -> Option<Document> {
         match &self.content {
             Content::Words { .. } => None,

@@ -78,7 +78,7 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
         return Ok(vec![whole]);
     }
     let scene = |(place, stop): (usize, &&Stop)| {
-        // Stops can be very close together, so start three stops earlier.
+        // Start the picture three stops earlier, since consecutive stops can be too close together to show anything.
         let from = place.checked_sub(3).map(|earlier| moment(stops[earlier]).at);
         let focus = Focus { on: Vec::new(), from, to: Some(moment(stop).at) };
         Ok(Page {

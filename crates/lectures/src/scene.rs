@@ -30,8 +30,9 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
     }
 }
 
-/// Adapts a scene to an audience, who never see the future. If the step's text is about later events, the scene plays on to
-/// them. Otherwise its focus ends at the playhead, so that hidden events take no room.
+/// Adapts a scene for presentation, where events after the playhead are always hidden. If the step's text is about
+/// later events, playback continues up to them. Otherwise the focus is cut off at the playhead, so that hidden events
+/// take no room.
 pub(crate) fn for_audience(lab: &Lab, place: usize, mut scene: Scene) -> Document {
     let (step, now) = (&lab.steps[place], scene.playhead.at);
     let reaches_on = |focus: &Focus| scene.plays_from.is_none() && focus.to.is_some_and(|to| to > now);

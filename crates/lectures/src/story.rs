@@ -48,8 +48,8 @@ impl Item {
         }
     }
 
-    /// Computes a lesson, a run or a sketch. Other items have no story. For sketches and recorded runs, the registry needs
-    /// their entries.
+    /// Runs a lesson, run or sketch and splits it into stops. Returns `None` for other items. For a sketch or a
+    /// recorded run, `registry` must include the corresponding protocol entry.
     pub fn story(&self, registry: &[ProtocolEntry]) -> Result<Option<Story>, String> {
         let story = match self {
             Item::Lesson(name) => of_lesson(lesson(name)?, registry)?,
@@ -102,7 +102,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
     Ok(Story { run: simulate(&document.scenario, registry)?, stops, notes })
 }
 
-/// A run opens at the moment of its link, stops at its next highlights, and ends with its last event.
+/// Builds a run's stops: the playhead position saved in its link, the next few highlights, and its last event.
 fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let run = simulate(&document.scenario, registry)?;
     // Drop these view options: the lecture controls playback and captions.
@@ -136,7 +136,7 @@ fn of_sketch(text: &str, registry: &[ProtocolEntry]) -> Result<Story, String> {
     times.retain(|at| at.0 > 0);
     times.dedup();
     times.pop();
-    // Cuts and bars may end after the last event.
+    // Put the final stop at the end of the run, since cuts and bars may extend past the last event.
     times.push(document.scenario.until);
     let stops = times.into_iter().map(|at| stop(&document, Key::end_of(at))).collect();
     Ok(Story { run, stops, notes: Vec::new() })

@@ -128,7 +128,7 @@ fn test(flags: &Flags, arguments: &[OsString], host: &mut Host<'_>) -> Result<Ne
         });
         let report = report.map_err(failed)?;
         store::write_list(store).map_err(failed)?;
-        // Repeat the warnings next to the verdict, because they affect its meaning.
+        // Repeat the warnings next to the verdict, because they change how the verdict should be read.
         let _ = write!(host.out, "{warnings}{}", report.text).and_then(|()| host.out.flush());
         next = Next::Exit { code: report.exit_code, open: report.html.filter(|_| flags.own.open) };
         if report.exit_code != 0 || interrupt.load(Ordering::Relaxed) {

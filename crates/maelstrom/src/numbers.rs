@@ -39,7 +39,7 @@ fn leading_number(text: &str) -> &str {
     text.split(|c| !matches!(c, '0'..='9' | '-' | '+' | '.' | 'e' | 'E')).next().unwrap_or_default()
 }
 
-/// Turns each marked decimal into a float, if that prints with the same digits.
+/// Converts each marked decimal back to a JSON float, provided that no digit is lost.
 fn unmark_floats(value: &mut Value) {
     let digits = |number: &str| {
         let mantissa = number.split(['e', 'E']).next().unwrap_or_default();
@@ -69,7 +69,8 @@ pub(crate) fn is_integer(value: &Value) -> bool {
     value.is_i64() || value.is_u64() || long(value).is_some_and(|number| !number.contains(['.', 'e', 'E']))
 }
 
-/// Removes the marks and the quotes from the numbers in a sentence. A number may be cut short.
+/// Turns the marked strings in `text` back into bare numbers, by removing their marks and quotes. Also handles
+/// truncated numbers.
 pub(crate) fn unmarked(text: &str) -> String {
     let mut parts = text.split(MARK);
     let mut plain = parts.next().unwrap_or_default().to_owned();

@@ -183,7 +183,7 @@ pub enum Role {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
     pub time: Nanos,
-    /// `:process`; `None` is `:nemesis`.
+    /// Jepsen's `:process` number, or `None` for the nemesis.
     pub process: Option<u64>,
     /// `:type`: `None` is `:invoke`, and `OpStatus::Unknown` is `:info`. The nemesis writes two `:info` entries per
     /// action.
@@ -213,7 +213,7 @@ pub struct Entry {
     pub error: Option<Error>,
     /// Whether the operation belongs to the final phase: `:final? true`, and for `assign`, `:seek-to-beginning? true`.
     pub is_final: bool,
-    /// The client; its [`Role`] names the node. `None` for the nemesis.
+    /// The client that ran the operation, or `None` for the nemesis. The client's [`Role`] says which node it talks to.
     pub client: Option<PartyId>,
     /// An invocation's first request, or the reply that completed the operation.
     pub message: Option<MessageId>,

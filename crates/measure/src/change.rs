@@ -89,8 +89,8 @@ pub fn get<'a>(whole: &'a Value, key: &str) -> Option<&'a Value> {
     })
 }
 
-/// Sets the value at a path such as `params.tiers.db.workers`, in a scenario as JSON. A path into a parameter that the scenario
-/// leaves out starts from that parameter's default.
+/// Sets the value at a path such as `params.tiers.db.workers` in a scenario's JSON. If the path leads into a parameter
+/// that the scenario omits, first fills in that parameter's default.
 pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) -> Result<(), String> {
     if let Some((name, _)) = key.strip_prefix("params.").and_then(|path| path.split_once('.'))
         && let Some(params) = whole.get_mut("params").and_then(Value::as_object_mut)
@@ -101,7 +101,7 @@ pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) ->
     if key == "workload.mode.poisson" {
         whole["workload"]["mode"] = Value::Null;
     }
-    // A constant takes the place of any other distribution.
+    // Setting `.constant` replaces the whole distribution, whatever kind it was.
     if let Some(distribution) = key.strip_suffix(".constant") {
         return set(whole, distribution, serde_json::json!({ "constant": value }), entry);
     }

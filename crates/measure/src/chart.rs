@@ -29,13 +29,13 @@ pub struct Chart {
     /// The number of runs per point, with consecutive seeds. Defaults to 1.
     #[serde(skip_serializing_if = "is_default")]
     pub seeds: Option<u32>,
-    /// Changes for all runs.
+    /// Overrides of the scenario that apply to all runs.
     #[serde(skip_serializing_if = "is_default")]
     pub scenario: Map<String, Value>,
     /// Variants of the scenario, each with its own lines.
     #[serde(skip_serializing_if = "is_default")]
     pub line: Vec<Variant>,
-    /// Splits the quantities that have no `by` of their own.
+    /// The default grouping, for quantities that have no `by` of their own.
     #[serde(skip_serializing_if = "is_default")]
     pub by: Option<By>,
     /// The start time, for quantities that have none of their own.
@@ -63,9 +63,9 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 pub enum Kind {
     #[default]
     Time,
-    /// Durations, with the share of calls in each bin.
+    /// A histogram of durations: the share of calls in each bin.
     Histogram,
-    /// Durations, with the share of calls that took no longer.
+    /// A cumulative distribution: for each duration, the share of calls that took at most that long.
     Cdf,
 }
 
@@ -145,7 +145,7 @@ impl Sweep {
         };
         places.sort_by(f64::total_cmp);
         places.dedup();
-        // Steps of 0.1 add up to 0.30000000000000004.
+        // Round away floating-point error, such as in 0.30000000000000004.
         let tidy = |number: f64| (number * 1e6).round() / 1e6;
         let point = |place: f64| {
             let value = if self.is_of_times() {

@@ -35,7 +35,7 @@ impl Gauges {
         self.members.group(node).is_some()
     }
 
-    /// The window that the run is in, or the number of windows once it has passed them all.
+    /// The index of the current window. `None` before the first window, and the number of windows after the last.
     fn window(&self) -> Option<usize> {
         self.edges.checked_sub(1)
     }

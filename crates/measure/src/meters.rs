@@ -27,7 +27,7 @@ impl Meters {
             let in_place = gauges.get(place).filter(is_same);
             is_same_list &= in_place.is_some();
             let new = in_place.or_else(|| gauges.iter().find(is_same)).unwrap_or(old);
-            // A count that falls has started again from 0.
+            // If a counter has decreased, assume that it was reset to 0.
             let growth = |old: u64, new: u64| new.checked_sub(old).unwrap_or(new) as f64;
             match (old.reading, new.reading) {
                 (Reading::Level(level), _) => sums.0 += level * span,

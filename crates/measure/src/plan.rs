@@ -13,7 +13,8 @@ use crate::windows::Windows;
 const MAX_RUNS: usize = 2_000;
 const MAX_QUANTITIES: usize = 32;
 
-/// The runs of a chart, numbered so that every point has its first seed before any has its second. Threads can share it.
+/// The runs that a chart needs, ordered by seed: all points with the first seed, then all with the second, and so on. A
+/// plan can be shared between threads.
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub(crate) chart: Chart,
@@ -41,7 +42,8 @@ impl Plan {
         Plan::of(chart, scenario, registry, false)
     }
 
-    /// Like `new`, but with the whole run as one window, so that each line is one number and has its full name.
+    /// Like `new`, but measures the whole run as one window. Each line of the plot is then a single number, labelled
+    /// with its full name.
     pub fn whole(chart: &Chart, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Plan, String> {
         Plan::of(chart, scenario, registry, true)
     }

@@ -57,7 +57,8 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
                 names.remove(1);
             }
             names.retain(|name| !name.is_empty());
-            // Colour tells variants and groups apart, and then dashes tell quantities apart.
+            // With several variants or groups, each gets a colour and each quantity a dash pattern. Otherwise, each
+            // quantity gets a colour.
             let (hue, dash) = match kinds.len() {
                 // Dash the offered load, which often coincides with goodput.
                 1 => (
@@ -312,7 +313,7 @@ fn bars((run, series): (usize, &Series), edges: &[f64]) -> Vec<Point> {
     points
 }
 
-/// A point for each percent, and more in the tail.
+/// The points of a cumulative distribution: about one per percentile, and more in the tail.
 fn cumulative((run, series): (usize, &Series)) -> Vec<Point> {
     let (mut points, mut below, mut next) = (Vec::new(), 0, 0.0);
     for (value, count, example) in series.durations.buckets().filter(|(value, ..)| *value != Ns::NEVER) {

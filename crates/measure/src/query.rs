@@ -62,7 +62,7 @@ const NAMES: [(&str, Quantity); 15] = [
 ];
 
 impl Quantity {
-    /// The names of all but the percentiles, which are `p` and a number.
+    /// The names of all quantities, except numbered percentiles such as `p99`.
     pub fn names() -> impl Iterator<Item = &'static str> {
         NAMES.into_iter().map(|(name, _)| name)
     }
@@ -159,7 +159,7 @@ pub struct Keys {
     /// The end of the measured period.
     #[serde(with = "time")]
     pub to: Option<Ns>,
-    /// A call that takes longer is late.
+    /// The deadline. A call that takes longer than this counts as late.
     #[serde(with = "time")]
     pub within: Option<Ns>,
     /// Measures only this part of a request's time at a server.

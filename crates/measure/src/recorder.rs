@@ -93,7 +93,7 @@ struct Counters {
     /// The classes of recent calls, and their order for eviction. `None` unless a query needs classes at servers.
     classes: Option<(BTreeMap<OpId, usize>, VecDeque<OpId>)>,
     nodes: Nodes,
-    /// By the node's index; `None`: no query reads its gauges.
+    /// Each node's meters, by node index. `None` if no query reads that node's gauges.
     meters: Vec<Option<Meters>>,
 }
 

@@ -86,7 +86,7 @@ impl Stretch {
         Stretch { run, collector: SpanCollector { cause, spans: Vec::new(), others: Vec::new() } }
     }
 
-    /// Computes at most `max_events` more events. Returns whether the stretch has ended.
+    /// Computes at most `max_events` more events. Returns whether the replay has reached the end of the request.
     pub fn advance(&mut self, max_events: u64) -> bool {
         self.run.run_until(self.collector.cause.to, max_events, &mut self.collector) == Progress::Done
     }

@@ -40,7 +40,7 @@ pub(crate) enum Group {
     Tier(usize),
     Version(u32),
     Outcome(&'static str),
-    /// A call without an answer has no version, for example.
+    /// The attribute to group by is missing, such as the version of a call that got no answer.
     Unknown,
 }
 
@@ -189,7 +189,7 @@ impl Tally {
         if quantity.is_duration() {
             return cell.durations.add(duration, request.example);
         }
-        // Keep the first contributing request as the example, but prefer the first retried one.
+        // The example is the first request that was retried or, if none was, the first that adds to the sum.
         let is_first_retry = amount > 1 && cell.sum == cell.count as f64;
         if amount > 0 && cell.example.is_none() || is_first_retry {
             cell.example = Some(request.example);
@@ -198,7 +198,8 @@ impl Tally {
         cell.sum += f64::from(amount);
     }
 
-    /// Whether the end of an open request could still change this query's number. An overdue request counts as `unanswered`.
+    /// Whether an unfinished request could still change this query's value when it ends. An overdue request counts as
+    /// `unanswered`.
     fn is_undecided(&self, request: &Request, is_overdue: bool, is_wanted: bool) -> bool {
         let Query { quantity, keys } = &self.query;
         match (quantity, keys.of) {
@@ -249,7 +250,8 @@ impl Tally {
         self.groups.entry(group).or_insert_with(|| vec![Cell::default(); self.windows.len()])
     }
 
-    /// Adds to each window the seconds that a request spent in it. The example is the longest.
+    /// Adds to each window the seconds that a request spent in it. Each window keeps its longest request as the
+    /// example.
     fn spread(&mut self, group: Group, example: Example) {
         let windows = self.windows;
         let Some(first) = windows.at(example.from.max(windows.span().0)) else { return };
@@ -295,8 +297,8 @@ impl Tally {
         series.collect()
     }
 
-    /// Whether a point over time is unreliable: too many calls are undecided, or its percentile is just an open call's
-    /// age.
+    /// Whether a point in a chart over time is unreliable: too many of its calls are undecided, or its percentile falls
+    /// on an unfinished call, whose duration is only a lower bound.
     fn misleads(&self, sample: &Sample, now: Ns) -> bool {
         let is_age = matches!(self.query.quantity, Quantity::Percentile(_))
             && sample.example.is_some_and(|call| call.to == now);

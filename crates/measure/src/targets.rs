@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 
 use crate::query::{name_of, tier_of};
 
-/// A warning if an id belongs to another tier in the `next` run, or if the ids cover a whole tier in only the first run.
+/// Returns a warning if a node id that the scenario targets belongs to different tiers in `one` and `next`, or if the
+/// targeted ids cover a whole tier in `one` but not in `next`.
 pub(crate) fn moved(one: &Scenario, next: &Scenario) -> Option<String> {
     let targets = targets(one);
     if let Some((place, node)) = targets.iter().find(|(_, node)| tier_of(one, *node) != tier_of(next, *node))

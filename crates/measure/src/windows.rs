@@ -9,7 +9,7 @@ const MAX_WINDOWS: u64 = 5_000;
 /// The approximate number of windows if the chart sets no width.
 const USUAL_WINDOWS: u64 = 80;
 
-/// Spans of one width, one after another. The end of the run may cut the last one short.
+/// Consecutive time windows of equal width. The end of the run may cut the last one short.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Windows {
     from: Ns,

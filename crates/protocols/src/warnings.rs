@@ -45,7 +45,8 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     times.warnings
 }
 
-/// Returns a bare time, or the longest in a distribution. Text with a unit gives `Ns::NEVER`, so it causes no warning.
+/// Returns a time given as a plain number, or the longest such time in a distribution. A string with a unit gives
+/// `Ns::NEVER`, so that it causes no warning.
 fn longest(value: &Value) -> Ns {
     let longest = match value {
         Value::Array(times) => times.iter().map(longest).max(),

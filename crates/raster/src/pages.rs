@@ -34,7 +34,7 @@ impl Painter {
                 pdf.extend(&chunk.renumber(|old| *ids.entry(old).or_insert_with(|| next.bump())));
                 let scale = (width / tree.size().width()).min(height / tree.size().height());
                 let (wide, high) = (tree.size().width() * scale, tree.size().height() * scale);
-                // The object is a unit square, and a PDF measures from the bottom.
+                // The embedded picture is a unit square, and PDF's y axis starts at the bottom of the page.
                 let (x, y) = (left + (width - wide) / 2.0, size.1 - top - (height + high) / 2.0);
                 let name = format!("P{}", objects.len());
                 content.save_state().transform([wide, 0.0, 0.0, high, x, y].map(|px| px * POINTS_PER_PX));

@@ -20,7 +20,7 @@ const MOST_PX: f32 = 32_000.0;
 const MOST_PX_IN_ALL: f32 = 64e6;
 /// The number of frames by which rendering may run ahead of encoding.
 const FRAMES_AHEAD: usize = 32;
-/// An SVG px is a 96th of an inch, a point of a PDF a 72nd.
+/// SVG has 96 px per inch, whereas PDF has 72 points per inch.
 const DPI: f32 = 96.0;
 
 #[derive(Debug)]

@@ -1,4 +1,4 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//! Aliases for names from earlier releases, kept for compatibility. Lightcone itself does not use them.
 //!
 //! Each submodule holds old names, which the crate's module of the same name re-exports.
 

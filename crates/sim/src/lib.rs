@@ -15,7 +15,7 @@
 //! struct Hello;
 //!
 //! impl Protocol for Hello {
-//!     type Params = ();
+//!     type Params = std::collections::BTreeMap<String, u64>;
 //!     type State = ();
 //!     type Stable = ();
 //!     type Msg = &'static str;
@@ -26,7 +26,7 @@
 //!     const TITLE: &'static str = "Hello";
 //!     const SUMMARY: &'static str = "A greets B.";
 //!
-//!     fn new(_: (), _: Nodes) -> Result<Hello, String> {
+//!     fn new(_: Self::Params, _: Nodes) -> Result<Hello, String> {
 //!         Ok(Hello)
 //!     }
 //!

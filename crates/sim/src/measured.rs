@@ -14,7 +14,7 @@ use crate::session::{Progress, Session};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// A protocol without its types, from which more runs can be made: [`Session::blueprint`].
+/// A type-erased protocol from which new runs can be started. Returned by [`Session::blueprint`].
 #[derive(Clone, Copy)]
 pub struct Blueprint(pub(crate) &'static Factory);
 
@@ -131,7 +131,8 @@ impl Measured {
         }
     }
 
-    /// The first words of the operations of the workload and the script.
+    /// The names of the operation classes. An operation's class is its first word, such as `get`. Covers both the
+    /// workload and the script.
     pub fn classes(&self) -> &[String] {
         &self.calls.classes
     }
@@ -203,7 +204,7 @@ impl Watch<'_> {
         self.observer.begun(call);
     }
 
-    /// Returns whether the call was under way.
+    /// Reports the end of a call to the observer. Returns false if the call was not open.
     pub fn end(&mut self, id: OpId, now: Ns, outcome: CallResult) -> bool {
         self.calls.open.remove(&id).map(|call| self.observer.ended(call, now, outcome)).is_some()
     }

@@ -15,7 +15,7 @@ pub enum Flaw {
     SharedStream,
     /// Simultaneous events run in the order in which they were queued.
     TiesByInsertion,
-    /// A copy is numbered among its sender's messages.
+    /// Duplicating a message uses up one of its sender's sequence numbers.
     CopiesConsumeIds,
     /// A message's fate is hashed with its sending event.
     FateInSend,

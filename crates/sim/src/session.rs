@@ -32,7 +32,8 @@ pub trait Session {
     /// A node's state at a moment.
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView>;
 
-    /// At most `count` entries of a server's log after the first `before`, at a moment; `None`: it keeps no log.
+    /// Returns up to `count` entries of a server's log as of `now`, skipping the first `before`; `None` if the server
+    /// keeps no log.
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView>;
 
     /// The protocol's pictures of a node's state at a moment.
@@ -127,7 +128,8 @@ pub trait Session {
     /// SHA-256 of one event, with its clocks, messages and timers, but not the messages' fates.
     fn hash_of(&self, event: EventId) -> [u8; 32];
 
-    /// SHA-256 over the trace up to each of these moments, which must come in order: equal natively and in wasm.
+    /// Returns the SHA-256 of the trace up to each of `moments`, which must be sorted. Native and wasm builds give the
+    /// same hashes.
     fn hashes(&self, moments: &[Key]) -> Vec<[u8; 32]>;
 
     /// SHA-256 over the trace up to a moment.

@@ -130,7 +130,7 @@ fn when_all_have_gone_into_one_the_stamp_is_simple_again() {
 
 #[test]
 fn the_run_of_the_paper_has_the_paper_s_stamps() {
-    // Figure 2 of the paper, from left to right: two forks, events, a join, and the identities and counts that it writes.
+    // Replays Figure 2 of the paper from left to right, and compares the stamps with those printed there.
     let (a, b) = Stamp::seed().fork();
     assert_eq!((a.to_string(), b.to_string()), ("((1,0),0)".to_owned(), "((0,1),0)".to_owned()));
     let (a, b) = (a.event(), b.event().event());

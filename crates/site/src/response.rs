@@ -130,7 +130,8 @@ fn has_hash(url: &str, prefix: &str) -> bool {
     words.any(|word| word.len() == 16 && word.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
-/// Whether `Accept-Encoding` gives gzip a weight above zero, by its name or else by `*`.
+/// Whether the client accepts gzip: `Accept-Encoding` gives a positive weight to `gzip` or, if that is not listed, to
+/// `*`.
 fn takes_gzip(request: &Request<'_, '_>) -> bool {
     let weight_of = |wanted: &str| {
         values(request, "Accept-Encoding").flat_map(|value| value.split(',')).find_map(|coding| {

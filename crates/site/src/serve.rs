@@ -75,7 +75,8 @@ fn serve(mut stream: TcpStream, site: &Site) -> io::Result<()> {
     stream.set_nodelay(true)?;
     respond(&mut stream, site)?.write_to(&mut stream)?;
     stream.shutdown(Shutdown::Write)?;
-    // Closing a socket with unread input resets the connection, and the client may lose the response.
+    // Drain the input first: closing a socket with unread input resets the connection, and the client may lose the
+    // response.
     io::copy(&mut stream.take(MAX_HEAD_BYTES as u64), &mut io::sink()).map(drop)
 }
 

@@ -103,7 +103,7 @@ impl Site {
         let is_folder = layers.iter().any(|files| files.has_folder(&name))
             || (self.make)(&format!("{name}/index.html")).is_some();
         match (is_folder, path.ends_with('/')) {
-            // An address that begins with two slashes would name another host.
+            // Trim leading slashes, because a browser would read a redirect to `//name` as one to another host.
             (true, false) => Answer::Elsewhere(format!("{prefix}{}/{query}", rest.trim_start_matches('/'))),
             (false, true) => Answer::NotFound,
             (is_folder, _) => self.read(&layers, &name, is_folder),

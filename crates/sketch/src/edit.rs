@@ -78,7 +78,8 @@ pub fn set_clocks(text: &str, clocks: &'static str) -> Result<EditedText, String
 }
 
 fn message(from: Point, to: Point, is_lost: bool) -> Item {
-    // A stroke straight across the lanes means the shortest message.
+    // A message cannot arrive at the time it is sent, so a stroke straight across the lanes ends at the next whole
+    // time.
     let to = if to.time == from.time { Point { time: from.time.next(), ..to } } else { to };
     Item::Message { from, to, is_lost, label: String::new() }
 }
@@ -155,7 +156,8 @@ fn cut(sketch: &mut Sketch, from: Point, to: Point) -> Vec<Item> {
     vec![Item::Cut((0..sketch.nodes.len()).map(crossing).collect(), String::new())]
 }
 
-/// A write of a fresh value to `x`, or a read of the value that was written last before it returns.
+/// Builds the operation for a stroke: a write of a fresh value to `x`, or a read that returns the last value written
+/// before the read ends.
 fn call(sketch: &Sketch, tool: Tool, from: Point, to: Point) -> Item {
     let at = Point { time: from.time.min(to.time), ..from };
     let end = if from.time == to.time { at.time.next().next() } else { from.time.max(to.time) };

@@ -224,7 +224,8 @@ impl Sketch {
         short_name(&names.find(|name| self.lane(name).is_none()).unwrap_or_default())
     }
 
-    /// Places a note that has no time: at the node's event in the previous item, or else at an event of its own.
+    /// Chooses the point for a note that has no time. Attaches the note to the previous item's event on `lane`, or else
+    /// places it just after the sketch's end.
     pub(crate) fn place_for_note(&self, lane: usize) -> Point {
         let points = match self.items.last() {
             None | Some((_, Item::Note(..))) => Vec::new(),

@@ -32,7 +32,8 @@ fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 pub(crate) fn read(text: &str) -> Result<Sketch, Remark> {
-    // `nodes A B, C` lists two nodes, unless the lines below only make sense with three.
+    // `nodes A B, C` normally declares two nodes, `A B` and `C`. If the text then fails to parse, retry with three:
+    // `A`, `B` and `C`.
     read_with(Reader::default(), text).or_else(|bad| {
         let other = read_with(Reader { spaces_part_names: true, ..Reader::default() }, text);
         other.map_err(|other| if other.line > bad.line { other } else { bad })
@@ -47,7 +48,8 @@ fn read_with<'a>(mut reader: Reader<'a>, text: &'a str) -> Result<Sketch, Remark
     Ok(reader.sketch)
 }
 
-/// Whether a text begins like a sketch. Many texts begin with `word: text`, so that form proves nothing.
+/// Whether a text begins like a sketch. Event lines alone (`word: text`) are not enough, since many other files begin
+/// that way.
 pub(crate) fn begins_sketch(text: &str) -> bool {
     let mut reader = Reader::default();
     for (_, rest) in statements(text).take(20) {
@@ -343,7 +345,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The name that begins a line. `A-xB` is a lost message, but `my-xml -> B` begins with a name.
+    /// Parses the node name that begins a line. `-x` is ambiguous: it is the lost-message arrow in `A-xB`, but part of
+    /// the name in `my-xml -> B`.
     fn sender(&mut self) -> Option<&'a str> {
         let name = self.bare_name();
         let head = self.rest.split([':', '"', '“']).next().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Writes the lines of a sketch, with all their times.
+//! Formats a sketch as text, with every time stated explicitly.
 
 use crate::VERSION;
 use crate::model::{Item, Point, Sketch, Time};

@@ -106,7 +106,7 @@ fn module(name: &str, script: &str) -> Result<String, Failure> {
         "lightcone" => {
             format!("{script}\nexport default globalThis.customElements?.get(\"lightcone-diagram\");\n")
         }
-        // Server-side rendering imports the module, and has no document.
+        // Guard the script, because server-side rendering imports this module without a `document`.
         _ => format!(
             "import \"./lightcone.mjs\";\n\nif (globalThis.document) {{\n{script}}}\n\n\
              export default globalThis.RevealLightcone;\n"

@@ -24,7 +24,7 @@ const UNBUILT: &str = "data-build=\"unbuilt\"";
 pub enum Keep {
     /// The pages and their parts.
     All,
-    /// For drafts: otherwise the browser would cache a large build after each edit.
+    /// No files. Used for drafts, so that the browser does not cache a large build after each edit.
     Nothing,
 }
 

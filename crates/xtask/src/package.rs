@@ -23,7 +23,7 @@ pub fn folder(project: &Project) -> PathBuf {
     project.target().join("packages")
 }
 
-/// Packs the built page for the program, and returns the folder that `LIGHTCONE_PAGE` names.
+/// Packs the built page for embedding in the `lightcone` binary. Returns the folder to pass as `LIGHTCONE_PAGE`.
 pub fn packed_page(project: &Project) -> Result<PathBuf, Failure> {
     let folder = project.target().join("page");
     pack::write(project, &folder)?;

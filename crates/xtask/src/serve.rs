@@ -1,4 +1,5 @@
-//! `cargo xtask serve`: serves a draft as soon as it works, and lets the labs' figures and the optimised page follow.
+//! `cargo xtask serve`: serves a draft as soon as it works, then builds the labs' figures and the optimised page in the
+//! background.
 //!
 //! Compilers are ordinary child processes, so Ctrl+C in the terminal reaches them, too.
 
@@ -116,7 +117,8 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
     });
 }
 
-/// Waits until the sources differ from a version and have stopped changing: an editor or git may write many files.
+/// Waits until the sources differ from version `built`, and returns their new version. Also waits for the changes to
+/// settle, because an editor or git may write many files.
 fn next_version(project: &Project, built: &str) -> String {
     let mut before = sources::version(project);
     loop {

@@ -29,7 +29,7 @@ impl Served {
         self.site.clone()
     }
 
-    /// The folder for the labs' figures and cards. Its files hide the placeholders of every draft.
+    /// The folder for the labs' figures and cards. Its files are served in place of the drafts' placeholders.
     pub fn figures(&self) -> PathBuf {
         self.folder.join("figures")
     }

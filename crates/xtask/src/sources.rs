@@ -50,7 +50,7 @@ pub fn record_built(project: &Project, version: &str) -> Result<(), Failure> {
 
 /// Marks dist/ as out of date. Call this before rebuilding, in case the build is interrupted.
 pub fn forget_built(project: &Project) {
-    // The first build has no record.
+    // Ignore errors: the file does not exist before the first build.
     let _ = fs::remove_file(record(project));
 }
 

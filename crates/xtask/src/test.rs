@@ -28,7 +28,7 @@ use crate::tools;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The native tests with the first seeds, and without the heavy ones.
+    /// The native tests, except the `heavy_` ones. Seeded tests run only the first fifth of their seeds.
     Sample,
     Draft,
     /// The golden runs and the main stories on the draft, in Chromium.
@@ -102,7 +102,7 @@ impl Stage {
         Stage::ALL.into_iter().find(|stage| stage.name() == name)
     }
 
-    /// Whether the stage repeats the tests of others, so that `--all` leaves it out.
+    /// Whether this stage duplicates tests of other stages. `--all` skips such stages.
     pub fn repeats_others(self) -> bool {
         matches!(self, Stage::Native | Stage::WholeFirefox)
     }
@@ -170,7 +170,7 @@ impl Stage {
             Stage::Browser => browser_stage(project, BrowserTools::get(project), |name| {
                 name != GOLDEN && !(has_run(Stage::Stories) && DRAFT_STORIES.contains(&name))
             }),
-            // Not every machine has Firefox or can install it, and its absence says nothing about the page.
+            // If Firefox is unavailable, skip this stage instead of failing it: not every machine can install Firefox.
             Stage::Firefox => {
                 let tools = BrowserTools::with_firefox(project)?;
                 let main = |name: &str| name == GOLDEN || MAIN_STORIES.contains(&name);

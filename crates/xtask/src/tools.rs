@@ -1,4 +1,4 @@
-//! The parts of the Rust toolchain that some installations lack, and the program that runs tests compiled for WebAssembly.
+//! Installs missing parts of the Rust toolchain, and the WebAssembly test runner.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -20,7 +20,7 @@ pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
     Some(scenario)
 }
 
-/// The guarantee that a run breaks, and whether it was promised under the run's faults.
+/// Returns the guarantee that the run violates, if any, and whether the protocol promises it under the run's faults.
 pub fn failure(story: &crate::Story) -> Option<(Guarantee, bool)> {
     judge(story.session()).failure.map(|failure| (failure.guarantee, failure.is_promised()))
 }

@@ -63,7 +63,8 @@ impl Script {
         self.act(at, Action::Fire { timer });
     }
 
-    /// The millisecond after a node next sends a message of this kind.
+    /// Finds the first message of `kind` that `from` sends at or after `since`, and returns the next whole millisecond
+    /// after it is sent.
     pub fn after_next(&self, since: u64, from: NodeId, kind: &str) -> u64 {
         let story = self.play(since + 5_000);
         let is_of_kind = |id| story.session().message(id).is_some_and(|view| view.kind == kind);

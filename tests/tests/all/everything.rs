@@ -1,6 +1,6 @@
-//! All models of the engine together, under every protocol: networks of every kind, clocks of every kind, Byzantine faults,
-//! interventions, and random faults. A run is the same however it is computed, and an edit changes nothing outside its
-//! light cone.
+//! Tests every protocol with all of the engine's models at once: random networks and clocks, Byzantine faults,
+//! interventions and random faults. A run must be the same however it is computed, and an edit must change nothing
+//! outside its light cone.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;

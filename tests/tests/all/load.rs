@@ -51,7 +51,7 @@ fn keys_are_uniform_or_follow_zipf_or_have_a_hot_one() {
         [1, 2, 3, 4, 5, 6].map(count)
     };
     counts("get k{uniform:6}").into_iter().for_each(|count| is_about(count, 4_000.0 / 6.0));
-    // The sixth harmonic number is 2.45.
+    // Under Zipf's law, key k has probability 1 / (2.45 k), where 2.45 = 1 + 1/2 + … + 1/6.
     (1..)
         .zip(counts("get k{zipf:6}"))
         .for_each(|(key, count)| is_about(count, 4_000.0 / 2.45 / f64::from(key)));

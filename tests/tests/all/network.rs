@@ -23,7 +23,7 @@ struct Census {
     overtaken: usize,
     partial: u64,
     reused: u64,
-    /// The number of edits to a slowdown whose cone covers part of the run.
+    /// The number of slowdown edits whose light cone covers some, but not all, of the run.
     partly_slowed: u64,
 }
 

@@ -110,7 +110,8 @@ fn survey(name: &str, servers: std::ops::RangeInclusive<u64>) -> Census {
 fn judge(census: &Census) {
     assert_eq!(census.runs, SCENARIOS);
     assert!(census.answered * 2 >= census.runs, "half or more must get an operation done");
-    // No protocol here claims to survive lies, and these scenarios have no `faults` to end. `load.rs` edits the load.
+    // Skip the kinds that these scenarios do not use: `rewrite` and `byzantine` (no protocol here tolerates lies),
+    // `end-faults` (`scenario.faults` is empty) and `load` (tested in `load.rs`).
     for kind in KINDS.iter().filter(|kind| !["rewrite", "byzantine", "end-faults", "load"].contains(kind)) {
         let acted = census.acted.get(*kind).copied().unwrap_or(0);
         assert!(acted >= ACTED, "{kind} acted {acted} times only");

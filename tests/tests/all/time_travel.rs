@@ -76,7 +76,8 @@ fn steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had(
     assert!(moments > 5_000, "only {moments} moments were compared");
 }
 
-/// Between two writes of a step, the view gets a state from before the step and a disk from its middle.
+/// Between two disk writes of one step, a node's view combines its state from before the step with a partly updated
+/// disk. Every protocol must be able to render that.
 #[test]
 fn every_protocol_shows_a_node_between_two_writes() {
     let mut writes = 0;

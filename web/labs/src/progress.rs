@@ -82,7 +82,8 @@ pub enum ProgressAction {
     /// Another tab changed the stored progress. If both tabs wrote at once, the stored copy lacks this tab's last
     /// change.
     Elsewhere,
-    /// Another tab erased the progress, or may have while this tab was suspended.
+    /// Reloads the progress from storage, because another tab has erased it, or may have done so while this tab was
+    /// suspended.
     Reread,
 }
 
@@ -309,7 +310,7 @@ impl Reducible for Progress {
         let stored = Progress::recall();
         let mut progress = self.rebased(&stored, &did).after(did, today());
         if progress.is_empty() && !self.is_empty() {
-            // The tab's last run would solve its task again, for the next reader.
+            // Erase the saved run too, or restoring it would mark its task as solved for the next reader.
             keep::set(RUN_KEY, "");
         }
         let lasting = progress.lasting();

@@ -63,9 +63,11 @@ pub fn cause_document(scenario: &Scenario, cause: &Cause) -> Document {
     document
 }
 
-/// Shows a cause in the sandbox. A run of the same protocol is an edit of the document, so Undo leads back.
+/// Shows a cause in the sandbox. If the protocol stays the same, this counts as an edit of the document, so it can be
+/// undone.
 pub(super) fn show(actions: &Actions, work: &Work, (mut scenario, cause): (Scenario, Cause)) {
-    // The measured run may be longer, but has the same prefix.
+    // The chart may have measured a longer version of this run. Keep the document's length if the cause starts within
+    // it.
     if cause.from <= work.scenario.until {
         scenario.until = work.scenario.until;
     }

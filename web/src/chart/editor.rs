@@ -95,7 +95,8 @@ impl Editor<'_> {
         }
     }
 
-    /// A number or a time. Other input is passed on as text, so that the chart can report the error.
+    /// Renders an input for a number or a time. Other input is passed on as text, so that the chart can report the
+    /// error.
     fn field(&self, name: &'static str) -> Html {
         let present = if name == "seeds" { &self.chart[name] } else { &self.chart["sweep"][name] };
         let value = match present {

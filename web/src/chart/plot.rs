@@ -1,4 +1,4 @@
-//! A plot on the page: its picture, the playhead, the point under the pointer or the keys, and its numbers as a table.
+//! Renders a plot with its playhead, the point selected by pointer or keyboard, and a table of its values.
 
 use std::rc::Rc;
 
@@ -139,7 +139,8 @@ struct TableProps {
     plot: Rc<Plot>,
 }
 
-/// The numbers, for screen readers. It is a component, so that it is not drawn again while the playhead moves.
+/// A table of the plot's values for screen readers. A separate component, so that moving the playhead does not
+/// re-render it.
 #[component]
 fn Table(props: &TableProps) -> Html {
     let rows = props.plot.table();
@@ -200,7 +201,7 @@ impl PlotInput {
         }
     }
 
-    /// Shows a point's cause, or else moves the playhead there.
+    /// Shows the cause of the point `spot`. If there is none, moves the playhead to the time at `x`.
     fn open(&self, x: f64, spot: Option<Spot>) {
         let PlotViewProps { plot, oncause, playhead, .. } = &self.props;
         match (spot.and_then(|spot| plot.point(spot).cause), playhead, &self.drawn) {

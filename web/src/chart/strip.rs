@@ -1,4 +1,4 @@
-//! The charts below the diagram. They follow the document: an edit measures them again.
+//! The charts below the diagram, which are recomputed whenever the document is edited.
 
 use std::rc::Rc;
 
@@ -116,7 +116,8 @@ fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
     let mut chart: Chart = serde_json::from_value(chart).map_err(|why| why.to_string())?;
     if chart.kind == Kind::Time && chart.sweep.is_none() && chart.from.or(chart.to).is_none() {
         chart.window = chart.window.or_else(|| window(scenario));
-        // Calls that the end of the run cuts short would look like a recovery, so the measured run goes on a little.
+        // Measure a little past the end of the run. Otherwise the calls still in flight at the end would be left out,
+        // which would look like a recovery.
         if !chart.scenario.contains_key("until") {
             let longer = scenario.until + Ns(scenario.until.0 / 4).max(scenario.until.min(Ns::s(10)));
             chart.scenario.insert("until".to_owned(), longer.0.into());
@@ -126,7 +127,8 @@ fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
     Ok(Rc::new(chart))
 }
 
-/// Returns a window that holds about ten Poisson arrivals, if the default holds fewer and would show mostly noise.
+/// Returns a measurement window wide enough for about ten Poisson arrivals, to reduce noise. `None` keeps the default
+/// window.
 fn window(scenario: &Scenario) -> Option<Ns> {
     let WorkloadMode::Poisson(rate) = scenario.workload.mode else { return None };
     let wanted = (Ns::s(10).0 / u64::from(rate.max(1))).min(scenario.until.0 / 10);

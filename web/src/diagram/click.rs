@@ -103,7 +103,7 @@ pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
     })
 }
 
-/// Interprets a click that hit no mark, as one on a nearby mark or lane, or on the time axis.
+/// Assigns a click that missed every mark to a nearby mark, a lane or the time axis.
 fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
     let (along, across) = match layout.view().flow {
         Flow::LeftToRight => (x, y),

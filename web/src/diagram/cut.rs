@@ -5,7 +5,7 @@ use lightcone_diagram::{Flow, Layout};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-/// With more words than this, measuring them all would slow scrolling.
+/// The maximum number of labels to measure. Measuring more would slow scrolling.
 const MOST_WORDS: u32 = 400;
 /// The tolerated overhang in px, since a label's box is wider than its letters.
 const SLACK: f64 = 1.0;
@@ -36,7 +36,8 @@ pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
     };
     let (begin, end) = along(element);
     let edges = [begin + layout.gutter(), end - layout.tail()];
-    // A scene leaves out cut words by itself, and cannot be measured while it moves.
+    // Hide nothing in a scene: its layout already omits clipped labels, and measurements are wrong during its
+    // animation.
     let is_scene = layout.window().is_some();
     let measured = |word: Element| {
         let (from, to) = along(&word);

@@ -42,7 +42,7 @@ impl Drag {
         self.moved.get()
     }
 
-    /// The drag in progress, unless it is of the playhead.
+    /// Returns the drag in progress, or `None` if nothing or only the playhead is being dragged.
     pub fn pull(&self) -> Option<Pull> {
         self.pull.filter(|pull| pull.handle != Handle::Now && self.has_moved())
     }

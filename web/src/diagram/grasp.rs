@@ -15,7 +15,7 @@ use crate::words;
 
 /// A press within this many px of a lane grabs the lane.
 const ON_LANE: f64 = 8.0;
-/// The change to a clock per px dragged: its offset in ns here, and its drift in ppm below.
+/// The change in a clock's offset per px dragged, in ns. `DRIFT_PER_PX` is the change in its drift, in ppm.
 const SKEW_PER_PX: i64 = 5_000_000;
 const DRIFT_PER_PX: i64 = 5_000;
 /// A partition dragged out at least this many px along the time axis gets an end time. A shorter drag makes it
@@ -40,7 +40,7 @@ pub enum Handle {
     Begin(EntryId),
     /// The end of a script entry with a duration.
     End(EntryId),
-    /// An event that the script causes, on its lane.
+    /// An event caused by a script entry, and the node on whose lane it is drawn.
     Intervention(EntryId, NodeId),
     /// A span of a lane.
     Lane(NodeId),

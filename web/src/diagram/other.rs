@@ -14,7 +14,7 @@ use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
 /// Opens the other branch in its own store, and writes edits back to the branch. Ends the comparison if the branch
-/// cannot be opened, such as a long log after a reload.
+/// cannot be opened, as happens to a long log after a reload.
 #[hook]
 pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
     let actions = use_actions();
@@ -111,7 +111,7 @@ pub fn use_together(
     })
 }
 
-/// Opens a branch at the active branch's playhead. If that branch hides the future, so does this one.
+/// Opens `branch` at the playhead of the active branch, `beside`. The future is hidden if `beside` hides it.
 fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
     let scenario = (*branch.scenario).clone();
     let mut work = Work::open(branch.id, scenario, Some(beside.now), beside.hides())?;

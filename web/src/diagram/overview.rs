@@ -1,4 +1,4 @@
-//! The zoomed-out overview: the bulk on a canvas, with interactive marks as elements above it.
+//! The zoomed-out overview. Most marks are drawn on a canvas, and the interactive ones as DOM elements on top of it.
 
 use lightcone_diagram::{Flow, Frame, overview};
 use web_sys::{Element, HtmlCanvasElement};

@@ -264,7 +264,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     }
 }
 
-/// Gives the scrolling element the overview's length at once. The overview's chunk may come after the pane has scrolled.
+/// Renders a spacer as long as the overview, so that the pane can scroll before the overview's chunk has loaded.
 fn extent(plan: Option<&plan::Plan>) -> Html {
     let style = plan.map(|plan::Plan(layout)| {
         let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };

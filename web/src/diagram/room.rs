@@ -1,7 +1,7 @@
 //! Keeps the diagram still under the pointer when a click selects a mark.
 //!
-//! The selection opens a panel, which takes room from the pane. The pane keeps its layout for the former size until the
-//! picture changes anyway.
+//! The selection opens a panel, which takes room from the pane. The pane keeps the layout for its former size until
+//! something else, such as the run or the playhead, changes.
 
 use gloo::utils::document_element;
 use lightcone_sim::order::Key;
@@ -29,7 +29,8 @@ pub(super) struct Room {
 struct Before {
     size: Size,
     window: Size,
-    /// The run, the playhead, the counts of jumps and of opened links, and whether the run is fitted.
+    /// The values whose change ends the frozen layout: (run, playhead, jump count, opened-link count, whether zoom to
+    /// fit is on).
     picture: (Run, Key, u32, u32, bool),
 }
 

@@ -24,7 +24,7 @@ use crate::lazy;
 use crate::store::look::Look;
 use crate::store::work::{Work, WorkAction};
 
-/// Zoomed out farther than this, a scene gives way to the whole run.
+/// Below this zoom, the whole run is shown instead of the scene.
 const FARTHEST: f64 = 0.3;
 /// The duration of the transition between two scenes.
 const MOTION_MS: f64 = 320.0;
@@ -159,8 +159,8 @@ pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
     });
 }
 
-/// Returns the (scale, shift) that starts a transition. It maps the visible range to its position in the old layout,
-/// clamped to stay partly on screen.
+/// Returns the initial (scale, shift) of a transition. This transform puts the visible range where the old layout
+/// showed it, but keeps it partly on screen.
 fn first_place(
     (old, old_scrolled): (&Layout, f64),
     layout: &Layout,

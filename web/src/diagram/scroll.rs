@@ -131,7 +131,8 @@ pub fn use_scroll(
             move || drop(frame)
         }
     });
-    // Changing the flow fires a scroll event, which after a slow render arrives before any effect runs.
+    // The listener needs the latest flow: changing the flow fires a scroll event, which can arrive before any effect
+    // has run.
     let latest_flow = use_latest(flow);
     use_effect_with((), {
         let (node, set) = (node.clone(), seen.setter());

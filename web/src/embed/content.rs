@@ -1,4 +1,4 @@
-//! A frame's content, step by step: a run from the moment at which its link opens, or a lab.
+//! The content of an embedded frame: a lab, or a run that starts at its link's playhead.
 
 use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_formats::link::Document;

@@ -20,10 +20,10 @@ const MIN_ZOOM: f64 = 0.15;
 const PAST: f64 = 0.7;
 /// A run with fewer events is stretched to fill the picture.
 const SHORT_RUN: usize = 1_000;
-/// Laying out more events would block the page.
+/// A run with more events gets no picture, because laying it out would block the page.
 const MAX_EVENTS: usize = 100_000;
 
-/// Draws the run around its playhead, in the shape of a frame of this size, with a caption below.
+/// Draws the run around its playhead as an SVG sized to match `frame_size`, with a caption below.
 pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption<'_>) -> Option<String> {
     let events = work.run.events();
     if events > MAX_EVENTS {
@@ -60,7 +60,8 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     Some(svg_with_caption(&scene, window, caption))
 }
 
-/// The size of the picture without its caption. Scaled to the frame, its text is as large as the frame's.
+/// The picture's size without the caption, chosen so that its text matches the frame's text size once it is scaled to
+/// fit.
 fn picture_size((width, height): (f64, f64)) -> (f64, f64) {
     let scale = TEXT_PX / text_px((width, height));
     ((width * scale).min(MAX_WIDTH_PX), height * scale - CAPTION_PX)

@@ -195,9 +195,10 @@ fn use_opening(
 
 const SUPERSEDED: &str = "A newer request replaced this one.";
 
-/// Applies the theme's background. An iframe is transparent only if its `color-scheme` matches the host's, which is
-/// light by default. Transparent lane heads cannot cover the scrolled body, so the scroll offsets are passed to CSS for
-/// clipping.
+/// Applies the theme's background. A transparent theme needs two workarounds:
+///
+/// - An iframe is transparent only if its `color-scheme` matches the host's, which is light by default.
+/// - The diagram would show through the lane heads as it scrolls, so CSS is given the scroll offsets to clip it.
 #[hook]
 fn use_ground(theme: Theme, colour: Option<String>) {
     use_effect_with((theme, colour), |(theme, colour)| {

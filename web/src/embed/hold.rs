@@ -1,4 +1,4 @@
-//! Wheel and touch capture: scrolling moves the page around the frame, until the reader clicks into the frame.
+//! Wheel and touch capture: until the reader clicks into the frame, scrolling over it scrolls the host page.
 
 use std::cell::Cell;
 use std::rc::Rc;

@@ -30,7 +30,7 @@ fn ask(event: &KeyboardEvent) -> Option<Ask> {
     }
 }
 
-/// Whether the frame handles the key for this request, rather than the page around it.
+/// Whether the frame itself handles the key for `ask`, instead of forwarding it to the host page.
 fn is_used(keys: Keys, ask: Ask) -> bool {
     match keys {
         Keys::Usual => true,

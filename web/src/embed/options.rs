@@ -38,7 +38,7 @@ impl Theme {
 pub enum Keys {
     #[default]
     Usual,
-    /// Only the key for full screen. Decks need the others.
+    /// Only the key for full screen, because a slide deck needs the others for navigation.
     FullScreen,
     None,
 }
@@ -85,8 +85,8 @@ pub struct Options {
 }
 
 impl Options {
-    /// Reads the parameters of an address, each by its name. Invalid options take their defaults, except for the origins: a
-    /// list with no valid origin, such as an empty one, accepts no messages.
+    /// Parses the options. `parameter` looks up a URL parameter by name. Invalid options take their defaults, except
+    /// `origins`: a list with no valid origin, such as an empty one, accepts no messages.
     pub fn read(parameter: impl Fn(&str) -> Option<String>) -> Options {
         let word = |name: &str| parameter(name).unwrap_or_default();
         let sight = word("view");

@@ -1,4 +1,4 @@
-//! The steps of a run, counted from the moment at which its link opens.
+//! The steps of an embedded run, counted from its link's playhead.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

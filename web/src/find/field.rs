@@ -54,7 +54,7 @@ pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Opti
     }
 }
 
-/// Whether a log has clients' calls, or spans among its first events.
+/// Whether the run has any client operation, or a span among its first `LOOKED_AT` events.
 fn has_requests(session: &dyn Session) -> bool {
     const LOOKED_AT: usize = 1_000;
     let trace = session.trace();

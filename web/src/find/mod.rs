@@ -40,7 +40,7 @@ pub enum Find {
     Marks(MarksProps),
     /// The breakdown of a request's duration.
     Request(RequestProps),
-    /// The drawing pad, for the text of the search field.
+    /// The pad for drawing a search pattern. Holds the search field's current text.
     Pad(AttrValue),
 }
 

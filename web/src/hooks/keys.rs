@@ -285,7 +285,7 @@ fn list(event: &Event) -> Option<HtmlElement> {
 fn lets_go(element: &HtmlElement) -> bool {
     matches!(element.tag_name().as_str(), "BUTTON" | "A" | "SUMMARY")
         || matches!(element.get_attribute("type").as_deref(), Some("checkbox" | "range"))
-        // After a click in a table, the arrow keys move within it.
+        // Grids keep the focus, so that the arrow keys move between their cells after a click.
         || (element.get_attribute("tabindex").as_deref() == Some("0")
             && element.get_attribute("role").as_deref() != Some("grid"))
 }

@@ -5,10 +5,10 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-/// A cell that each render fills with this value.
+/// Returns a cell that always holds the `value` of the latest render.
 ///
-/// After a slow render, Yew lets the browser deliver input before it runs effects. A listener that an effect replaces would
-/// answer that input with the values of the render before.
+/// After a slow render, Yew lets the browser deliver input before it runs effects. A listener that is re-registered by
+/// an effect would handle that input with stale values.
 #[hook]
 pub fn use_latest<T>(value: T) -> Rc<RefCell<T>>
 where

@@ -16,7 +16,7 @@ pub fn use_size(node: &NodeRef) -> Option<(f64, f64)> {
             let measure = move || {
                 set.set(Some((f64::from(measured.client_width()), f64::from(measured.client_height()))));
             };
-            // The observer's first call would come a frame later.
+            // Measure right away, since the observer would first fire a frame later.
             if element.client_width() > 0 {
                 measure();
             }

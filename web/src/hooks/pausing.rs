@@ -8,7 +8,8 @@ use crate::store::work::WorkAction;
 /// Pauses playback when a menu for editing the run opens.
 #[hook]
 pub fn use_pausing(actions: &Actions) {
-    // An effect would come too late: Yew defers effects for as long as the renders of a playing run are slow.
+    // Subscribe directly instead of using an effect: while playback renders slowly, Yew keeps deferring effects, and
+    // the pause would come too late.
     use_memo(actions.clone(), |actions| {
         let (pop, work) = (actions.pop.clone(), actions.work.clone());
         actions.pop.subscribe(move || {

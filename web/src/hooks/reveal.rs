@@ -38,7 +38,7 @@ pub fn use_reveal_panel() -> NodeRef {
 
 fn reveal_panel(node: &NodeRef) {
     let panel = node.cast::<Element>().and_then(|own| own.closest(".panel").ok().flatten());
-    // A panel that was open when the page loaded is left where it is.
+    // Scroll only to a hovered or focused panel, not to one that was already open when the page loaded.
     let is_in_use = |panel: &Element| panel.matches(":hover, :focus-within").unwrap_or_default();
     if let Some(panel) = panel.filter(is_in_use) {
         panel.scroll_into_view();

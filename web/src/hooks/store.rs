@@ -19,7 +19,7 @@ impl<T> Handle<T> {
         self.store.clone()
     }
 
-    /// Returns the current value. An event handler or an effect may run after the store has changed again.
+    /// Returns the store's current value, which in an event handler or effect may be newer than this handle's.
     pub fn latest(&self) -> Rc<T> {
         self.store.get()
     }
@@ -53,7 +53,8 @@ pub fn use_store<T: 'static>(store: &Store<T>) -> Handle<T> {
     Handle { value: store.get(), store: store.clone() }
 }
 
-/// Renders the component again only when `key` of the store's value changes. The key must cover all that the component reads.
+/// Like `use_store`, but re-renders only when `key(value)` changes. The key must include everything that the component
+/// reads.
 #[hook]
 pub fn use_store_by<T, K, F>(store: &Store<T>, key: F) -> Rc<T>
 where

@@ -87,7 +87,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
             let in_sight = [("from", from), ("to", to)];
             document.view.extend(in_sight.map(|(name, at)| (name.to_owned(), format!("{}ns", at.0).into())));
         }
-        // A trace has its own scale, and zooms to a request.
+        // Zoom out on a long log, unless the import has chosen a scale, as it does for a trace that opens on a request.
         if execution.trace.events().len() > SHORT && !document.view.contains_key("scale") {
             document.view.insert("zoom".to_owned(), OPENING_ZOOM.into());
         }

@@ -27,7 +27,7 @@ pub fn is_labs() -> bool {
 pub fn take_attached() -> Option<String> {
     let hash = window().location().hash().ok()?;
     let (place, attached) = hash.split_once('?')?;
-    // Otherwise a reload would replace what the reader has done since.
+    // Remove the attachment from the URL, or a reload would open it again and overwrite the reader's later work.
     let _ = window()
         .history()
         .and_then(|history| history.replace_state_with_url(&JsValue::NULL, "", Some(place)));

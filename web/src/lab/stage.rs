@@ -19,7 +19,7 @@ const PANELS: &str = "panels";
 /// Builds a step's opening document. `kept` is the reader's document to continue with, if any. `hides` hides the
 /// future.
 pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) -> Document {
-    // An answer's run is not the reader's work.
+    // Do not carry over the what-if run of a question's choice, since it is not the reader's work.
     let kept = kept.filter(|kept| !(0..lab.steps.len()).any(|step| is_what_if(lab, step, &kept.scenario)));
     let scenario = kept.map_or_else(|| lab.scenario_of(step), |kept| &kept.scenario);
     let mut document = staged(lab, step, scenario, |scenes| scenes.opening(step, scenario, hides));
@@ -46,7 +46,7 @@ pub fn solution(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Solution)
 }
 
-/// Resolves the subjects of a phrase in a step's text to focus subjects for the sandbox.
+/// Converts the subjects named by a phrase in a step's text into the form that the sandbox's `Focus` uses.
 pub fn phrase(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
     Scenes::new(lab, &code::loaded()).phrase(step, subjects)
 }

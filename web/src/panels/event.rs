@@ -166,7 +166,7 @@ fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) 
             .filter(|&(_, ticks)| ticks > 0)
             .map(|(node, ticks)| match scenario.names.get(&node) {
                 Some(name) => format!("{name} {ticks}"),
-                // A client's name ends with a number of its own.
+                // Add a space, because a client's name ends in a digit that would run into the count.
                 None if node.is_client() => format!("{node} {ticks}"),
                 None => format!("{node}{ticks}"),
             })

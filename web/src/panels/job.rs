@@ -36,7 +36,7 @@ impl Job {
         self.is_cancelled = true;
     }
 
-    /// Abandons the last search, and returns the ticket of the next.
+    /// Abandons any running search, and returns a token for the new one.
     pub fn begin(job: &Rc<RefCell<Job>>) -> JobToken {
         let number = job.borrow().number + 1;
         job.replace(Job { number, is_cancelled: false });

@@ -29,7 +29,7 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
         .then_some(EventId { node: record.to, index: record.fate.event });
     let under_way = record.is_under_way(now.instant());
     let sent = trace.event(sender).map(|event| event.key);
-    // A message that is not in flight at the playhead is changed just after it is sent.
+    // If the message is not in flight at the playhead, actions on it apply just after it was sent.
     let at = (!under_way).then_some(record.sent.0 + Ns(1));
     let drop = Intervention::at(at, Action::Drop { message: id });
     let (deliver_label, deliver) = match at {

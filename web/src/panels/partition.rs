@@ -43,8 +43,8 @@ pub struct PartitionProps {
 
 type Grouping = Map<NodeId, usize>;
 
-/// Returns the initial grouping: `first` alone, or else a minority with the leader, which is the most instructive case,
-/// or else the largest minority. Other clients keep all their links.
+/// Returns the initial grouping. Isolates `first` if given, otherwise a minority that includes the leader (the most
+/// instructive case), otherwise the largest minority. Clients other than `first` keep all their links.
 fn proposal(scenario: &Scenario, first: Option<NodeId>, leader: Option<NodeId>) -> Grouping {
     let minority = scenario.nodes.saturating_sub(1) / 2;
     let (mut apart, room) = match (first, leader) {

@@ -1,4 +1,4 @@
-//! Explains which of a protocol's promises a run's faults void.
+//! Explains which of a protocol's promises do not apply, given the faults in a run.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Guarantee, Hazards, Promise, Promises};
@@ -41,7 +41,8 @@ fn of_invariant(promises: &Promises, scenario: &Scenario, invariant: &str, at: N
         .then(|| format!("The faults of this run include {beyond}. The protocol does not promise this then."))
 }
 
-/// Describes the promises that a scenario's faults void, grouping those voided by the same faults into one sentence.
+/// Describes the promises that do not apply under a scenario's faults. Promises voided by the same faults share a
+/// sentence.
 pub fn voided(promises: &Promises, scenario: &Scenario) -> Vec<String> {
     let hazards = promises.hazards(scenario);
     let mut groups: Vec<(Hazards, String)> = Vec::new();

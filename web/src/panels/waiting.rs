@@ -26,7 +26,7 @@ impl Conditions {
     }
 }
 
-/// In a quiz, omits when and whether the event will happen.
+/// Describes what `pending` is waiting for. If `quiz` is set, omits when and whether it will happen.
 pub fn waits_for(
     session: &dyn Session,
     scenario: &Scenario,

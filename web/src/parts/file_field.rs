@@ -31,7 +31,7 @@ pub fn FileField(props: &FileFieldProps) -> Html {
         Callback::from(move |event: Event| {
             let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
             onfiles.emit(field.files());
-            // So that the same file can be chosen again.
+            // Clear the input, so that choosing the same file again fires a change event.
             field.set_value("");
         })
     };

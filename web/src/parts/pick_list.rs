@@ -20,7 +20,7 @@ pub struct PickListProps {
     pub groups: Vec<AttrValue>,
     pub value: AttrValue,
     pub onpick: Callback<String>,
-    /// For tests.
+    /// Identifies the dropdown in tests.
     #[prop_or_default]
     pub name: Option<AttrValue>,
 }
@@ -60,7 +60,8 @@ pub fn PickList(props: &PickListProps) -> Html {
 /// ignored once the user has chosen it. Other renders leave it alone, since the user may be choosing.
 #[hook]
 fn use_value(node: &NodeRef, props: &PickListProps) {
-    // The dependencies of an effect would miss a value that changes and changes back before the effect runs.
+    // Track changes with a memo: effect dependencies would miss a value that changes and changes back before the effect
+    // runs.
     let is_due = use_memo((props.value.clone(), props.choices.clone()), |_| Cell::new(true));
     if is_due.get() {
         // Set it now, since effects may run after the next paint, and again below once new options exist.

@@ -29,7 +29,8 @@ pub fn Sheet(props: &SheetProps) -> Html {
     use_effect_with((), {
         let (node, close, root) = (node.clone(), actions.pop.clone(), actions.root.clone());
         move |()| {
-            // On close, restore only keyboard focus. A button that was clicked must not capture Space.
+            // On close, give the focus back only to an element that had keyboard focus. A button clicked with the mouse
+            // would otherwise swallow the Space shortcut.
             let before =
                 document().active_element().and_then(|element| element.dyn_into::<HtmlElement>().ok());
             let before = before.filter(|element| element.matches(":focus-visible").unwrap_or(false));

@@ -71,7 +71,7 @@ fn updated() -> &'static str {
 
 /// Whether the server has a different build from this page. `None` if unknown.
 async fn has_another_build() -> Option<bool> {
-    // A page on a disk or in a sandboxed frame may not fetch.
+    // A page opened from disk or in a sandboxed iframe is not allowed to fetch.
     if window().origin() == "null" {
         return None;
     }

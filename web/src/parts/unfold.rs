@@ -15,7 +15,7 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
         // Let the page render the triggering action first.
         TimeoutFuture::new(0).await;
         let fold = format!("[data-panel={panel}] .fold");
-        // The panels may be hidden, the right tab closed, and this panel folded: open one after another.
+        // Show the panels, select this panel's tab, then expand it. A step is skipped if its selector matches nothing.
         for selector in [
             &format!(".page:not(:has(.slot:not([hidden]) > #panel-{panel})) .panels-key[aria-pressed=false]"),
             &format!(".tabs:not([hidden]) [data-tab={panel}]"),

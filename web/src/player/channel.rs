@@ -1,5 +1,5 @@
-//! The channel between the page and the notes window. Both share a host and a browser, so nothing reaches a server or
-//! another machine.
+//! The `BroadcastChannel` between the page and the presenter window. Messages stay within the browser, and never reach
+//! a server.
 
 use std::cell::RefCell;
 use std::rc::Rc;

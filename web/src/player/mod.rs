@@ -1,8 +1,9 @@
-//! The player: carries out the orders of clickers, keys, buttons and the presenter window.
+//! The player: executes the commands (`Order`s) from clickers, keys, buttons and the presenter window.
 //!
-//! [`obey`] walks through the run on the screen, whose highlights are the beats of the open lesson, if there is one. A [`Player`]
-//! walks through beats that each have their own scene: a presented lab, a lecture, or an embedded lab. An edit of such a scene
-//! starts a detour, on which the orders go to [`obey`] until the presenter returns.
+//! [`obey`] moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
+//!
+//! A [`Player`] moves through beats that each have their own scene: a presented lab, a lecture, or an embedded lab.
+//! Editing such a scene starts a detour, during which commands go to [`obey`] until the presenter returns to the beat.
 
 pub mod channel;
 pub mod choices;

@@ -1,4 +1,4 @@
-//! The page in lecture mode: caption, blackout, pointer dot, and its end of the channel to the notes.
+//! The page in lecture mode: the caption, the blackout, the pointer dot, and the connection to the presenter window.
 
 use gloo::events::EventListener;
 use gloo::utils::document;

@@ -40,7 +40,7 @@ pub struct SandboxProps {
     pub actions: Actions,
 }
 
-/// Fills its positioned parent, and takes the keys of the whole document.
+/// The sandbox's root component. Fills its positioned parent, and handles keyboard shortcuts for the whole page.
 #[component]
 pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
     // Outside the labs the sandbox fills the window, so the first render need not wait for a measurement.
@@ -79,7 +79,8 @@ fn holds_all(work: &Work) -> bool {
     gesture::holds_all(&*work.run.session(), work.now)
 }
 
-/// Arranges the parts. A step does not render this component: the parts that show the playhead subscribe to it themselves.
+/// Arranges the sandbox's parts. Stepping does not re-render this component, because the parts that show the playhead
+/// have their own subscriptions.
 #[component]
 fn Layout(&LayoutProps { narrow, hall_px }: &LayoutProps) -> Html {
     let actions = use_actions();
@@ -97,7 +98,7 @@ fn Layout(&LayoutProps { narrow, hall_px }: &LayoutProps) -> Html {
     use_written(&look);
 
     let is_bare = lecture.on || (look.bare && is_hosted);
-    // A lab's text is about the diagram, so the lab's own selection opens no panel.
+    // A selection made by the lab, rather than the reader, opens no panel, because the lab's text is about the diagram.
     let is_lab_pick = is_hosted && *pick == look.opens.pick;
     let is_looking = pick.is_some() && !is_lab_pick;
     let chrome = Chrome::new(&work, &look, &preferences, is_looking || elsewhere.is_some());

@@ -69,7 +69,8 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     Ok((work, look))
 }
 
-/// Returns the selection that the document asks for, if it is visible and the run is not still playing towards it.
+/// Returns the document's initial selection, unless it is missing from the run, is hidden by a quiz, or playback has
+/// yet to reach its stop.
 fn picked(work: &Work, look: &Look) -> Option<Pick> {
     let session = work.run.session();
     let is_seen = |pick: &Pick| {
@@ -86,7 +87,7 @@ pub(crate) fn not_opened(what: &str, why: &str) -> String {
     format!("{what} could not be opened: {why}. Nothing else has changed.")
 }
 
-/// Whether two scenarios differ in nothing but their length.
+/// Whether two scenarios describe the same run, regardless of `until`.
 pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
     one.script == other.script && one.is_same_world(other)
 }
@@ -133,7 +134,8 @@ impl Actions {
         Actions { open, back, ..actions }
     }
 
-    /// Clears the selection when an edit removes its event or message, and selects a scene's subject when playing reaches it.
+    /// Clears the selection when an edit removes the selected event or message. Also applies a scene's initial
+    /// selection once playback reaches its stop.
     pub(super) fn track_selection(&self) -> Subscription {
         let (actions, before) = (self.clone(), RefCell::new(self.work.get()));
         self.work.subscribe(move || {
@@ -201,14 +203,15 @@ impl Actions {
             }
             actions.next_request(false);
             match fetched {
-                // A link reads correctly only with its protocol's code, so it is read again.
+                // Parse the document again, because a link parses correctly only once its protocol's code is loaded.
                 Ok(()) => start(opening.document()),
                 Err(_) => actions.work.dispatch(WorkAction::Miss(title, Rc::new(opening))),
             }
         });
     }
 
-    /// Opens a document that the reader chose. `before` is called with it just before it replaces the open one.
+    /// Opens a document that the reader chose. Calls `before` with the new document just before replacing the current
+    /// one.
     pub(crate) fn open_for_reader(&self, opening: Opening, number: u32, before: fn(&Work, &Look)) {
         let comparison = match &opening {
             Opening::Compared(_, other, names) => Some(WorkAction::CompareWith(names.clone(), other.clone())),
@@ -218,7 +221,7 @@ impl Actions {
         let then = Callback::from(move |(mut work, look): (Work, Look)| {
             let old = actions.work.get();
             work.left = protocol(&old.scenario.protocol).filter(|_| old.can_undo()).map(|entry| entry.title);
-            // A reader who stopped autoplay wants no more of it.
+            // Autoplay the new document only if the old one was still playing.
             work.playing &= old.playing;
             before(&work, &look);
             actions.replace((work, look));
@@ -247,22 +250,25 @@ impl Actions {
         self.vary_scene(document);
     }
 
-    /// Shows another run as the current scene, such as the run of a slider's setting.
+    /// Replaces the current scene's run, for example after a slider moves. The new run does not count as the reader's
+    /// edit.
     pub fn vary_scene(&self, document: &Document) {
         let scenario = Some(fitted(document.scenario.clone()));
         self.scenes.set(Scenes { scenario, ..(*self.scenes.get()).clone() });
         self.show(document);
     }
 
-    /// Shows a document without making it the scene, so an edited run still counts as edited.
+    /// Shows a document without recording its scenario as the scene's, so `is_scene_edited` still compares against the
+    /// original.
     pub fn show(&self, document: &Document) {
         let mut document = document.clone();
         document.view.insert("bare".to_owned(), self.lecture.get().on.into());
-        // On a phone the event panel takes the diagram's room, so it waits for the reader's tap.
+        // On a phone the event panel would crowd out the diagram, so leave it closed until the reader taps a mark.
         if let Some(Value::Array(panels)) = document.view.get_mut("panels").filter(|_| matches(NARROW)) {
             panels.retain(|panel| panel != "event");
         }
-        // An embedded step must look the same however the reader came to it, so it always starts afresh.
+        // Reuse the current run if possible, except in an embed, where a step must look the same regardless of how the
+        // reader reached it.
         if let Some(moved) = self.moved(&document).filter(|_| !embed::is_requested()) {
             return self.replace(moved);
         }

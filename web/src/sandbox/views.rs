@@ -30,7 +30,7 @@ pub struct ViewsProps {
     pub is_bare: bool,
     /// Whether a lab or a lesson brings its own charts, which replace the protocol's default ones.
     pub has_own_charts: bool,
-    /// Makes a step look the same however the reader came to it, as slides need.
+    /// Makes a step look the same regardless of how the reader reached it. Slides need this.
     #[prop_or_default]
     pub steady: bool,
     /// Reports the selection in the compared branch.

@@ -153,8 +153,8 @@ pub fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// Returns a dropdown if the text has several sequence diagrams, and the selected diagram's first line unless that is
-/// line 1.
+/// Returns a dropdown of the text's sequence diagrams (empty unless there are several), and the line number at which
+/// the selected one starts (`None` for line 1).
 #[hook]
 fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Html, Option<usize>) {
     let all = use_memo(text.to_owned(), |text| diagrams(text));
@@ -199,8 +199,8 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
     let draft = use_state_eq(|| None::<String>);
     let applied = use_mut_ref(|| None::<String>);
     let saved = text_of(&work.scenario).to_owned();
-    // A stroke, an undo or another document discards the draft. Applying the draft itself must not, since the user may
-    // have typed more.
+    // Discard the draft when a stroke, an undo or another document changes the saved text. Keep it if the change came
+    // from the draft itself, since the user may have typed more by now.
     use_effect_with((work.number, saved.clone()), {
         let (draft, applied) = (draft.setter(), applied.clone());
         move |(_, saved)| {
@@ -227,7 +227,7 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
     ((*draft).clone().unwrap_or(saved), Callback::from(move |text| set.set(Some(text))))
 }
 
-/// Shows the clocks that the text asks for, whenever an edit changes them.
+/// Switches the diagram's timestamps whenever an edit changes the sketch's `clocks` setting.
 #[hook]
 fn use_clocks(actions: &Actions, work: &Work) {
     let stamps = match work.scenario.params.get("clocks").and_then(|clocks| clocks.as_str()) {

@@ -99,7 +99,7 @@ impl DrawingArea<'_> {
             return Some(event);
         }
         let (along, across) = self.turned(self.in_body(place));
-        // A cut runs between two times, and is named by the earlier one.
+        // A cut lies between two integer times and is identified by the earlier one, so bias its rounding downwards.
         let rounding = if self.props.tool == Some(Tool::Cut) { STEP.0 / 8 } else { STEP.0 / 2 };
         let time = Time::of(Ns((self.layout.time_at(along).0 + rounding) / STEP.0 * STEP.0));
         Some(Point { time, lane: usize::from(self.layout.lane_at(across)?.number()) })

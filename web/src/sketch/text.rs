@@ -37,7 +37,7 @@ pub fn Text(props: &TextProps) -> Html {
         let Some(scroller) = scroller.cast::<web_sys::Element>() else { return };
         let Ok(Some(lit)) = scroller.query_selector(".lit") else { return };
         let (outer, line) = (scroller.get_bounding_client_rect(), lit.get_bounding_client_rect());
-        // The line goes to the top, because a diagram continues below its first line.
+        // Scroll the line near the top, because it may be the first line of a diagram that continues below.
         if line.top() < outer.top() || line.bottom() > outer.bottom() {
             scroller.scroll_by_with_x_and_y(0.0, line.top() - outer.top() - line.height());
         }

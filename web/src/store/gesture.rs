@@ -64,7 +64,7 @@ pub fn is_cut(session: &dyn Session, id: MsgId, now: Key) -> bool {
     message.fate.kind == FateKind::Cut || trace.cuts().iter().any(|span| is_of(span) && stops(span))
 }
 
-/// One node cut off from all other servers.
+/// Returns the partition action that isolates `node` from all other servers.
 pub fn cut_off(scenario: &Scenario, node: NodeId, until: Option<Ns>) -> Action {
     let others = scenario.node_set().iter().filter(|&other| other != node && !other.is_client());
     Action::Partition { groups: vec![vec![node], others.collect()], until, one_way: false }

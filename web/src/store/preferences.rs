@@ -23,7 +23,8 @@ pub struct Preferences {
     pub large: bool,
     /// Simulated seconds per real second.
     pub speed: f64,
-    /// The panels that are folded, or unfolded in the case of `FOLDED_UNLESS_LISTED`. Ask [`Preferences::is_folded`].
+    /// The names of the folded panels. For a panel in `FOLDED_UNLESS_LISTED`, being listed means unfolded instead, so
+    /// use [`Preferences::is_folded`].
     pub folded: Vec<String>,
     /// Whether the side panels are hidden, except those in use.
     pub aside: bool,
@@ -80,8 +81,10 @@ pub enum PreferencesAction {
 
 const KEPT: &str = "lightcone.habits";
 
-/// Panels that are folded unless [`Preferences::folded`] lists them. Add a panel here to make it begin folded: the default list
-/// does not reach readers who have stored theirs. Never add or remove a released panel, because stored lists would be misread.
+/// Panels that start folded, and are unfolded only if [`Preferences::folded`] lists them.
+///
+/// Add a new panel here to make it start folded: changing the default list would not affect readers with stored
+/// preferences. Never add or remove an already released panel, because that would invert its stored state.
 const FOLDED_UNLESS_LISTED: &[&str] = &["hunt"];
 
 impl Preferences {
@@ -133,7 +136,7 @@ impl Reducible for Preferences {
     type Action = PreferencesAction;
 
     fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {
-        // Other tabs may have stored other preferences since this one read them, so only the change is stored.
+        // Apply the action to freshly loaded preferences, so that changes stored by other tabs are not overwritten.
         let stored = Preferences::recall().after(&action, &self);
         // Ignore storage failures.
         if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {

@@ -27,7 +27,7 @@ const PORTION: u64 = 1_024;
 const GROWTH: usize = 4;
 /// The event limit of `Run::whole`.
 const LONGEST: u64 = 200_000;
-/// Hashing this many events is too quick to notice.
+/// Up to this many events, `Run::seal` recomputes the checksum every time, because that is fast enough.
 const FEW_EVENTS: usize = 500;
 
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
@@ -214,9 +214,11 @@ impl Run {
         Ref::map(self.session.borrow(), |session| &**session)
     }
 
-    /// Returns the checksum for the URL of a run that ends at `until`. Within the first `FEW_EVENTS` events, the
-    /// checksum covers the run up to `now`. Beyond them, it is cached and covers up to `FIRST_EVENTS` events, which the
-    /// page computes before it verifies a link.
+    /// Returns the checksum to put in the URL of a run that ends at `until`.
+    ///
+    /// While `now` is within the first `FEW_EVENTS` events, the checksum covers the run up to `now`. After that, a
+    /// cached checksum of at most `FIRST_EVENTS` events is used, since the page computes that many before it verifies a
+    /// link.
     pub fn seal(&self, now: Key, until: Ns) -> Seal {
         let session = self.session();
         let trace = session.trace();

@@ -35,7 +35,7 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
     }
 }
 
-/// A message in which text between backticks is set as code.
+/// Renders a message, formatting text between backticks as code.
 fn with_code(text: &str) -> Html {
     if text.matches('`').count() % 2 == 1 {
         return text.into();

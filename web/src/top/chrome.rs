@@ -54,7 +54,7 @@ impl Chrome {
         let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
         let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
         let (follows_reader, is_slim) = (is_free && !dom::is_hosted(), !is_free && dom::is_hosted());
-        // A lab that lists no panels may refer to any of them, so show all.
+        // A lab without a `panels` option may refer to any panel, so show them all by default.
         let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
         let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
         let is_needed = |panel: &str| match panel {

@@ -22,7 +22,7 @@ fn Topics() -> Html {
     let actions = use_actions();
     let (words, field) = (use_state_eq(String::new), use_node_ref());
     use_effect_with(field.clone(), |field| {
-        // The sheet takes the focus when it opens, so the field takes it after that.
+        // Defer focusing the field, because the sheet focuses itself when it opens.
         let field = field.cast::<HtmlElement>();
         yew::platform::spawn_local(async move {
             let _ = field.map(|field| field.focus());

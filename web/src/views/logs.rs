@@ -29,7 +29,8 @@ const NARROW: f64 = 2.2;
 /// The longest log that `are_alike` scans.
 const LOOKED_THROUGH: u64 = 40;
 
-/// Whether all entries of short logs have the same text.
+/// Whether all entries in the servers' logs have the same text. False if the longest log is empty or exceeds
+/// `LOOKED_THROUGH`.
 fn are_alike(session: &dyn Session, servers: &[NodeId], now: Key, longest: u64) -> bool {
     if longest == 0 || longest > LOOKED_THROUGH {
         return false;

@@ -71,7 +71,7 @@ fn edited(given: &Scenario, gestures: &[Gesture]) -> Rc<Work> {
     actions.fold(work, |work, action| computed(work.reduce(action)))
 }
 
-/// The lab's feedback on a step, which counts from 1. It is empty if the task is solved.
+/// Returns the task's feedback after applying `gestures` in `step` (counted from 1). Empty if they solve the task.
 fn feedback(lab: &Lab, step: usize, gestures: &[Gesture]) -> Vec<String> {
     let (given, task) = (lab.scenario_of(step - 1), lab.steps[step - 1].task.as_ref().expect("a task"));
     let work = edited(given, gestures);
@@ -84,7 +84,8 @@ fn pressed(entry: &Entry) -> Gesture {
     let intervention = match entry.action.clone() {
         Action::Deliver { message } => Intervention::Deliver(message),
         Action::Fire { timer } => Intervention::Fire(timer),
-        // A solution may drop a message at the instant of its arrival, which a playhead there has already passed.
+        // Press 1 ns early: a solution may drop a message at its arrival time, and with the playhead there it would
+        // already have arrived.
         action @ Action::Drop { .. } => return (Ns(entry.at.0 - 1), Intervention::Now(action)),
         action => Intervention::Now(action),
     };

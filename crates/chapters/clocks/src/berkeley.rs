@@ -176,8 +176,8 @@ impl Protocol for Berkeley {
                 round.differences.get_or_insert(from, (difference, round_trip));
             }
             Event::Message { msg: &Msg::Adjust(round, by, round_trip), .. } => {
-                // Ignore stale and duplicate corrections: each is relative to its own round's reading, and a later
-                // round corrects the full offset anyway.
+                // Ignore stale and duplicate corrections. A correction is valid only for the clock reading of its own
+                // round, and the next round corrects the full offset anyway.
                 if round == state.rounds && state.adjusted.is_none_or(|(last, ..)| round > last) {
                     state.adjust(round, by, round_trip, ctx);
                 }
@@ -190,7 +190,7 @@ impl Protocol for Berkeley {
 
     fn status(&self, state: &State, _: &u32) -> Status {
         match state {
-            // The others know the number of the round too, but only the master collects readings.
+            // Only the master has a round in progress or a list of averaged nodes.
             _ if state.round.is_some() || !state.counted.is_empty() => {
                 Status { role: "master", weight: Weight::Thick, epoch: None }
             }
@@ -310,8 +310,8 @@ impl State {
     }
 }
 
-/// Checks that two clocks corrected in one round differ by at most half of each round trip, plus drift. Fails if a
-/// clock jumps during a round or drifts by more than ρ.
+/// Checks that two clocks corrected in the same round differ by at most half the sum of their round-trip times, plus
+/// drift. Can fail if a clock jumps during a round or drifts by more than ρ.
 #[derive(Clone, Debug, Default)]
 struct Agreement {
     /// The current round. `corrected` holds its corrections as `(event, error against true time in ns, round trip)`.

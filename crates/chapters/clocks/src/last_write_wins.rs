@@ -67,7 +67,7 @@ pub enum Msg {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Holds the number of writes that the replica dropped because it had a later timestamp.
+    /// Holds the number of writes that the replica dropped because the stored value had a later timestamp.
     Replica(u32),
     Client(Client),
 }

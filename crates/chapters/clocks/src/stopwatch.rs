@@ -118,7 +118,7 @@ impl Protocol for Stopwatch {
         scenario.network.latency = Latency::Constant(Ns::ms(20));
         scenario.workload.every = Ns::ms(100);
         scenario.workload.ops = vec![WeightedOp { op: "resolve name{n}.org".to_owned(), weight: 1 }];
-        // A leap second, while an answer is under way.
+        // A leap second sets the resolver's clock back while a query is in flight.
         scenario.push(Ns::ms(1_480), Action::clock(RESOLVER, Some(-1_000_000_000), None));
         scenario
     }

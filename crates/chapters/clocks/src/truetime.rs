@@ -240,8 +240,8 @@ impl Protocol for TrueTime {
 
     fn promises(&self) -> Promises {
         let under = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
-        // A monitor sees a step only once its disk write completes. With a slow disk, the step's interval is stale by
-        // then.
+        // A monitor sees a step only after its disk write completes. With a slow disk, true time may by then have left
+        // the `TT.now()` interval that the step read.
         Promises::invariants(under).invariant("honest bound", under.without(&[Hazard::SlowDisk]))
     }
 }

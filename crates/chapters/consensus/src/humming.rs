@@ -342,7 +342,7 @@ impl Protocol for Humming {
     }
 }
 
-/// At most one projection is in force at all of its members.
+/// At most one chain works at a time. A chain works when all its members consider its projection in force.
 const ONE_CHAIN: &str = "one chain";
 
 const CHANGED: &str = "another projection is in force";

@@ -106,7 +106,7 @@ impl fmt::Display for Query {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
-    /// The numbers of shards that replied, of all shards, and of matching documents. Shown as `3/4: 5 found`.
+    /// A result as `(shards that replied, total shards, matching documents)`. Shown as `3/4: 5 found`.
     Found(u16, u16, u32),
     /// Too few shards replied. Holds the number that did, and the total.
     Refused(u16, u16),

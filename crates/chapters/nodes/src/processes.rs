@@ -56,7 +56,8 @@ pub enum Sending {
     Rendezvous,
 }
 
-/// One step of a program. A word is a variable once the process has received into it, and a literal otherwise.
+/// One step of a program. A word names a variable if an earlier `receive` has assigned to it. Otherwise it is a
+/// literal.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Instruction {
     Send { channel: String, value: String },
@@ -296,7 +297,7 @@ struct NoDeadlock {
 }
 
 impl NoDeadlock {
-    /// The receiver that has this sender's value and has not taken it.
+    /// Returns the process that `sender` is blocked on, if the sent value is still in that process's mailbox.
     fn blocker(&self, sender: NodeId) -> Option<NodeId> {
         let (process, _) = self.processes.get(&sender)?;
         let (receiver, _) = self.processes.get(&process.receiver?)?;

@@ -378,7 +378,7 @@ impl Protocol for Transfer {
     }
 
     fn promises(&self) -> Promises {
-        // Corruption includes rewriting on purpose, and a forger can rewrite a checksum, too.
+        // `Corruption` includes deliberate forgery. A forger can recompute a checksum, so only signatures withstand it.
         let altered: &[Hazard] =
             if self.params.guard == Guard::Signature { &[Hazard::Corruption] } else { &[] };
         Promises::invariants(Hazards::ASYNCHRONOUS.with(altered)).option(&["guard=signature"])

@@ -51,7 +51,8 @@ pub fn calls(clients: &[&[&str]]) -> Vec<Vec<String>> {
     clients.iter().map(|calls| calls.iter().map(|&call| call.to_owned()).collect()).collect()
 }
 
-/// Returns `None` if a monitor has left the node out, to test whether a violation depends on it.
+/// Returns the node's disk, or `None` if it is not in `world`. Monitors omit nodes to test whether a violation depends
+/// on them.
 pub fn disk_of<'a, P: Protocol>(world: &World<'a, P>, node: NodeId) -> Option<&'a P::Stable> {
     world.nodes.iter().find(|(other, _)| *other == node).map(|(_, local)| &local.stable)
 }

@@ -92,7 +92,7 @@ pub struct State {
     calls: Calls,
     /// A controller's recent observations, oldest first. Acting on the oldest models a stale cache.
     looks: VecDeque<Cluster>,
-    /// The workers that the plan has yet to start, or to stop if it is negative.
+    /// The number of workers that the plan has yet to start. A negative number means workers to stop.
     plan: i64,
 }
 
@@ -102,7 +102,8 @@ pub enum Msg {
     Done(OpId),
     Look,
     Observed(Cluster),
-    /// Starts this many workers, or stops them if negative. If a version is given, the cluster's must match.
+    /// Starts this many workers, or stops them if negative. If a version is given, the change applies only if the
+    /// cluster still has that version.
     Change(i64, Option<u64>),
     Conflict,
 }

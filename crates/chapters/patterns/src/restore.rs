@@ -51,7 +51,7 @@ params! {
 variants! {
     enum Variant {
         Correct,
-        /// The copy reads each account as it is at that moment.
+        /// A backup reads each account's live balance instead of a snapshot.
         NoSnapshot,
     }
 }

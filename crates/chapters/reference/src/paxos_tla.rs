@@ -99,7 +99,7 @@ impl PaxosTla {
         if free >= self.quorum() {
             return true;
         }
-        // Try each vote as a quorum's latest: enough acceptors must have no later vote.
+        // Look for a vote for `value` such that a quorum of acceptors has no later vote.
         promises.iter().filter_map(|(_, vote)| *vote).any(|latest| {
             let others =
                 promises.iter().filter(|(_, vote)| vote.is_none_or(|(ballot, _)| ballot <= latest.0));

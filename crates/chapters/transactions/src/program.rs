@@ -25,7 +25,8 @@ pub enum Next {
     Read(Items),
     Wait(Ns),
     Commit,
-    /// Abort. The result carries the program's own reason, regardless of the one passed to [`Program::end`].
+    /// The program aborts itself. `Program::end` then reports the program's reason, and ignores the reason passed to
+    /// it.
     GiveUp,
 }
 

@@ -9,7 +9,7 @@ pub(super) struct Address {
     pub(super) server: NodeId,
     /// The server whose message made the operation return, if one did.
     pub(super) answered_by: Option<NodeId>,
-    /// Whether all of the client's operations so far went to the same server first.
+    /// Whether the client has been sticky so far: it contacted the same server first for each of its operations.
     pub(super) is_loyal: bool,
 }
 

@@ -26,8 +26,8 @@ pub struct Call {
     pub answer: Option<Answer>,
     /// The time until the response, or until the end of the run if there was none.
     pub waited: Ns,
-    /// The fraction of the data that the response covers: 0.75 for a result such as `3/4: …`, 1 for any other result,
-    /// and 0 without one.
+    /// The fraction of the data that the response covers: 0.75 for a result such as `3/4: …`, 1 for a result that
+    /// states no fraction, and 0 if there is no result.
     pub harvest: f64,
 }
 
@@ -36,7 +36,7 @@ impl Call {
         self.answer == Some(Answer::Done) && self.waited <= within
     }
 
-    /// Whether the call got a response or has waited at least `within`. False if the run ended before either.
+    /// Whether the call got a response or timed out after `within`. False if the run ended too early to tell.
     fn is_over(&self, within: Ns) -> bool {
         self.answer.is_some() || self.waited >= within
     }

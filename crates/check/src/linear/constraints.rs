@@ -29,11 +29,13 @@ pub(super) enum Reason {
     Ended,
     /// The second call read the value that the first wrote.
     Read,
-    /// Both calls are writes. The given read follows the first, but saw the second.
+    /// Both calls are writes. Holds a read that comes after the first write but returned the second's value, which
+    /// shows that the second write is later.
     Overwrote(usize),
-    /// The first call read the given write (`None`: the initial value), which the second call overwrote.
+    /// The first call is a read, and the second overwrote the value that it returned. Holds the write of that value, or
+    /// `None` for the initial value.
     Overwritten(Option<usize>),
-    /// FIFO order of a queue. Holds the ordered pair of calls that implies this link, if any.
+    /// The link follows from a queue's FIFO order. Holds the two calls whose known order implies it, if any.
     Turn(Option<(usize, usize)>),
 }
 
@@ -47,7 +49,7 @@ pub(super) struct Link {
 
 pub(super) enum Constraints {
     Nothing,
-    /// A cycle of constraints, and all calls that it follows from.
+    /// A cycle of constraints, and all the calls needed to derive those constraints.
     Circle(Vec<Link>, Vec<u32>),
     /// For each call and chain, the number of that chain's calls that must precede the call.
     Order(Vec<u32>),

@@ -4,9 +4,9 @@
 //! Operations are weakened as long as no valid order exists. The remaining ones contradict each other, regardless of
 //! the outcomes of the rest.
 //!
-//! If values repeat, every earlier write of a stale value stays, since a weakened one could take effect late. So the
-//! evidence against linearizability may start at an *anchor*: an operation after which the state is known. Operations
-//! that had ended before it began cannot matter, and are left out.
+//! If a stale value was written several times, none of those writes can be weakened, since it could then take effect
+//! late and explain the read. To stay short, the evidence against linearizability may start at an *anchor*: an
+//! operation after which the state is known. Operations that had ended before it began cannot matter, and are left out.
 
 use super::constraints::{Constraints, Link, constraints};
 use super::search::{Call, Search, SearchResult};
@@ -16,7 +16,7 @@ use crate::judge::Budget;
 
 /// Evidence with at most this many operations needs no anchor.
 const SHORT: usize = 3;
-/// The number of most recent anchors that are all tried. Older ones are tried at doubling distances.
+/// The number of most recent anchors that are tried one by one. Older anchors are only sampled, at doubling distances.
 const NEAR_ANCHORS: usize = 16;
 
 /// Tests, within a budget, whether the calls still have no valid order when only some of them are required.
@@ -132,7 +132,8 @@ pub(super) fn smallest(
 ) -> Smallest {
     let mut trial = Trial { steps, calls, begin, budget: price(spent, whole) };
     let mut required: Vec<bool> = calls.iter().map(|call| call.with_answer.is_some()).collect();
-    // Check the core again: its cycle may rely on a value never being dequeued, which no single call shows.
+    // Verify that the core alone is still impossible. Its cycle may rely on a value never being dequeued, which depends
+    // on calls outside the core.
     if let Some(core) = trial.core(&required).filter(|core| trial.is_impossible(core)) {
         required = core;
     }
@@ -144,7 +145,9 @@ pub(super) fn smallest(
     Smallest { left: left(&required), circle }
 }
 
-/// Evidence from the latest anchor after which one object's calls are not linearizable, if it is clearer than `plain`.
+/// Looks for evidence that starts at an anchor (see the module docs), trying recent anchors first. Returns it only if
+/// it has at most two calls or is no longer than `plain`, the evidence without an anchor. `calls` must all be on one
+/// object.
 pub(super) fn anchored(
     steps: &mut dyn Steps,
     calls: &[Call],
@@ -153,7 +156,8 @@ pub(super) fn anchored(
     whole: Budget,
 ) -> Option<Smallest> {
     let last = calls.iter().filter(|call| call.with_answer.is_some()).max_by_key(|call| call.ended)?;
-    // A wrong `cas` is always shown with the value that it should have found.
+    // Short evidence needs no anchor, unless it ends in a wrong `cas`: there the anchor shows the value that the `cas`
+    // should have found.
     if plain.left.len() <= SHORT && !is_write(steps, last) {
         return None;
     }
@@ -176,7 +180,8 @@ fn is_write(steps: &dyn Steps, call: &Call) -> bool {
     call.with_answer.is_some_and(|call| matches!(steps.fact(call).leaves, StateAfter::This(_)))
 }
 
-/// The anchors to try, each with the state after it: the latest write before `last`, then writes and reads backwards.
+/// Returns the anchors to try, as (call index, state after the call). The latest write before `last` comes first,
+/// followed by writes and reads from newest to oldest.
 fn anchors(steps: &dyn Steps, calls: &[Call], last: &Call) -> Vec<(u32, u32)> {
     let earlier = calls.iter().enumerate().rev().filter(|(_, call)| call.ended < last.began);
     let all = earlier.filter_map(|(at, call)| match steps.fact(call.with_answer?) {

@@ -61,8 +61,8 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
     Ok(report)
 }
 
-/// Checks a history against one model. The search is limited to `part`; minimizing the evidence may use the question's
-/// whole budget.
+/// Checks a history against one model. `part` is the budget for the search. Minimizing the evidence may use all of
+/// `question.budget`.
 pub(crate) fn hold_data(
     history: &History,
     question: &Question,

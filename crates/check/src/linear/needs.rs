@@ -7,13 +7,14 @@ use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 
 const NONE: u32 = u32::MAX;
-/// The maximum number of a growing object's needed states that are checked after each step.
+/// For an object that grows by appends, the maximum number of needed states that are checked after each step.
 const LOOKED_AT: usize = 32;
 
 /// The maximum number of (needed state, write) pairs that are compared before a search.
 const PAIRS: usize = 1 << 20;
 
-/// Stands for every state of a growing object that cannot grow into a needed state. Only an overwrite leads out of it.
+/// A placeholder for all states that no appends can turn into a needed state. The object stays in it until it is
+/// overwritten.
 pub(super) const UNSEEN: u32 = u32::MAX - 1;
 
 /// For one state of an object, the numbers of remaining calls that need it and that can produce it.
@@ -51,7 +52,8 @@ struct ObjectState {
     has_sources: bool,
 }
 
-/// The states that the remaining calls need. Calls are identified by index, and spares are numbered after all calls.
+/// The states that the remaining calls need. Calls are identified by index. Groups of optional calls (`Spare`) are
+/// numbered after all calls.
 pub(super) struct Needs {
     spots: Vec<StateDemand>,
     objects: Vec<ObjectState>,
@@ -153,7 +155,8 @@ impl Needs {
         CallEffect { needs: spot(needs), makes: spot(makes.filter(|_| !is_open)), resets: makes, left: 0 }
     }
 
-    /// Adds to a call's counts, with wrapping: pass `u32::MAX` to subtract one.
+    /// Adds `needed` to the count of the state that a call needs, and `makers` to that of the state it produces. The
+    /// addition wraps, so pass `u32::MAX` to subtract one.
     fn count(&mut self, object: u32, call: usize, needed: u32, makers: u32) {
         let touch = &mut self.touches[call];
         touch.left = touch.left.wrapping_add(makers);

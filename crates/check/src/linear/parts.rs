@@ -74,8 +74,8 @@ impl<'a, S: Sequential> Parts<'a, S> {
         Ok(parts)
     }
 
-    /// Fills in `without_answer` for successful calls, so that they can be weakened. `read` sets it only for calls with
-    /// an unknown outcome.
+    /// Fills in `without_answer` for successful calls, so that shrinking the evidence can ignore their responses.
+    /// `Parts::read` sets that field only for calls with an unknown outcome.
     pub fn forget(&mut self) -> Result<(), BadHistory> {
         for call in self.calls.iter_mut().filter(|call| call.with_answer.is_some()) {
             let operation = &self.history.operations[call.operation as usize];

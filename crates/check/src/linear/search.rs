@@ -110,7 +110,7 @@ pub(super) struct Search<'a> {
     place: Vec<u32>,
     /// The number of calls applied from each `Spare`.
     spent: Vec<u32>,
-    /// If the last move applied a spare: its object, and that object's previous state.
+    /// If the last move applied an optional call (a `Spare`), holds the call's object and that object's previous state.
     last: Option<(u32, u32)>,
     left: usize,
     needs: Needs,
@@ -312,7 +312,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Returns whether `call` would also lead to `next` without the preceding spare, which makes that spare redundant.
+    /// Returns whether `call` would lead to `next` even without the optional call applied just before it. If so, that
+    /// optional call is redundant.
     fn is_same_without(&mut self, call: u32, next: u32) -> bool {
         self.last.is_some_and(|(object, before)| self.step(object, before, call) == Some(next))
     }
@@ -372,8 +373,8 @@ impl<'a> Search<'a> {
         self.write_last();
     }
 
-    /// With several objects, stores the last spare's object in the configuration, since the next call must use that
-    /// object.
+    /// If the last move applied an optional call, records its object in `place`, since the next call must use the same
+    /// object. Does nothing if there is only one object.
     fn write_last(&mut self) {
         if self.has_several {
             let last = self.last.map_or(NONE, |(object, _)| object);
@@ -383,7 +384,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Converts the moves into call indices. Among identical spares, picks the first eligible one.
+    /// Converts the moves into call indices. From a group of identical optional calls, picks the first that is
+    /// eligible.
     fn order(&mut self, made: &[Undo]) -> Vec<u32> {
         self.place[..self.chains.len()].fill(0);
         let mut done = vec![Vec::new(); self.spares.len()];

@@ -116,10 +116,11 @@ pub enum StateAfter<S> {
     Any,
     /// Adds to the state, as an append does. Valid in every state.
     More,
-    /// Enqueues an element in an initially empty FIFO queue. The element is given as the state that holds only that
-    /// element.
+    /// Enqueues an element in an initially empty FIFO queue. The element is represented as a queue state that contains
+    /// nothing else.
     In(S),
-    /// Dequeues from a FIFO queue. The element is given as for `In`, or is `None` if unknown.
+    /// Dequeues from a FIFO queue. Holds the dequeued element as a one-element queue state, or `None` if the result is
+    /// unknown.
     Out(Option<S>),
     Same,
     /// Sets the state to this value.

@@ -46,7 +46,7 @@ struct Story<'a> {
     history: &'a History,
     notation: Notation,
     witnesses: Vec<&'a Operation>,
-    /// Whether real time counts, and not only the order of each client.
+    /// Whether the order must respect real time (linearizability), rather than only each client's own order.
     is_real: bool,
 }
 
@@ -71,7 +71,8 @@ fn value_after(operation: &Operation) -> Option<&Value> {
     }
 }
 
-/// The object's name. A bare number would look like a value.
+/// Returns the object's name for use in a sentence. A numeric key becomes `key 3`, so that it is not mistaken for a
+/// value.
 fn object(operation: &Operation) -> String {
     match operation.key.as_deref() {
         Some(key) if key.parse::<i64>().is_ok() => format!("key {key}"),
@@ -99,7 +100,7 @@ impl Story<'_> {
         }
     }
 
-    /// Whether one operation comes before another in every order.
+    /// Whether the model requires `one` to precede `other`, by real time or by the order within one client.
     fn is_before(&self, one: &Operation, other: &Operation) -> bool {
         one.is_before(other) && (self.is_real || one.process == other.process)
     }
@@ -138,7 +139,8 @@ impl Story<'_> {
         })
     }
 
-    /// Describes a stale read. Applies if exactly one other witness shows a different value, and precedes the read.
+    /// Describes a stale read. Applies if the last of `witnesses` is a read, exactly one of the others wrote or read a
+    /// different value, and that operation precedes the read.
     fn old_read(&self) -> Option<Phenomenon> {
         let (&read, others) = self.witnesses.split_last()?;
         let shows_it = |one: &Operation| {
@@ -197,7 +199,8 @@ impl Story<'_> {
         })
     }
 
-    /// An opening sentence for three or more operations: the first impossible reply, and the last value known before it.
+    /// Returns an opening sentence that names the first impossible reply and the last value known before it. Only for
+    /// linearizability violations that involve at least three operations.
     fn lead(&self) -> Option<String> {
         let &last = self.witnesses.iter().max_by_key(|one| one.ended)?;
         if !self.is_real || self.witnesses.len() < 3 {
@@ -211,7 +214,7 @@ impl Story<'_> {
         Some(format!("{}, which is impossible{}. ", self.sentence(last), value.unwrap_or_default()))
     }
 
-    /// Describes two reads of an appended string, neither of which can have grown into the other.
+    /// Describes two reads of a string whose results conflict: no appends can turn either result into the other.
     fn two_texts(&self) -> Option<Phenomenon> {
         let [one, other] = self.witnesses[..] else { return None };
         (is_read(one) && is_read(other) && one.key == other.key && self.was_appended_to(one)).then(|| {

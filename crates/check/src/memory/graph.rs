@@ -12,8 +12,8 @@ pub(super) enum Reason {
     Read,
     /// A client saw the first write in `read`, and then issued the second write.
     WroteAfter { read: u32 },
-    /// A client had seen the first write when `read` returned the second, so the second is newer. The graph's first
-    /// `known` steps show that the client had seen the first write.
+    /// The second write is newer, because `read` returned it after its client had already seen the first. The graph's
+    /// first `known` steps prove that the client had seen the first write.
     Seen { read: u32, known: u32 },
     /// The first operation read the initial value, so it precedes the second, a write.
     Unwritten,

@@ -8,7 +8,7 @@ pub(super) enum Exhausted {
     Bytes,
 }
 
-/// The number of bit-set words whose scan costs as much as one search step.
+/// Scanning this many bit-set words counts as one search step.
 const WORDS: u64 = 64;
 
 pub(super) struct Meter {

@@ -71,7 +71,8 @@ impl<'a> Checker<'a> {
         };
         let has_none = holds(Model::CausalMemory) && holds(Model::CausalConvergence);
         if verdicts.iter().any(is_causal) && !has_none {
-            // Add the bad patterns that no verdict names. They are optional, so running out of budget is fine.
+            // Also list the bad patterns (Bouajjani et al.) that no verdict mentions. They are only extra detail, so
+            // skip them if the budget runs out.
             anomalies.extend(patterns(&self.registers, &mut Meter::new(budget)).unwrap_or_default());
         }
         anomalies.into_iter().collect()

@@ -55,7 +55,8 @@ pub(super) type Sources = [Option<u32>];
 
 #[derive(Clone, Debug)]
 pub(super) struct Clash {
-    /// The bad pattern, if the model has names for them.
+    /// The name of the violation in Bouajjani et al., such as `CyclicCO`. `None` if the model's violations have no
+    /// names.
     pub pattern: Option<&'static str>,
     pub circle: Vec<Step>,
     pub operations: BTreeSet<u32>,
@@ -333,8 +334,8 @@ impl<'a> ResolvedHistory<'a> {
         let pasts = graph.pasts(meter)?;
         for process in self.readers() {
             let mut view = None;
-            // For each key, the client's last read and the writes already ordered before its source. With monotonic
-            // reads, later reads can skip those writes.
+            // For each key, the client's last read and the writes already ordered before the write that it returned.
+            // With monotonic reads, later reads can skip those writes.
             let mut older: BTreeMap<u32, (Access, Vec<u64>)> = BTreeMap::new();
             for (read, access) in self.registers.reads().filter(|(_, read)| read.process == process) {
                 let visible = self.visible_writes(read, &graph, &pasts);
@@ -408,8 +409,8 @@ impl<'a> ResolvedHistory<'a> {
         graph
     }
 
-    /// Adds the edges for writes-follow-reads: the client's writes after `read` follow `write`, the source of that
-    /// read. If `write` is itself one of them, it is not ordered after itself.
+    /// Adds the edges for writes-follow-reads: `read` returned the value of `write`, so the client's later writes must
+    /// come after `write`. If `write` is one of those later writes, it gets no edge to itself.
     fn follow(&self, write: u32, read: u32, graph: &mut Graph) {
         let is_before = |operation: u32| {
             let access = |operation: u32| &self.registers.accesses[operation as usize];

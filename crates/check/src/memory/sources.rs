@@ -47,15 +47,17 @@ pub(super) fn contradiction(
 /// The size limit for `guess`, in operations × keys.
 const GUESS: usize = 1 << 24;
 
-/// Guesses the source of each read: the latest write that its client knew of, or else the oldest matching write after
-/// that. This is often right for replicated stores, and a read that learns little is unlikely to contradict others.
+/// Guesses which write each read saw: the latest write that its client already knew of, or else the oldest later write
+/// with the right value. This is often right for replicated stores, and older writes add fewer constraints that could
+/// conflict.
 fn guess(registers: &Registers, options: &[Vec<Option<u32>>]) -> Vec<usize> {
     let mut chosen = vec![0; options.len()];
     let keys = registers.initial.len();
     if options.iter().all(|options| options.len() < 2) || keys * options.len() > GUESS {
         return chosen;
     }
-    // The latest known write to each key (its index + 1), for each client and as of each write.
+    // Tables of the latest known write to each key, as its index + 1. `clients` has one table per client, and `known`
+    // has the writer's table at the time of each write.
     let mut clients = vec![vec![0; keys]; registers.processes];
     let mut known: Vec<Vec<u32>> = Vec::with_capacity(options.len());
     for (operation, access) in registers.operations() {
@@ -86,8 +88,8 @@ struct Nogood {
     operations: BTreeSet<u32>,
 }
 
-/// A backtracking search that picks one option per variable and learns nogoods. A variable may have no options, as a
-/// write does.
+/// A backtracking search that picks one option per variable and learns conflicting combinations (`Nogood`). Variables
+/// that stand for writes have no options.
 pub(super) struct Search {
     options: Vec<Vec<Option<u32>>>,
     chosen: Vec<usize>,

@@ -97,8 +97,8 @@ impl Views<'_> {
         Ok(None)
     }
 
-    /// Collects the choices behind a conflict: those in the views of `operations`, and those for their reads in the
-    /// failed `view`.
+    /// Collects the choices that may have caused a conflict among `operations`: every choice in the view of one of
+    /// these operations, and every choice for one of their reads in `view`, the view that failed.
     fn blame(&self, operations: BTreeSet<u32>, view: Option<u32>) -> Conflict {
         let is_used = |choice: &ReadInView| {
             operations.contains(&choice.at) || Some(choice.at) == view && operations.contains(&choice.read)

@@ -47,7 +47,8 @@ pub(super) fn tagged(tag: &str, value: Value) -> Value {
     }
 }
 
-/// A key of `#:a{…}`. Keywords and symbols without a namespace get `a`, and those with the namespace `_` lose it.
+/// Applies the namespace of a map such as `#:a{…}` to one of its keys: `:b` becomes `:a/b`, and `:_/b` becomes `:b`.
+/// Symbols are treated like keywords.
 fn qualified(namespace: &str, key: String) -> String {
     let Some(spelling) = key.strip_prefix(MARK) else { return key };
     let (colon, name) = spelling.split_at(usize::from(spelling.starts_with(':')));

@@ -33,7 +33,8 @@ pub(super) struct HistoryBuilder {
     /// A deferred error, set if the first client event is a completion. A file with only completions is valid, so the
     /// error is raised only if an invocation follows.
     alone: Option<BadFile>,
-    /// Whether values come from the EDN parser, and so carry the marks of `atoms`.
+    /// Whether values come from the EDN parser, which marks keywords, sets and other types that JSON lacks (see
+    /// `atoms`).
     is_edn: bool,
     /// Whether the operation lines have no logger prefix, as in Jepsen's `history.txt`.
     pub(super) is_bare_log: bool,
@@ -107,7 +108,7 @@ impl HistoryBuilder {
         let at = self.history.times.len() as u32;
         let answer = match outcome {
             OpStatus::Ok => event.value.clone(),
-            // The error. For a read, Jepsen writes it in place of the value.
+            // The result of a failed operation is its error. For a read, Jepsen writes the error in the `value` field.
             OpStatus::Fail => match &event.error {
                 Some(error) => Value::String(error.clone()),
                 None if event.f.as_deref().is_none_or(|f| f == "read") => event.value.clone(),
@@ -148,7 +149,8 @@ impl HistoryBuilder {
         let operation = self.history.operations.len();
         let client = self.client(&event.process);
         let process = client.process;
-        // Jepsen gives a client another number after `info`. Other harnesses keep the number.
+        // After `info`, Jepsen gives the client a new process number. Other harnesses reuse the number, so allow a new
+        // operation then.
         let is_lost = std::mem::take(&mut client.is_lost);
         let Some(open) = client.open.replace(operation).filter(|_| !is_lost) else { return Ok(process) };
         Err(format!(

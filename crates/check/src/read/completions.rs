@@ -47,7 +47,8 @@ pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
     (history.operations, file.lines) = sorted.into_iter().unzip();
 }
 
-/// Clears the arguments of reads. A file that has only completions holds the answers there.
+/// Clears the arguments of reads. In a file with only completions, the value taken as a read's argument is really its
+/// result.
 pub(super) fn forget_answers(operations: &mut [Operation]) {
     let answers =
         |operation: &&mut Operation| matches!(&*operation.f, "read" | "get" | "dequeue" | "pop" | "len");

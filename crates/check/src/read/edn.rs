@@ -57,7 +57,8 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
     }
 }
 
-/// Removes the marks from an event's fields, except from `value`, whose contents the checkers compare.
+/// Removes the EDN type marks (see `atoms`) from an event's fields. `value` keeps them, because the checkers compare
+/// its contents.
 fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
     // The event itself may have a namespace: `#:op{:process 0, …}`.
     let has_process = || fields.keys().any(|name| name.ends_with(":process"));

@@ -93,7 +93,7 @@ fn fields(line: &str, number: u32) -> Result<(Map<String, Value>, usize), BadFil
         match reader.value(0) {
             Ok(value) if name == "value" => fields.extend(value.map(|value| (name.to_owned(), value))),
             Ok(value) => fields.extend(value.map(|value| (name.to_owned(), plain(value)))),
-            // No verdict depends on these values, which may be any text.
+            // An `info` line may hold arbitrary text. No verdict depends on it, so keep it unparsed.
             Err(_) if fields.get("type").is_some_and(|kind| kind == "info") => {
                 fields.insert(name.to_owned(), rest.into());
                 return Ok((fields, reader.values));

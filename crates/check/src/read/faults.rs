@@ -33,7 +33,8 @@ impl Faults {
     }
 
     pub fn finish(self) -> Vec<Fault> {
-        /// Limits the pairwise comparison of event names, for speed. A real nemesis has far fewer.
+        /// The maximum number of event names that each name is compared with, to bound the run time. A real nemesis
+        /// uses far fewer.
         const KINDS: usize = 200;
         let names: BTreeSet<&EcoString> =
             self.events.iter().filter_map(|(event, _)| event.f.as_ref()).collect();
@@ -73,7 +74,8 @@ impl Pairing {
             self.last = Some((last, f));
             return;
         }
-        // This is the second entry for the action that ended the last fault.
+        // Jepsen logs each action twice. If this event repeats the one that ended the last fault, just update that
+        // fault's end.
         if let Some((place, _)) = self.last.take().filter(|(_, by)| *by == f) {
             return ended(&mut self.all[place]);
         }

@@ -56,8 +56,8 @@ fn last_reads(history: &History) -> Vec<usize> {
 /// Returns the final reads if the history ends as a Maelstrom test does: every client reads once after all other
 /// operations.
 ///
-/// Other tests may end that way by chance, so this also requires the pause before the reads, except in a `history.txt`,
-/// which has no times.
+/// Other tests may end that way by chance, so the reads must also follow a pause of at least `RECOVERY`. A
+/// `history.txt` has no times, so it needs no pause.
 fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let operations = &history.operations;
     let mut last: BTreeMap<u32, usize> =

@@ -18,7 +18,8 @@ use crate::history::{OpStatus, Operation};
 
 /// Parses the steps of a request such as `r x, w y 2, append z 3`. Skips steps that touch no item.
 pub(super) fn requested_steps(text: &str) -> Value {
-    // Real values are strings. A number stands for an increment, until `complete` replaces it.
+    // Literal values are stored as strings. An increment such as `+10` is stored as a number, until `complete` replaces
+    // it with the value written.
     steps(text, |value| match value.starts_with(['+', '-']) {
         true => value.parse::<i64>().map_or(Value::Null, Value::from),
         false => value_of(value),
@@ -180,8 +181,9 @@ impl<'a> Uses<'a> {
     }
 }
 
-/// Infers the values of computed writes that got no result. Prefers a value that was read but has no writer, then one
-/// that was read too early or too late and that this write could have computed. Drops the write if there is neither.
+/// Infers the values of computed writes (`w x +10`) that got no result. The first choice is a value that was read but
+/// has no writer. The second is a value that this write could have computed, and that was read before its known write
+/// or after being overwritten. If there is neither, drops the write.
 fn guess(operations: &mut [Operation]) {
     if !all_steps(operations).any(is_computed) {
         return;

@@ -94,7 +94,8 @@ impl Orders<'_> {
         Ok(true)
     }
 
-    /// Computes reachability to the writers of the open pairs and to their readers.
+    /// Computes which nodes can reach the writers in the still unordered pairs `open`, and the readers of those
+    /// writers' versions.
     fn know(&mut self, leaving: &OutArcs, sorted: &[u32], open: &[usize]) -> Result<Reachability, Clash> {
         let mut is_queried = vec![false; self.graph.nodes as usize];
         for &pair in open {

@@ -30,7 +30,8 @@ pub(super) enum Certainty {
     Derived,
     /// One of two possible orders was tried.
     Tried,
-    /// Implied by this reader, which saw the earlier writer but returned the later writer's version.
+    /// Inferred from a read by this transaction: the earlier writer was visible to it, yet it read the later writer's
+    /// version.
     Read(u32),
 }
 

@@ -57,8 +57,8 @@ use crate::verdict::{Edge, Evidence, Point, Relation, Verdict};
 
 /// The anomalies that every level forbids, because no version order explains them.
 const UNCOMMITTED: &[&str] = &["garbage-read", "duplicate-elements"];
-/// The read anomalies that read committed forbids. `incompatible-order` is one, since of two diverging lists only one
-/// can have committed.
+/// The read anomalies that read committed forbids. They include `incompatible-order`: if two reads return diverging
+/// lists, at most one of the lists can be committed data.
 const COMMITTED: &[&str] =
     &["garbage-read", "duplicate-elements", "G1a", "G1b", "future-read", "incompatible-order"];
 const CURSOR: &[&str] =
@@ -139,7 +139,8 @@ struct Checker<'f> {
     answers: BTreeMap<(Level, Time), Answer>,
     /// The result of an early search for strict serializability, kept until `find` needs it.
     strict: Option<SearchResult>,
-    /// Each transaction's position in a best-fit order, which guides later searches.
+    /// Each transaction's position in an order that roughly fits the history. Later searches use it as their first
+    /// guess.
     hint: Option<Vec<u32>>,
 }
 
@@ -242,7 +243,8 @@ impl Checker<'_> {
         Evidence { anomaly: Some(self.class(time, &cycle)), text, operations, cycle }
     }
 
-    /// Names a cycle after the weakest level that forbids it and is not known to hold.
+    /// Returns the anomaly name for a cycle, such as `G-single`. Among the levels that forbid the cycle and are not
+    /// known to hold, the weakest determines the name.
     fn class(&self, time: Time, cycle: &[Edge]) -> &'static str {
         let is = |edge: &Edge, relation| edge.relation == relation;
         let missed = cycle.iter().filter(|edge| is(edge, Relation::ReadWrite)).count();

@@ -24,7 +24,7 @@ pub(super) enum Level {
     View,
     /// Each transaction must read from a prefix of the commit order.
     Prefix,
-    /// Forbids cycles that have no two anti-dependencies in a row (G-nonadjacent).
+    /// Forbids every cycle unless it has two consecutive anti-dependencies (G-nonadjacent).
     Snapshot,
     /// Forbids all cycles (G2-item).
     Serial,
@@ -210,8 +210,8 @@ impl<'f> Orders<'f> {
         }
     }
 
-    /// Adds the time order as a chain of auxiliary nodes. Each transaction's end points into the chain, and the latest
-    /// node before a transaction's start points to that start.
+    /// Adds session or real-time order, as a chain of auxiliary nodes that stand for points in time. Each transaction
+    /// gets an arc from its end into the chain, and an arc to its start from the latest chain node before it.
     fn time(&mut self, time: Time) {
         let relation = if time == Time::Session { Relation::Session } else { Relation::RealTime };
         let operations = &self.facts.history.operations;

@@ -1,5 +1,5 @@
-//! Guesses a *natural* commit order: that of a store that avoids overwriting a value before all its readers have read
-//! it.
+//! Guesses a *natural* commit order, in which a value is, where possible, overwritten only after all its readers have
+//! read it.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -97,7 +97,8 @@ impl Orders<'_> {
         writes.find(|&key| {
             let current = &keys[key as usize];
             let reads = current.writer.map(|writer| (key, writer));
-            // If each transaction is a single node, its own read is still counted as pending.
+            // If snapshot and commit share one node, `readers` still includes this transaction's own read, which must
+            // not block its write.
             let itself = !self.is_split()
                 && reads.is_some_and(|read| self.accesses.reads[transaction as usize].contains(&read));
             current.readers > usize::from(itself)

@@ -257,7 +257,7 @@ impl Orders<'_> {
         false
     }
 
-    /// Returns each transaction's position in an order that approximately fits the observations.
+    /// Returns each transaction's position in an order that approximately fits the history's reads.
     pub fn best_fit(mut self) -> Vec<u32> {
         self.is_lenient = self.pair();
         let observed = self.graph.arcs.len();

@@ -151,7 +151,7 @@ fn shortest(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option
     })
 }
 
-/// Whether reads show that a transaction wrote a later version than this one.
+/// Whether the reads show that `writer` wrote a version later than `version`.
 fn is_later(versions: &Versions, version: Version, writer: u32) -> bool {
     let Version::After(count) = version else { return false };
     versions.order[count as usize..].contains(&writer) || versions.loose.binary_search(&writer).is_ok()

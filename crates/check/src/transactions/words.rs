@@ -84,8 +84,8 @@ fn read_at(facts: &Facts<'_>, key: u32, transaction: u32, step: u32) -> String {
     }
 }
 
-/// Formats a read of `key` by `reader`: one that returned `writer`'s version if `is_its`, and another version
-/// otherwise.
+/// Formats one of `reader`'s reads of `key`. If `is_its`, picks a read that returned `writer`'s version; otherwise,
+/// picks one that returned a different version.
 fn read_of(facts: &Facts<'_>, key: u32, reader: u32, writer: u32, is_its: bool) -> String {
     let versions = &facts.versions[key as usize];
     let mut reads = versions.reads.iter().filter(|read| read.reader == reader);

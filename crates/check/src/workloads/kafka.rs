@@ -100,9 +100,9 @@ fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> 
 
 #[derive(Default)]
 struct Log<'h> {
-    /// The first sighting at each offset.
+    /// For each offset, the first send or poll that reported a message there.
     by_offset: BTreeMap<i128, Sighting<'h>>,
-    /// The first sighting of each message that gives its offset.
+    /// For each message, the first send or poll that reported its offset.
     by_message: BTreeMap<EcoString, Sighting<'h>>,
     /// The operation that sent each message.
     senders: BTreeMap<EcoString, usize>,

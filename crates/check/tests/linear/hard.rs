@@ -17,7 +17,8 @@ fn history(log: &str) -> History {
     read::history(log.as_bytes(), None).unwrap()
 }
 
-/// A log of clients whose calls take effect at some moment while they are open. `call` gives a call's name, argument and result.
+/// Generates a log of concurrent clients, in which each call takes effect at a random moment between its invocation and
+/// its response. `call` returns a call's name, argument and result.
 fn log(
     clients: usize,
     calls: usize,
@@ -84,8 +85,8 @@ fn the_orders_of_appends_that_nobody_reads_are_not_told_apart() {
     }
 }
 
-/// Shrinking the evidence always merges unobservable strings into one state, so correct evidence validates that
-/// merging.
+/// The search treats all strings that no read can observe as one state. It always does so while shrinking the evidence,
+/// so checking the evidence tests this optimization.
 #[test]
 fn merging_texts_changes_no_verdict() {
     let mut violated = 0;

@@ -100,7 +100,8 @@ fn random_histories_are_judged_as_the_definitions_say() {
                     for at in (0..parts.len()).filter(|at| !left.contains(at)) {
                         parts[at] = weaker(parts[at], history.operations[at].outcome);
                     }
-                    // The first operation may be an anchor, so do not weaken the operations that ended before it.
+                    // The evidence may start at an anchor, an operation after which the state is known. So the
+                    // operations that ended before its first one keep their responses.
                     let (has_anchor, mut anchored) = (model == Model::Linearizable, parts.clone());
                     for (at, part) in definition::parts(&history).into_iter().enumerate() {
                         if has_anchor && history.operations[at].is_before(&history.operations[left[0]]) {

@@ -1,4 +1,4 @@
-//! The consistency map matches the published one, and its claims about a history hold.
+//! Tests that the consistency map matches the published one, and that the verdicts inferred from it are correct.
 
 use std::collections::{BTreeMap, BTreeSet};
 

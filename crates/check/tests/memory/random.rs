@@ -147,7 +147,7 @@ fn searched(ops: &[Op]) -> Report {
         .verdicts
         .extend(memory::judge(&history, &Question { models: views, ..all.clone() }).unwrap().verdicts);
     let holds = |report: &Report| Vec::from_iter(report.verdicts.iter().map(|(_, verdict)| verdict.holds()));
-    // Compare only one history in ten, since this doubles the work.
+    // Compare with `judge` for only one history in ten, since the comparison doubles the work.
     if ops.iter().map(|op| op.began as usize + op.process as usize).sum::<usize>().is_multiple_of(10) {
         assert_eq!(holds(&judge(&history, &all).unwrap()), holds(&report), "{ops:?}");
     }

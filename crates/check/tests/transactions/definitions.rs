@@ -307,7 +307,7 @@ fn dependencies(
     (writes, reads, missed)
 }
 
-/// Biswas and Enea's axioms under every order of commits.
+/// Checks Biswas and Enea's axioms under every commit order, and records in `holds` which levels are satisfied.
 fn axioms(
     seen: &Observation,
     history: &History,

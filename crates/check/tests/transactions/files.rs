@@ -60,7 +60,8 @@ fn every_judged_history_from_outside_gets_its_verdicts() {
                 wrong.push(format!("{file}: {name} is {verdict:?}, not {expected}"));
             }
         }
-        // The index lists neither the `-process` and `-realtime` variants nor the shapes of cycles.
+        // The expected anomalies include neither the `-process` and `-realtime` variants nor write skew and long fork,
+        // so filter those out.
         let is_named = |anomaly: &&str| {
             let shapes = ["write-skew", "long-fork"];
             !anomaly.ends_with("-process") && !anomaly.ends_with("-realtime") && !shapes.contains(anomaly)

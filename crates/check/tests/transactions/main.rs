@@ -45,8 +45,9 @@ fn check(history: &History, model: Model, evidence: &Evidence) {
     assert!(missed <= most, "{}", told());
 }
 
-/// A stronger and a weaker model, where both are judged here: the edges of <https://jepsen.io/consistency>, and of `models` in
-/// Elle's `src/elle/consistency_model.clj` (jepsen-io/elle at ccdee6f).
+/// (stronger, weaker) pairs among the models that this crate checks. They are taken from
+/// <https://jepsen.io/consistency>, and from `models` in Elle's `src/elle/consistency_model.clj` (jepsen-io/elle at
+/// ccdee6f).
 const IMPLICATIONS: &[(Model, Model)] = &[
     (Model::ReadCommitted, Model::ReadUncommitted),
     (Model::MonotonicAtomicView, Model::ReadCommitted),

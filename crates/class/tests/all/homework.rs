@@ -68,7 +68,7 @@ fn hand_ins_are_replayed_and_a_damaged_one_spoils_no_other() {
     let place = |id: &str| grader.items.iter().position(|item| item.id == id).unwrap();
     let mut ada = solved(&grader, "Ada");
     ada.answers.insert(QUESTION.into(), vec!["Yes, through B".into()]);
-    // Bob copies Ada's file, and acts too late.
+    // Bob copies Ada's hand-in, changes one answer, and moves her last edit so late that it fails the task.
     let mut bob = HandIn { name: "Bob".into(), ..ada.clone() };
     bob.answers.insert(QUESTION.into(), vec!["No: C has not received it yet".into()]);
     bob.edits.get_mut(TASK).unwrap().script.last_mut().unwrap().at = Ns::ms(300);

@@ -118,7 +118,7 @@ struct Story {
     property: &'static str,
     text: String,
     steps: Vec<String>,
-    /// The scenario, or why there is none.
+    /// The scenario that replays the counterexample, or the error that prevented building it.
     scenario: Result<Value, String>,
     link: Option<String>,
 }

@@ -87,8 +87,8 @@ fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
     keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect()
 }
 
-/// Returns the parts that the hunt must not vary: those stated in a file or link, or, given a protocol's name, those
-/// set by flags.
+/// Returns the parts of the scenario that the hunt must not vary. A file or link fixes its parameters, size and
+/// workload. With a protocol's name, the flags decide what is fixed.
 fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> FixedParts {
     if args.source.scenario != source.entry.name {
         return FixedParts::all(&source.document.scenario);

@@ -61,7 +61,7 @@ fn why_no_log(content: &str) -> String {
     }
 }
 
-/// Whether a text begins with JSON, unlike `[INFO] …` or EDN. A long value is judged by its beginning.
+/// Whether `text` begins with a JSON value, as opposed to `[INFO] …` or EDN. Only the first 64 KiB are parsed.
 fn is_json(text: &str) -> bool {
     let head = &text.as_bytes()[..text.len().min(1 << 16)];
     let first = serde_json::Deserializer::from_slice(head).into_iter::<serde_json::Value>().next();

@@ -40,7 +40,7 @@ pub(super) fn fragment(
 ) -> String {
     let end = simulation.end();
     let document = &mut simulation.document;
-    // Omit defaults, which may allow a readable link.
+    // Drop parameters that have their default value, so that the link is more likely to use the readable format.
     settings::abbreviate(&mut document.scenario, simulation.entry);
     document.playhead = at.map(Key::end_of).or(document.playhead);
     document.sealed = Some(Seal::of(simulation.session.as_ref(), document.playhead.unwrap_or(end)));

@@ -38,7 +38,7 @@ pub(super) fn run(arguments: &[OsString], streams: &mut Streams<'_>) -> Result<C
     }
 }
 
-/// Serves the runs until that fails, and returns why.
+/// Serves the stored runs over HTTP. Returns only if the server fails.
 fn serve(store: PathBuf, port: u16, streams: &mut Streams<'_>) -> lightcone_site::Failure {
     match Server::start(Site::new(store, Prefix::root()), Some(port)) {
         Ok(server) => {

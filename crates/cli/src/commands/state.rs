@@ -30,7 +30,7 @@ pub(super) fn run(
         ));
     }
     let simulation = Simulation::up_to(source, budget, at)?;
-    // If the run stopped early, its state could be mistaken for the state at `at`.
+    // Print nothing if the run stopped early: its last state could be mistaken for the state at `at`.
     if simulation.is_finished() {
         let run = simulation.session.as_ref();
         let moment = Moment { run, now: Key::end_of(at), pending: run.pending(Key::end_of(at)) };

@@ -30,7 +30,8 @@ impl Drop for Folder {
     }
 }
 
-/// The page's build draws all labs, and tests/browser/figures.test.mjs checks those files.
+/// Checks only a sample of the figures. The page's build draws all of them, and tests/browser/figures.test.mjs checks
+/// those files.
 #[test]
 fn figures_can_be_painted_and_hide_answers() {
     let folder = Folder::new("figures");

@@ -78,8 +78,8 @@ fn a_crash_fails_the_requests_that_a_server_holds_with_or_without_a_trace() {
         assert_eq!(values(&file, "count:tier=db,outcome=down", ""), [101.0]);
         assert_eq!(values(&file, "gauge:name=arrivals", ""), [50.0]);
         assert_eq!(values(&file, "gauge:name=busy workers", ""), [0.5]);
-        // Windows of unanswered calls have no mean. The calls' ages fall towards the run's end, which would look like a
-        // recovery.
+        // A window of unanswered calls must have no mean latency. Using the calls' ages instead would look like a
+        // recovery, because later calls have waited less when the run ends.
         assert_eq!(values(&file, "mean", "--window 1s").len(), 1);
     }
 }

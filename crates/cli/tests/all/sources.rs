@@ -50,7 +50,7 @@ fn a_link_from_a_run_that_differs_says_from_where() {
     assert_eq!((changed.code, changed.err.as_str()), (0, ""));
 }
 
-/// Release 9c1913a made this link. There, the client goes back and forth between C and D, which are cut off.
+/// This link was saved by release 9c1913a, in which the client kept alternating between the cut-off servers C and D.
 #[test]
 fn a_released_link_with_a_trapped_client_opens_and_says_that_its_run_differs() {
     let said = lightcone(&["run", include_str!("trapped_client_link.txt").trim()]);

@@ -14,8 +14,7 @@ impl<F: Copy> LazyFn<F> {
         self.0.get_or_init(|| function);
     }
 
-    /// Returns the loaded function, if any. Without the feature `split`, always returns the one that `function`
-    /// supplies.
+    /// With the feature `split`, returns the function if it has been loaded. Without the feature, returns `function()`.
     pub fn or_linked(&self, function: impl FnOnce() -> F) -> Option<F> {
         if cfg!(feature = "split") { self.0.get().copied() } else { Some(function()) }
     }

@@ -2,8 +2,8 @@
 
 /// Escapes text for an element's content or a double-quoted attribute, in HTML or XML.
 ///
-/// XML forbids U+FFFE, U+FFFF and most control characters. These two and all control characters but tab and line feed
-/// become spaces.
+/// XML forbids U+FFFE, U+FFFF and most control characters. U+FFFE, U+FFFF and all control characters but tab and line
+/// feed become spaces.
 pub fn escape_markup(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 8);
     for c in text.chars() {

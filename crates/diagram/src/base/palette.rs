@@ -78,7 +78,7 @@ const PROPERTIES: &[Property] = &[
 
 const RULES: &str = include_str!("../diagram.css");
 
-/// The declarations of the custom properties of a theme, to be put under a selector of the page's choice.
+/// Returns the CSS declarations of a theme's custom properties, without a selector.
 pub fn variables(theme: Theme) -> String {
     let mut out = String::new();
     for &(name, light, dark) in PROPERTIES {

@@ -21,7 +21,7 @@ pub struct Scene {
     pub width: f64,
     /// Height of the body in px.
     pub height: f64,
-    /// Width (left to right) or height (top to bottom) of the heads.
+    /// The size of the heads in px: their width if time runs left to right, and otherwise their height.
     pub gutter: f64,
     pub flow: Flow,
     pub title: String,
@@ -72,7 +72,7 @@ impl PartialEq for Layer {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shape {
-    /// Unique and stable within its layer: for keyed lists.
+    /// A key for rendering keyed lists. It is unique within the layer, and stable between scenes.
     pub key: String,
     pub geometry: Geometry,
     /// Semantic CSS classes, such as `lane thick` or `arrow cut`.
@@ -86,7 +86,7 @@ pub struct Shape {
 }
 
 impl Shape {
-    /// The whole value for a `class` attribute: the meaning and the epoch's hue.
+    /// The value of the `class` attribute: the semantic classes, plus the class of the epoch's hue.
     pub fn classes(&self) -> String {
         match self.epoch {
             Some(hue) => format!("{} e{hue}", self.class),
@@ -177,7 +177,7 @@ impl Anchor {
 /// The object that a shape represents, for clicks and drags.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {
-    /// An event; also a violation's ring at its event.
+    /// An event's mark, or the ring that shows a violation at that event.
     Event(EventId),
     /// A message's arrow, or a fold of routine messages that begins with this message.
     Message(MsgId),

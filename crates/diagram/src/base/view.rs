@@ -19,7 +19,7 @@ pub struct View {
     pub hidden_nodes: Set<NodeId>,
     /// Groups of nodes that share one lane each; see [`groups`](crate::groups::groups).
     pub groups: Vec<Vec<NodeId>>,
-    /// Kinds of messages that are left out: `AppendEntries`.
+    /// The message kinds to hide, such as `AppendEntries`.
     pub hidden_kinds: Set<String>,
     /// Whether repeated routine messages (heartbeats and their replies) fold into one mark with a count.
     pub fold_routine: bool,
@@ -153,11 +153,11 @@ pub enum Stamps {
 /// The viewport's size and zoom.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Space {
-    /// Room across the lanes: the viewport's height (left to right) or width (top to bottom).
+    /// The viewport's size across the lanes: its height if time runs left to right, and otherwise its width.
     pub across_px: f64,
     /// Length of the viewport along the time axis, heads included.
     pub along_px: f64,
-    /// The zoom, where the axis is linear. `Layout::natural_zoom` suggests a value.
+    /// The zoom of the linear parts of the time axis. `Layout::natural_zoom` suggests a value.
     pub px_per_s: f64,
 }
 

@@ -96,7 +96,8 @@ impl Plot<'_> {
         )
     }
 
-    /// Shades the spans. Each also has a bar in the row of its name, which tells overlapping spans apart.
+    /// Shades the spans. Also draws each as a bar in a labelled row above the plot, so that overlapping spans can be
+    /// told apart.
     fn spans(&self, rows: &[&str]) -> String {
         let mut out = String::new();
         for (row, name) in rows.iter().enumerate() {
@@ -127,7 +128,7 @@ impl Plot<'_> {
             labels.extend(last.get(last.len() / 2).map(|&y| (y, series)));
         }
         labels.sort_by(|one, other| one.0.total_cmp(&other.0));
-        // Move labels down until they are apart, then up until they are inside.
+        // Move the labels down until they do not overlap, then up until they fit in the plot.
         let mut free = self.top + 8.0;
         for (y, _) in &mut labels {
             *y = y.max(free);

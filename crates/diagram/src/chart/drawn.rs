@@ -67,7 +67,8 @@ impl PlotLayout {
         self.x.value(((px - self.area.0) / (self.area.2 - self.area.0)).clamp(0.0, 1.0))
     }
 
-    /// The point nearest to a pointer, if one is near. Height counts less, so that a pointer can follow a line loosely.
+    /// The point nearest to the pointer, if any is within `REACH`. Vertical distance counts less, so that the pointer
+    /// need not follow a line exactly.
     pub fn hit(&self, x: f64, y: f64) -> Option<PlacedPoint> {
         let distance = |spot: &PlacedPoint| (spot.x - x).hypot((spot.y - y) / 4.0);
         let near = self.spots.iter().filter(|spot| distance(spot) <= REACH);

@@ -15,7 +15,7 @@ const GUTTER: f64 = 0.3;
 
 /// The placement of a panel's line labels.
 pub(super) enum Labels {
-    /// The axis names the only line.
+    /// No labels are needed, because the line has the same name as the vertical axis.
     Axis,
     /// At the lines' ends. Holds each name wrapped into rows, and the total width.
     Beside(Vec<Vec<String>>, f64),

@@ -29,7 +29,7 @@ pub struct CriticalPath {
 /// A stretch of time in which a request waited for one thing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Section {
-    /// The span that worked, or the event that was waited for.
+    /// The tracing span that was running, or the event that the request waited for.
     pub event: EventId,
     /// The message in flight, if the request waited for one.
     pub message: Option<MsgId>,

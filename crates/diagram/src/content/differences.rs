@@ -90,8 +90,8 @@ impl Differences {
         found
     }
 
-    /// Compares two logs by their whole texts, or ignoring numbers if that matches many more events. Also returns the
-    /// mode used.
+    /// Compares two logs. Uses the events' whole texts, unless ignoring numbers makes many more events match. Also
+    /// returns which of the two modes was used.
     pub fn of_logs(two: RunPair<'_>) -> (Differences, Texts) {
         let whole = Differences::of(two, Texts::Whole);
         let all = two.first.trace().order().len() + two.second.trace().order().len();
@@ -125,7 +125,7 @@ impl Differences {
         found
     }
 
-    /// For each event of `run`, the position in the other run of the latest common event so far.
+    /// For each event of `run`, the key in the other run of the latest event so far that both runs share.
     fn moments(&self, traces: [&Trace; 2], run: usize) -> Vec<Key> {
         let mut latest = Key::START;
         let twin = |&id: &EventId| traces[1 - run].event(self.twin(run, id)?).map(|event| event.key);
@@ -201,7 +201,7 @@ impl Differences {
         }
     }
 
-    /// Describes a difference: the node, and each run's events there.
+    /// Describes a difference by naming the node and the events that only one of the runs has.
     pub fn sentence(&self, two: RunPair<'_>, difference: &Difference) -> String {
         let runs = [two.first, two.second];
         let what = |run: usize, only: Stretch| {

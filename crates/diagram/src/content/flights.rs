@@ -25,7 +25,7 @@ pub(crate) struct Flight {
     pub to: NodeId,
     /// The fraction of the path travelled. For a message that is cut off, the path ends at the cut.
     pub part: f64,
-    /// Whether a cut link blocks the message. False while that lies in the hidden future.
+    /// Whether a cut link blocks the message. False if the future is hidden and the message has not been blocked yet.
     pub is_cut: bool,
     pub state: State,
 }

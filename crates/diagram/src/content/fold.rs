@@ -4,8 +4,8 @@
 //! receiver's role or epoch, or if its epoch or fate differs from the previous routine message on the same link. Any
 //! other message is news unless it is a retry: it has the same label as the previous one and is lost in the same way.
 //!
-//! News is drawn. The rest folds into marks on the lane of the node whose timer sends it, one mark between each two of
-//! that node's drawn events.
+//! News is drawn. The other messages fold into marks on the lane of the node whose timer sent them, with one mark per
+//! gap between that node's drawn events.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::MsgView;
@@ -61,7 +61,7 @@ pub(crate) struct Folds {
     pub focus: Option<Marks>,
     /// By sender, then by message.
     pub messages: Vec<Vec<MessageSummary>>,
-    /// Summaries of rewritten messages, which differ from those sent.
+    /// Summaries of the rewritten (forged) copies of messages, whose content differs from the original's.
     pub forged: Map<MsgId, MessageSummary>,
     /// By node, then by event: whether the event is folded away.
     pub quiet: Vec<Vec<bool>>,
@@ -317,8 +317,8 @@ fn unfold(session: &dyn Session, folds: &mut Folds) {
     }
 }
 
-/// Groups a node's folded timer-driven sends into one series between each two drawn events. Also splits a series after
-/// the event with index `part`.
+/// Groups the folded messages that a node's timers sent into series. A series ends at each drawn event, and after the
+/// event with index `part`.
 pub(crate) fn stretches(folds: &mut Folds, index: usize, node: NodeId, lane: &Lane, part: u32) {
     let mut open: Option<Stretch> = None;
     let mut sent = 0;

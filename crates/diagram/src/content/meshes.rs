@@ -8,9 +8,10 @@ use lightcone_sim::trace::EventKind;
 /// The number of initial events to scan for phases.
 const FIRST_EVENTS: usize = 600;
 
-/// The message kinds whose arrow shafts are drawn in the text colour: every second all-to-all kind, such as PBFT's
-/// prepares but not its commits. A kind is all-to-all if three or more nodes broadcast the same label in response to a
-/// message. Empty if there is only one such kind.
+/// The message kinds whose arrow shafts are drawn in the text colour. All-to-all kinds alternate, so PBFT's prepares
+/// are included and its commits are not. Empty if the run has only one all-to-all kind.
+///
+/// A kind is all-to-all if three or more nodes broadcast the same label in response to a message.
 pub(crate) fn inked_kinds(session: &dyn Session) -> Vec<&'static str> {
     let trace = session.trace();
     let mut senders: Map<(&'static str, String), Set<NodeId>> = Map::new();

@@ -77,8 +77,8 @@ fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
     let spans = cut_spans(trace);
     let within = |(entry, mut sides): (EntryId, Sides)| {
         let span = Some(in_focus(*spans.get(&entry)?, focus)).filter(|(from, to)| from <= to)?;
-        // Assign an unlisted node to a side if it talks only to that side. This applies only with a focus, since
-        // otherwise every edit could move its lane.
+        // If the partition does not list a node that talks to only one side, put the node on that side. Do this only
+        // with a focus: in other views, every edit could then move the node's lane.
         let mut joins: Map<NodeId, Option<usize>> = Map::new();
         for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {
             if let (None, Some(&side)) = (sides.get(&node), sides.get(&other)) {

@@ -61,7 +61,7 @@ pub fn slower(two: RunPair<'_>) -> Option<Slower> {
 }
 
 impl Slower {
-    /// `UPDATE stock at stock took 4 ms in good.jsonl and 700 ms in bad.jsonl.`
+    /// Describes the difference, such as `UPDATE stock at stock took 4 ms in good.jsonl and 700 ms in bad.jsonl.`
     pub fn sentence(&self, names: [&str; 2]) -> String {
         let [one, other] = self.took.map(brief);
         format!("{} at {} took {one} in {} and {other} in {}.", self.what, self.host, names[0], names[1])

@@ -19,7 +19,7 @@ pub(crate) fn has_ordered_epoch(session: &dyn Session, status: &Status) -> bool 
     status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty())
 }
 
-/// Finds the leaderships that overlap one with the same role and a later epoch.
+/// Finds the leaders that stay in their role while another node has the same role in a later epoch.
 pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
     let trace = session.trace();
     // Skip clients: their epoch only identifies a transaction.

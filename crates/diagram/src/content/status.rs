@@ -33,7 +33,8 @@ pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
     view.focus.is_none() || is_named || off.nth(3).is_none()
 }
 
-/// An offset whose text is longer than this is rounded, since it is unlikely to be a value that the user typed.
+/// The maximum text length of a clock offset that is shown exactly. A longer offset is rounded, since the user is
+/// unlikely to have typed it.
 const EXACT: usize = 10;
 
 pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {

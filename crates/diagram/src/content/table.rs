@@ -53,7 +53,7 @@ impl Filter {
     }
 }
 
-/// Whether an event of a log is an error: a span by its status, any other by its text.
+/// Whether an event of a log is an error. A tracing span is judged by its status, and any other event by its text.
 pub fn is_error(session: &dyn Session, id: EventId) -> bool {
     let span = session.span(id).unwrap_or_default();
     span.failed

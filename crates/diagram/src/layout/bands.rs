@@ -16,7 +16,8 @@ use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, 
 use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::lanes::Lanes;
 
-/// The hues for partition sides that do not differ in epoch. The first two avoid the hues of the first epochs.
+/// The hues for a partition's sides when their epochs do not tell them apart. The first two differ from the hues of a
+/// run's earliest epochs.
 const PLAIN: [usize; 4] = [3, 4, 6, 5];
 
 #[derive(Clone, Debug)]
@@ -114,7 +115,8 @@ fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry:
     })
 }
 
-/// The hue of each side: that of its latest epoch if all sides differ in it, and otherwise one from `PLAIN`.
+/// The hue of each side. Uses the hue of each side's latest epoch if these are all different, and otherwise hues from
+/// `PLAIN`.
 fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> Vec<usize> {
     let end = view.focus.as_ref().and_then(|focus| focus.to).or((!view.hide_future).then_some(Ns::NEVER));
     let epoch = |group: &Vec<NodeId>| {
@@ -135,8 +137,8 @@ type Run = (usize, usize, usize);
 /// Returns a partition's walls and the tinted area of each side.
 ///
 /// If a side is not contiguous, or a message delivered within `span` would cross a wall, a single strip before the
-/// first lane replaces the walls. `span` is set only with a focus. Otherwise the walls stay in place during edits, and
-/// get openings for such messages.
+/// first lane replaces the walls. `span` is set only with a focus. Without a focus, the walls stay in place during
+/// edits, and get openings for such messages.
 fn parted(
     trace: &Trace,
     lanes: &Lanes,

@@ -29,7 +29,8 @@ pub(crate) struct Bar {
     pub returned: Option<Instant>,
     pub from: f64,
     pub to: f64,
-    /// The limit for the label: the start of the next bar in the same row, or the end of the focus window.
+    /// The position by which the label must end: the start of the next bar in the same row, or the end of the focus
+    /// window.
     pub free: f64,
     /// The focus window, if the bar overlaps it. The bar is then labelled once, inside the window.
     pub frame: Option<(f64, f64)>,
@@ -67,7 +68,7 @@ pub(crate) fn bars(
     let mut bars = Vec::new();
     for (lane, (node, line)) in trace.lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
-        // Below the last lane is the axis.
+        // The last lane has room only as far as the time axis.
         let room = if across + lanes.gap > lanes.to { lanes.to - across } else { lanes.gap };
         let (first, near) = (bars.len(), across + below);
         for op in &line.ops {
@@ -107,8 +108,8 @@ pub(crate) fn bars(
     Bars::of(bars)
 }
 
-/// Assigns one client's bars to rows. Bars that get no full-height row become thin lines beyond those rows. Returns
-/// whether all bars got one.
+/// Assigns one client's bars to full-height rows. Bars that do not fit become thin lines beyond those rows. Returns
+/// whether all bars fit.
 fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bool) -> bool {
     let spare = if is_crowded { 3.0 * THIN } else { 0.0 };
     let rows = (((room - spare) / (height + 2.0)) as usize).max(1);

@@ -27,8 +27,8 @@ pub(crate) struct Arrow {
     pub sent: Instant,
     /// The instant of arrival or loss. `Ns::NEVER` for a held message.
     pub over: Instant,
-    /// If the message waits at its receiver, the position and instant at which the wait ends. `Ns::NEVER` if it has not
-    /// been handled yet.
+    /// If the message waits at its receiver, the position and instant at which the wait ends. The instant is
+    /// `Ns::NEVER` if the message has not been handled yet.
     pub wait: Option<(f64, Instant)>,
     /// The position of the send.
     pub x0: f64,
@@ -78,7 +78,8 @@ pub(crate) struct Chunk {
     pub times: Option<(Instant, Instant)>,
 }
 
-/// More messages than this in a chunk are drawn together, without labels or marks of their own.
+/// A chunk with more drawn messages than this is dense: its arrows are merged into a few paths, without individual
+/// labels or marks.
 const DENSE: usize = 420;
 
 impl Chunk {

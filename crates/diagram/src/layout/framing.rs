@@ -154,7 +154,7 @@ impl<'a> Framing<'a> {
         ((axis, events), reach)
     }
 
-    /// The factor at which the focus fills the room between two margins, as far as that leaves it readable.
+    /// The scale factor at which the focus fills `room` minus two margins, clamped so that the diagram stays readable.
     fn factor(&self, room: f64, margin: f64) -> f64 {
         let wanted = room - 2.0 * margin;
         match (self.view.scale, self.view.flow) {
@@ -251,8 +251,9 @@ fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
     focus.events.contains(&id) || trace.event(id).is_some_and(|event| !event.kind.is_activation())
 }
 
-/// The slots of a framed layout. Inside `span`, only the focus and faults keep theirs. Between its end and `landed`,
-/// hidden future events get none, since they would change the slope of arrows in flight.
+/// The slots of a framed layout. Inside `span`, only the marks in focus and faults keep their slots. Hidden future
+/// events between the end of `span` and `landed` get no slots, since those would change the slope of the arrows in
+/// flight.
 fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed: Ns) -> Vec<Slot> {
     let mut slots = collect_slots(trace, &plain.view, &plain.lanes, &plain.folds);
     let is_logical = plain.view.scale == TimeScale::Logical;

@@ -27,7 +27,7 @@ const MOST_LINES: f64 = 4.0;
 /// The minimum gap between adjacent heads, in em.
 pub(crate) const APART: f64 = 0.5;
 
-/// Width (left to right) or height (top to bottom) of the heads.
+/// The size of the heads in px: their width if time runs left to right, and otherwise their height.
 pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
     let (shown, flow, text) = (lanes.shown(), view.flow, view.text_px);
     if flow == Flow::TopToBottom {
@@ -58,7 +58,7 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
 fn lines_for(role: &str, gap: f64, text: f64) -> f64 {
     let lanes = |words: &str| ((width(words, text) + text * APART) / gap).ceil();
     let (first, last) = parts(role);
-    // A short last word has a line of its own.
+    // A short last word goes on its own line, so measure the role without it.
     lanes(if lanes(last) > 1.0 { role } else { first })
 }
 

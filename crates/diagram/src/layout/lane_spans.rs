@@ -26,7 +26,7 @@ pub(crate) struct LaneSpan {
 pub(crate) fn lane_spans(trace: &Trace, event_layout: &EventLayout) -> Vec<LaneSpan> {
     let mut lane_spans = Vec::new();
     for (lane, (_, line)) in trace.lanes().enumerate() {
-        // The open pause and the open Byzantine interval.
+        // The pause and the Byzantine interval that have begun but not yet ended.
         let mut open: [Option<LaneSpan>; 2] = [None, None];
         for (event, index) in line.events.iter().zip(1u32..) {
             let (kind, begins) = match event.kind {

@@ -152,7 +152,7 @@ impl Lanes {
 fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
     let text = view.text_px;
     match (view.flow, count) {
-        // A phone is narrow.
+        // Vertical lanes are meant for narrow phone screens, so allow smaller gaps.
         (Flow::TopToBottom, _) => view.lane_gap_px.min(48.0).min(text * 3.4).max(text * 2.0),
         // Allow tighter lanes for logs, since two compared logs share one viewport.
         (_, 0..=40) if is_log && view.lane_gap_px < text * 2.8 => view.lane_gap_px.max(text * 2.0),

@@ -22,7 +22,7 @@ pub(crate) fn scaled(session: &dyn Session, view: &View, factor: f64) -> (Gaps, 
         neighbours: usual.neighbours * by,
         line: usual.line * by.max(0.45),
         slant: usual.slant * by,
-        // Grow the idle threshold more slowly than the rest, so that axis breaks save more room.
+        // Scale the idle threshold less than the other gaps, so that more idle spans are compressed into axis breaks.
         idle: usual.idle * (by / 2.0).max(0.75).min(by),
         broken: usual.broken * (by * 0.4).clamp(0.35, 1.2),
     };
@@ -61,8 +61,7 @@ fn column(view: &View, zoom: f64) -> f64 {
     COLUMN * view.text_px / 12.0 * zoom.sqrt().clamp(0.35, 4.0) * view.stretch
 }
 
-/// The length of a typical message along the axis (48 px) times ns per second. Dividing by a latency in ns gives px per
-/// second.
+/// Divided by a typical latency in ns, this gives the zoom in px per second at which such a message is 48 px long.
 pub(crate) const USUAL: f64 = 48.0 * 1e9;
 
 /// The mean distance between a log's events at the default zoom, in px.

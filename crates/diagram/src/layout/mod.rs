@@ -90,7 +90,8 @@ pub struct Layout {
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
-    /// Whether `folds` can be reused for another layout. An overview may skip them, and framing alters them.
+    /// Whether `folds` can be reused for another layout. They cannot if an overview skipped computing them, or if
+    /// fitting a focus to the viewport changed them.
     pub(crate) is_folded: bool,
     /// The overview's index. Built on first use and passed on to later layouts.
     pub(crate) index: Option<Rc<Index>>,
@@ -273,7 +274,7 @@ impl Layout {
         self.lanes.size
     }
 
-    /// Width (left to right) or height (top to bottom) of the heads, in px.
+    /// The size of the heads in px: their width if time runs left to right, and otherwise their height.
     pub fn gutter(&self) -> f64 {
         self.gutter
     }

@@ -9,7 +9,7 @@ use crate::layout::Layout;
 use crate::layout::shaft::Shaft;
 
 impl Layout {
-    /// The nearest event, or else message, at most `within` px from a point of the body.
+    /// The nearest event at most `within` px from a point of the body. Falls back to the nearest message in that range.
     pub fn nearest(&self, session: &dyn Session, x: f64, y: f64, within: f64) -> Option<Target> {
         let place = self.view.flow.place(x, y);
         self.nearest_event(place, within).map(Target::Event).or_else(|| {

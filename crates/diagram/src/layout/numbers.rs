@@ -1,4 +1,5 @@
-//! Tick labels of the time axis: regular steps between breaks, all at the finest precision in use.
+//! The tick labels of the time axis. Ticks have a constant time step between two axis breaks, and all labels have the
+//! same number of decimals.
 
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::time::Ns;

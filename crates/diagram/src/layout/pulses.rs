@@ -72,7 +72,7 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: 
         pulses.extend(open.map(|(pulse, _)| pulse));
     }
     for pulse in &mut pulses {
-        // A mark in the middle of a break would be cut through.
+        // Move the mark away from the middle of an axis break, where the zigzag would cross it.
         let breaks = &event_layout.axis.breaks;
         let gap = breaks.get(breaks.partition_point(|gap| gap.to <= pulse.x));
         if let Some(gap) = gap.filter(|gap| gap.from < pulse.x) {

@@ -45,7 +45,8 @@ impl Curve {
         }
     }
 
-    /// Returns a faster version of `x` for ascending instants, which searches on from the previous result.
+    /// Returns a faster version of `x` that must be called with ascending instants. Each search resumes where the
+    /// previous one ended.
     fn walk(&self) -> impl FnMut(Instant) -> f64 + '_ {
         let mut cursor = 0;
         move |at| {
@@ -82,7 +83,8 @@ impl Curve {
 pub(crate) struct Break {
     pub from: f64,
     pub to: f64,
-    /// The position at which time advances again. Beyond `to` if several marks share the instant that ends the break.
+    /// The position after the break at which time advances again. Greater than `to` if the break ends with several
+    /// simultaneous marks.
     pub clear: f64,
     pub span: Ns,
 }
@@ -114,7 +116,7 @@ impl Axis {
     pub fn x_on(&self, lane: usize, at: Instant) -> f64 {
         let front = self.front.x(at);
         let Some(line) = self.lines.as_ref().and_then(|lines| lines.get(lane)) else { return front };
-        // Follow the front, clamped between this lane's previous and next mark.
+        // Use the farthest position on any lane, clamped between this lane's previous and next mark.
         let after = line.points.partition_point(|&(point, _)| point <= at);
         let last = after.checked_sub(1).map_or(front, |before| line.points[before].1);
         let next = line.points.get(after).map_or(f64::INFINITY, |&(_, x)| x);

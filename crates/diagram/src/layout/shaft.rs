@@ -35,7 +35,8 @@ impl Shaft {
         if length > 0.0 { px / length } else { 0.0 }
     }
 
-    /// The point `back` px before the fraction `part`, offset sideways by `side` px.
+    /// Starts at the fraction `part` of the segment, and returns the point `back` px towards the sender and `side` px
+    /// to the side.
     pub fn beside(self, part: f64, back: f64, side: f64) -> Place {
         let length = self.length().max(1e-9);
         let (along, across) =

@@ -141,7 +141,8 @@ pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &F
         }
         let is_first = firsts.contains(&id);
         let drawn = is_first || !folds.is_quiet(lane, id.index);
-        // A folded event needs a slot only on the logical scale, to stay after its cause. Otherwise its time places it.
+        // A folded event needs a slot only on the logical scale, to stay after its cause. On the other scales, its
+        // position follows from its time.
         if !drawn && view.scale != TimeScale::Logical {
             continue;
         }

@@ -104,8 +104,8 @@ impl Layout {
         labels
     }
 
-    /// Assigns overlapping bars to rows on both sides of the lane. If there are too many, the rows before the lane keep
-    /// their labels, and the rest are squeezed in after it without labels.
+    /// Assigns overlapping bars to rows on both sides of the lane. If there are too many rows, those above (or left of)
+    /// the lane keep their labels, and the rest are squeezed in on the other side without labels.
     fn stack(&self, node: NodeId, stays: &mut [PlacedStay<'_>]) {
         let (text, across) = (self.view.text_px, self.lanes.across(node).unwrap_or(0.0));
         let (air, room) = (text * 0.35, (self.lanes.gap / 2.0 - text * 0.35).max(text * LEAST));

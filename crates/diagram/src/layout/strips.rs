@@ -24,7 +24,7 @@ pub(crate) struct Strip {
     pub near: f64,
     pub far: f64,
     pub hue: u8,
-    /// The limit for the label. Less than `to` if the next strip in the row overlaps this one.
+    /// The position by which the label must end. Less than `to` if the next strip in the row overlaps this one.
     pub name_to: f64,
 }
 

@@ -20,9 +20,10 @@ use crate::shapes::pen::{FLAG, Pen};
 /// An annotation's stacking order relative to the playhead's line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Depth {
-    /// In its usual layer: marks under the veil, captions over it.
+    /// Drawn in its usual layer: under the veil that fades the future if it is a mark, and over the veil if it is a
+    /// caption.
     Below,
-    /// Over the veil and over the line.
+    /// Drawn over both the veil and the playhead's line.
     Above,
     /// Hidden, because the line would cross it.
     Gone,
@@ -40,13 +41,13 @@ impl<'a> PresentLine<'a> {
         PresentLine { layout, moment, line: present(layout, moment.now) }
     }
 
-    /// Whether the line is in this chunk or the previous one, and so may affect the chunk's annotations.
+    /// Whether the playhead's line is in this chunk or the previous one, and so may affect the chunk's annotations.
     pub fn touches(&self, chunk: usize) -> bool {
         let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
         self.line.iter().any(|place| place.along >= from - CHUNK && place.along < to)
     }
 
-    /// Whether a whole chunk lies beyond the line.
+    /// Whether the playhead's line lies entirely before the chunk.
     pub fn is_before(&self, chunk: usize) -> bool {
         self.line.iter().all(|place| place.along < chunk as f64 * CHUNK)
     }
@@ -91,7 +92,7 @@ impl<'a> PresentLine<'a> {
             let (area, flow) = (Area::of(&caption.words), layout.view.flow);
             let along = match caption.about {
                 CaptionTarget::Event(..) => return false,
-                // The label was placed on the part of the arrow that is visible by now.
+                // The playhead has reached the end of the focus, so the labelled part of the arrow is visible.
                 CaptionTarget::Arrow(_) if known >= layout.horizon() => return false,
                 CaptionTarget::Other => flow.place(caption.words.x, caption.words.y).along,
                 CaptionTarget::Arrow(_) => {

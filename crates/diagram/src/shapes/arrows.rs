@@ -1,4 +1,4 @@
-//! Messages as arrows, each fate drawn in its own way.
+//! Draws messages as arrows, styled by their fate, such as delivered, dropped or cut off.
 
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;

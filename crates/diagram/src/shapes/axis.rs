@@ -153,7 +153,7 @@ pub(crate) fn veil(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 
 /// Like `veil`, starting at the line through `places`.
 pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
-    // A future that is hidden is not drawn at all.
+    // A hidden future is not drawn, so it needs no veil.
     if moment.hides_future || places.iter().all(|place| place.along >= layout.event_layout.end - 1.0) {
         return;
     }
@@ -171,7 +171,7 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     now_along(pen, layout, moment, &present(layout, moment.now));
 }
 
-/// Like `now`, along the line through `places`.
+/// Draws the playhead's time label, and its line through `places`.
 pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
     let text = layout.view.text_px;
     let (now, trace) = (moment.now.at, moment.trace);
@@ -181,7 +181,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     let high = text * 1.9;
     let (start, end) = (places[0], places[places.len() - 1]);
     let mut way = pen.way();
-    // Keep the pill entirely inside or entirely outside the focus window.
+    // Keep the time label entirely inside or entirely outside the focus window.
     let (least, most) = match layout.window() {
         Some((from, _)) if start.along < from => (f64::NEG_INFINITY, from),
         Some((_, to)) if start.along > to => (to, layout.event_layout.length),

@@ -45,7 +45,7 @@ impl fmt::Display for Flaw {
     }
 }
 
-/// The layers with text among the arrows.
+/// The layers that hold the labels inside the diagram's body.
 const WORDS: [&str; 4] = ["labels", "said", "op-words", "length-words"];
 
 /// Finds the readability problems within `frame.window`. Defaults to the layout's focus window, or else to its whole

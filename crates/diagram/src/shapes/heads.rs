@@ -47,7 +47,7 @@ fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     pen.words("entries", "stamp", &words).title(format!("a vector clock has an entry for each: {whole}"));
 }
 
-/// Whether a node leads and another leads a later epoch.
+/// Whether the node still acts as leader although another node has become leader of a later epoch.
 fn is_stale(layout: &Layout, trace: &Trace, node: NodeId, now: Key) -> bool {
     let Some(line) = trace.lane(node) else { return false };
     let index = trace.node_count_until(node, now);
@@ -147,7 +147,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
             .find(|words| width(words, text) <= room - after)
             .unwrap_or_else(|| "stale".to_owned());
         let content = match summary.condition {
-            // The epoch can go, since the colour also shows it.
+            // Drop the epoch, since the colour also shows it.
             "" if width(&summary.role, text) > room - after => role,
             "" => summary.role.as_str(),
             "stale" => &stale,

@@ -8,8 +8,8 @@ use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// Draws the interval of each clock that has an error bound, at the playhead or at the selected event on its lane. An
-/// interval that misses the true time gets the class `lie`.
+/// Draws the uncertainty interval of each clock that has an error bound. Uses the time of the selected event if that is
+/// on the clock's lane, and otherwise the playhead's. An interval that excludes the true time gets the class `lie`.
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let axis = &layout.event_layout.axis;
     for &node in layout.lanes.shown().iter().filter(|_| axis.is_timed()) {

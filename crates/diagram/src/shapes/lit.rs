@@ -148,8 +148,8 @@ impl<'a> Rows<'a> {
         self.bars.push(Bar { event, from, to, row });
     }
 
-    /// A row's (near, far) edges across the lanes. Rows share the space below their lane, up to the height that a label
-    /// needs.
+    /// A row's (near, far) edges across the lanes. The rows divide the space below their lane equally, but are no
+    /// taller than a label needs.
     fn edges(&self, node: NodeId, row: usize) -> Option<(f64, f64)> {
         let text = self.layout.view.text_px;
         let lane = self.layout.lanes.across(node)?;

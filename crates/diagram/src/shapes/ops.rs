@@ -105,7 +105,8 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
         if start >= to.min(end) {
             return;
         }
-        // A repeat starts with an ellipsis. For a finished call it is skipped unless it fits untruncated.
+        // A repeated label starts with an ellipsis. If the call has finished, skip a repeated label that does not fit
+        // in full.
         let before = if count == 0 { "" } else { "… " };
         let room = (end - start).min(again) - 2.0 * lead - width(before, text);
         let beside = if count == 0 {

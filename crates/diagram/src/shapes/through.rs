@@ -10,7 +10,7 @@ use crate::shapes::arrows::head;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// The start chunks of the arrows that overlap `window`.
+/// For the arrows that overlap `window`, returns the chunks in which they start.
 pub(crate) fn chunks(throughs: &[IndirectArrow], window: (f64, f64)) -> Vec<usize> {
     let here =
         throughs.iter().filter(|one| one.shaft.from.along <= window.1 && one.shaft.to.along >= window.0);

@@ -1,5 +1,6 @@
-//! Draws the nodes' lanes. Line weight shows the role and hue the epoch. A gap means down, a ladder paused, and a
-//! double line waiting for the disk. Ticks show the node's own clock.
+//! Draws the nodes' lanes. The line's weight shows the role, and its hue shows the epoch. The line has a gap while the
+//! node is down, looks like a ladder while it is paused, and is doubled while it waits for the disk. Ticks show the
+//! node's own clock.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Weight;
@@ -155,7 +156,7 @@ pub(crate) fn mark(
     }
 }
 
-/// Two rails in place of the line, with or without rungs.
+/// Draws part of a lane as two parallel lines, joined like a ladder if `has_rungs` is set.
 fn rails<'pen>(
     pen: &'pen mut Pen,
     key: &str,

@@ -96,7 +96,7 @@ impl Sheet {
     }
 }
 
-/// The width and height of a part of the body with the heads and the tail.
+/// The total (width, height) of the cropped body, the heads and the state pictures.
 fn extent(scene: &Scene, [_, _, width, height]: [f64; 4]) -> (f64, f64) {
     let more = scene.gutter + scene.tail().map_or(0.0, |(_, size)| size);
     if heads_are_beside(scene) { (width + more, height) } else { (width, height + more) }
@@ -154,7 +154,8 @@ fn written(
     out
 }
 
-/// Writes a caption below a picture of this size, where only the view `caption` shows it.
+/// Writes a caption below a picture of this size. The caption is visible only if the file is opened with the fragment
+/// `#caption`.
 fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption<'_>) {
     const SIZE_PX: f64 = 16.0;
     const LINE_PX: f64 = 22.0;

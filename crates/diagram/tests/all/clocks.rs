@@ -21,7 +21,7 @@ fn a_clock_that_was_corrected_is_told_as_it_is_then() {
     let session = as_it_opens("cristian");
     let said = |name, at| clock_words(session.trace(), node(name), Key::end_of(at));
     assert_eq!(said("B", Ns::ms(10)), "clock +150 ms");
-    // A symmetric 40 ms round trip corrects the offset, except for the drift bound.
+    // The 40 ms round trip is symmetric, so the correction leaves an offset of only microseconds.
     assert!(said("B", Ns::ms(100)).ends_with("µs, set"), "{}", said("B", Ns::ms(100)));
     assert!(!said("B", Ns::ms(100)).contains("150"), "{}", said("B", Ns::ms(100)));
     assert_eq!(said("C", Ns::ms(10)), "clock +100 ppm, −100 ms");

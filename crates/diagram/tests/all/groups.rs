@@ -98,7 +98,7 @@ fn a_simulated_node_that_is_hidden_passes_on_only_what_it_handles() {
     assert!(through.iter().all(|title| title.ends_with("which is hidden")));
 }
 
-/// Two shards with a server of each in two cities.
+/// Two shards and two cities. Each shard has one server in each city.
 fn shards() -> Scenario {
     let mut scenario = Scenario::new("raft", 4);
     scenario.workload.clients = 0;

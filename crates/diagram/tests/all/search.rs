@@ -75,7 +75,7 @@ fn an_arrow_finds_events_that_a_message_joins_and_a_double_one_what_can_have_cau
         let cause = trace.cause(id).expect("a message came");
         assert!(id.node.to_string() == "B" && timeouts.contains(&cause), "{id}");
     }
-    // `=>` finds exactly the message events that some call happened before.
+    // `=>` finds exactly the message events that causally follow a call.
     let calls = found(&*run, "kind:call");
     let caused = |id: EventId| calls.iter().any(|&call| trace.happens_before(call, id));
     let after = found(&*run, "kind:call => kind:message");

@@ -12,7 +12,8 @@ use crate::common::{SPACE, count, is, layer, raft, run, scene, troubled};
 
 const PHONE: Space = Space { across_px: 390.0, along_px: 420.0, ..SPACE };
 
-/// The lesson *Minority leader*, with these sides: B leads A and C, and E still leads D. Each gets a write at 1.22 s.
+/// The scenario of the lesson *Minority leader*, partitioned into `groups`. B leads A and C, while E still leads D.
+/// Each leader gets a write at 1.22 s.
 fn minority_with(groups: &str) -> Scenario {
     let text = format!(
         r#"{{"version": 1, "protocol": "raft", "nodes": 5, "seed": 10, "until": "2.5s",
@@ -101,7 +102,7 @@ fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let reasons = ["B, copies: 3 of 5, needs 3, a majority", "E, copies: 2 of 5, needs 3, too few"];
     assert_eq!(titles(layer(&scene, "reasons")), reasons);
 
-    // B is one copy short after C's answer, but not at the playhead.
+    // After C's answer, B is one copy short of a quorum. That count is shown only if B is still short at the playhead.
     let one_answer = framed(&*session, &about(&["from C to B"], 1_240, 1_290), SPACE, 1_290);
     assert_eq!(titles(layer(&one_answer, "reasons")), [""; 0]);
     let sooner = framed(&*session, &about(&["from C to B"], 1_240, 1_265), SPACE, 1_265);
@@ -292,7 +293,7 @@ fn where_no_order_serves_tints_tell_the_sides_and_no_wall_parts_them() {
 fn a_client_in_no_group_joins_its_side_in_a_scene_and_passes_a_gate_elsewhere() {
     let session = run(minority_with(r#"[["A", "B", "C"], ["D", "E"]]"#));
     assert!(count(&scene(&*session, &View::default(), Ns::ms(2_500)), "gate") > 0);
-    // Before c1 gives up on E and tries the other side.
+    // The focus ends before c1 gives up on E and tries the other side of the partition.
     let view = about(&["call c1", "call c2"], 1_200, 1_290);
     assert_eq!(order(&*session, &view), "c2 A B C D E c1");
     let below_first = Layout::framed(&*session, &view, SPACE).lane_y(NodeId::server(0)).unwrap();

@@ -1,4 +1,4 @@
-//! A message that reaches a paused or busy node has arrived: its arrow ends, and it waits on the lane.
+//! Tests messages that reach a paused or busy node: the arrow ends on arrival, and the wait is drawn along the lane.
 
 use crate::common::{SPACE, count, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Target, TimeScale, View};

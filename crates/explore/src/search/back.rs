@@ -7,7 +7,8 @@ use super::{Counterexample, Progress};
 use crate::space::{NEVER_STUCK, StateSpace};
 
 impl Exploration {
-    /// Records the counterexample that ends in `state` or, if `last` is given, in that successor of `state`.
+    /// Records a counterexample. Its path ends in `state` or, if `last` is given, in the successor of `state` with that
+    /// index.
     pub(super) fn trace_back(
         &mut self,
         space: &mut StateSpace,

@@ -34,7 +34,7 @@ impl Level {
                 full.bytes.shrink_to_fit();
                 self.bytes += full.size();
             }
-            // The next states are about as long as the last ones.
+            // Size the new block like the previous one, plus an eighth, since neighbouring states have similar lengths.
             let room = self.blocks.last().map_or(0, |full| full.bytes.len() + full.bytes.len() / 8);
             self.blocks.push(Block { bytes: Vec::with_capacity(room), ends: Vec::new() });
         }

@@ -16,8 +16,8 @@ pub(super) struct History {
     pub broken: Option<Broken>,
 }
 
-/// A client event is packed into a word: this flag for responses, the client from bit `CLIENT` up, and the operation or
-/// result below.
+/// A client event is packed into one word. This bit marks a response, the bits from `CLIENT` up hold the client, and
+/// the lower bits hold the operation or result.
 const ANSWERED: u32 = 1 << 31;
 const CLIENT: u32 = 26;
 

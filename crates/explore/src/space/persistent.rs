@@ -262,8 +262,8 @@ impl StateSpace {
         if self.rules.network == Network::InboxSet
             && (candidate.sends.contains(&envelope) || (is_taken && !is_there))
         {
-            // Order matters here: a resend merges with a waiting copy, but arrives again if that copy was already
-            // delivered.
+            // The resend does not commute with the delivery: before it, the resend merges with the copy in flight, but
+            // after it, the message arrives a second time.
             return false;
         }
         // On a FIFO link, this message cannot overtake one that the candidate delivers.

@@ -175,8 +175,8 @@ fn explored(
     search.report()
 }
 
-/// Compares full and reduced searches for each seed. Returns the total states of each, and the numbers of systems that
-/// hold, deadlock, or violate another property.
+/// Compares full and reduced searches for each seed. Returns the total state counts of the full and of the reduced
+/// searches, and how many systems are correct, deadlock, or violate another property.
 fn compare(seeds: std::ops::Range<u64>, alike: bool, symmetry: bool, por: bool) -> (u64, u64, [u32; 3]) {
     let (mut whole, mut reduced, mut verdicts) = (0, 0, [0; 3]);
     for seed in seeds {

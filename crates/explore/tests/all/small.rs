@@ -191,7 +191,7 @@ fn a_crash_falls_between_two_effects() {
 
 #[test]
 fn what_contradicts_itself_is_found_on_a_shortest_way() {
-    // B receives one message, forgets it in a crash, and then takes the other for the first.
+    // B receives one message, forgets it in a crash, and then records the other one as the first to arrive.
     let budgets = Budgets { crashes: 1, ..Budgets::default() };
     let watched = Watched::Only("order".to_owned());
     let found = search(Letters::default(), Network::Multiset, budgets, watched, false).found.unwrap();

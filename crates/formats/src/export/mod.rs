@@ -107,7 +107,7 @@ impl Format {
 
     /// Returns a warning if the target tool will reject the exported text.
     pub fn warning(self, text: &str) -> Option<String> {
-        // JavaScript counts in UTF-16.
+        // Mermaid measures the length as JavaScript does, in UTF-16 code units.
         let length = (self == Format::Mermaid).then(|| text.encode_utf16().count())?;
         (length > mermaid::MAX_TEXT).then(|| {
             format!(

@@ -33,7 +33,7 @@ pub(super) enum Arrow {
 pub(super) fn rows<'a>(session: &'a dyn Session, until: Ns) -> impl Iterator<Item = Row> + 'a {
     Lines::new(session.trace(), until).filter_map(move |line| match line {
         Line::Fate(id, message, at) => Some(arrow(session, id, message, at)),
-        // Boots and receives need no note, unless an imported log has text for them.
+        // Boot and receive events get no note, unless an imported log has text for them.
         Line::Event(id, event)
             if matches!(event.kind, EventKind::Message | EventKind::Boot) && session.words(id).is_none() =>
         {

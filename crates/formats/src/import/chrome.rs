@@ -71,7 +71,8 @@ struct Slice {
     flow: Option<(String, bool, bool)>,
     /// The slice's `args`, one `key=value` per line.
     attributes: String,
-    /// The length of a span that Lightcone exported. Its slice may be shorter, so that it nests.
+    /// The span's true duration, if Lightcone exported it. The export may have shortened the slice to fit inside the
+    /// enclosing one.
     exact_ns: Option<u64>,
 }
 
@@ -172,7 +173,7 @@ async fn with_flows(
 /// earlier. `slices` must be sorted by thread and start time.
 fn parents(slices: &[Slice], messages: &[(u32, u32)]) -> Vec<Option<u32>> {
     let mut parents = vec![None; slices.len()];
-    // The open slices of the thread, and those of each operation.
+    // Stacks of open slices: one for the thread itself (key `None`), and one per asynchronous operation.
     let mut stacks: BTreeMap<Option<&str>, Vec<u32>> = BTreeMap::new();
     for (slice, place) in slices.iter().zip(0..) {
         let open = stacks.entry(slice.operation.as_deref()).or_default();
@@ -299,7 +300,8 @@ impl Entries {
         self.threads.names.iter().enumerate().map(name).collect()
     }
 
-    /// Removes the threads without a slice, such as one that only ends operations. Returns the names of the others.
+    /// Removes the threads that have no slices, such as one that only ends operations begun elsewhere. Returns the
+    /// names of the remaining threads.
     fn drop_empty_lanes(&mut self) -> Vec<String> {
         let mut is_used = vec![false; self.processes.len()];
         self.slices.iter().for_each(|slice| is_used[slice.lane as usize] = true);

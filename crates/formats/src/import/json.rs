@@ -98,7 +98,8 @@ impl<'a> Json<'a> {
     pub fn recover(&mut self, mut start: Json<'a>, error: BadTrace) -> Result<(), BadTrace> {
         let rest = start.rest();
         let (line, later) = rest.split_once('\n').unwrap_or((rest, ""));
-        // A file's records start with the same bytes, which shows whether the next line starts a record.
+        // Records in one file tend to start alike. So if the next line shares this line's first 8 bytes, take it for a
+        // new record.
         let is_followed = line.get(..8).is_some_and(|begin| later.starts_with(begin));
         let length = match () {
             () if start.cuts.count >= MAX_CUTS => return Err(error),

@@ -52,7 +52,7 @@ impl Kind {
         let has_clock = || head.match_indices('{').any(|(at, _)| is_clock(&head[at + 1..]));
         match () {
             () if has_parser => Some(Kind::ShiViz),
-            // Nodes and errors may put JSON into Jepsen's log.
+            // A Jepsen log is not a trace, even if node output or errors in it contain JSON that looks like one.
             () if head.contains("\t:invoke\t:") || head.contains("jepsen test runner") => None,
             () if maelstrom::has_message(head) => Some(Kind::Maelstrom),
             () if tlc::has_state(head) => Some(Kind::Tlc),
@@ -108,7 +108,8 @@ fn is_history(head: &str) -> bool {
     has_key(head, "process") && values(head, "type").any(|value| value.starts_with("\"invoke\""))
 }
 
-/// Whether a text has spans of OpenTelemetry. Other programs have `batches` too, but without a `resource`.
+/// Whether the text contains OpenTelemetry spans. Other formats also use the key `batches`, so it counts only together
+/// with `resource` or `spans`.
 fn has_spans(text: &str) -> bool {
     let has = |key: &str| has_key(text, key);
     let has_batches = || has("batches") && (has("resource") || has("spans"));
@@ -121,7 +122,8 @@ fn has_spans(text: &str) -> bool {
 
 fn json(head: &str) -> Option<Kind> {
     let has = |key: &str| has_key(head, key);
-    // Payloads, tags and arguments may have any keys, so the first keys count most.
+    // Nested payloads, tags and arguments may contain any key, so keys near the start of the file are the most reliable
+    // sign of its format.
     let begins_with = |key: &str| values(head, key).next().is_some_and(|rest| head.len() - rest.len() < 100);
     let is_list = head.starts_with('[');
     // TLC's `-dumpTrace json`.

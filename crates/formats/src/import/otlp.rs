@@ -211,7 +211,8 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     Ok(trace)
 }
 
-/// Whether a text begins with this bracket and then with JSON, unlike `[INFO] …` or Python's `{'a': 1}`.
+/// Whether `text` starts with `bracket` followed by one of `next`. This tells JSON from `[INFO] …` or Python's `{'a':
+/// 1}`.
 fn opens(text: &str, bracket: char, next: [char; 2]) -> bool {
     text.strip_prefix(bracket).is_some_and(|rest| rest.trim_start().starts_with(next))
 }

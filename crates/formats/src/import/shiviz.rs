@@ -346,7 +346,8 @@ fn head(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
     Ok((Some(parser), log, 3))
 }
 
-/// An expression's `(missed clocks, unread lines, named groups)`. The smallest rank wins.
+/// An expression's score: `(missed clocks, unread lines, named groups)`. The lowest wins, and `Reverse` makes more
+/// groups score lower.
 type Rank = (usize, usize, Reverse<usize>);
 
 /// Picks the expression that finds the most clocks at the start of the log. Ties go to fewer unread lines, then to more
@@ -362,7 +363,8 @@ fn guess(log: &str) -> Result<Parser, BadTrace> {
         let mut part = Part::default();
         let is_good = part.take(sample, &pattern, (0, end), &mut 1).is_ok() && !part.events.is_empty();
         let groups = pattern.capture_names().flatten().count();
-        // An event's text may hold an object of numbers too. A real clock has a number for its own host.
+        // An event's text may also contain a JSON object of numbers. Count it as a clock only if it has an entry for
+        // the event's own host.
         let is_own = |(event, clock): &&(Event, Clock)| clock.iter().any(|&(lane, _)| lane == event.lane);
         let own = part.events.iter().filter(is_own).count();
         let rank = (all.abs_diff(own), part.unread.len(), Reverse(groups));

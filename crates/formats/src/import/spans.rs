@@ -59,7 +59,8 @@ impl Id {
     }
 }
 
-/// An id as lowercase hex digits without leading zeros: some tools write 128 bits where others write 64. Tempo writes base64.
+/// Normalizes an id from hex or base64 (Tempo) to lowercase hex. Strips leading zeros, since some tools pad 64-bit ids
+/// to 128 bits.
 fn plain(id: &str) -> String {
     let id = id.trim();
     let digits = id.strip_prefix("0x").unwrap_or(id);
@@ -83,10 +84,12 @@ fn padded(id: &str) -> String {
     }
 }
 
-/// Maps an id to `[client halves, server halves]`, each sorted by lane and time. Retries can produce several of each.
+/// Maps a span id to the spans that share it: `[client halves, server halves]` of one call, each sorted by lane and
+/// time. Retries can produce several of each.
 type HalvesById<'a> = BTreeMap<&'a Id, [Vec<u32>; 2]>;
 
-/// Picks a half on `child`'s lane: the last to start no later than `child`, or else the first.
+/// Among `halves` (spans that share an id), picks one on `child`'s lane: the latest that starts no later than `child`,
+/// or else the earliest.
 fn on_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     let start = |half: u32| (spans[half as usize].lane, spans[half as usize].at);
     let later = halves.partition_point(|&half| start(half) <= (child.lane, child.at));
@@ -94,7 +97,8 @@ fn on_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     near.copied().find(|&half| start(half).0 == child.lane)
 }
 
-/// Picks a half on any lane: the last to start no later than `child`, or else the first.
+/// Among `halves` (spans that share an id), picks the latest that starts no later than `child`, or else the earliest.
+/// Ignores lanes.
 fn on_any_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     const COMPARED: usize = 64;
     let at = |half: &u32| spans[*half as usize].at;
@@ -102,7 +106,8 @@ fn on_any_lane(spans: &[Span], halves: &[u32], child: &Span) -> Option<u32> {
     halves().filter(|half| at(half) <= child.at).max_by_key(at).or_else(|| halves().min_by_key(at))
 }
 
-/// Resolves `child`'s reference to `id`. Prefers a half on the same lane, then a server half over a client half.
+/// Finds the span that `child` refers to by `id`. If several spans share the id, prefers one on `child`'s lane, then a
+/// server span over a client span.
 fn half(spans: &[Span], known: &HalvesById<'_>, id: &Id, child: &Span) -> Option<u32> {
     let [clients, servers] = known.get(id)?;
     let own = [servers, clients].into_iter().find_map(|halves| on_lane(spans, halves, child));
@@ -128,7 +133,8 @@ async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec
         pauses::after(to as usize, pause).await;
         let find = |id| half(spans, &known, id, span);
         let is_remote = |&from: &u32| spans[from as usize].lane != span.lane;
-        // Within an instance the clock gives the order. The parent only breaks ties.
+        // Spans on one lane are ordered by time, so a parent on the same lane needs an edge only if both spans start at
+        // the same time.
         let is_tied = |&from: &u32| from != to && spans[from as usize].at == span.at;
         let parent = caller(spans, &known, span);
         parents.push(parent.filter(|&parent| parent != to && !span.is_detached));

@@ -22,7 +22,7 @@ use super::{BadTrace, Event, ExternalTrace, Lanes, counted};
 #[derive(Default)]
 pub(super) struct State {
     pub action: String,
-    /// States share the values that TLC did not print again.
+    /// The variables' values. If TLC omits an unchanged variable, its value is shared with the previous state.
     pub variables: BTreeMap<String, Rc<Value>>,
     pub line: u32,
 }
@@ -198,7 +198,7 @@ fn unpacked(state: &State) -> State {
     State { action: state.action.clone(), variables, line: state.line }
 }
 
-/// Infers the node names: the constant domain that the most variables share.
+/// Infers the node names: the key set that the most variables share, among those whose keys never change.
 fn nodes(states: &[State]) -> Vec<String> {
     let mut domains: BTreeMap<Vec<String>, (usize, bool)> = BTreeMap::new();
     for (name, value) in states[0].variables.iter().filter(|(_, value)| value.variant().is_none()) {

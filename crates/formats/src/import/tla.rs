@@ -11,7 +11,7 @@ pub(super) enum Value {
     Text(String),
     /// Sorted, so that equal sets compare equal.
     Set(Vec<Value>),
-    /// A sequence, or a function of 1 to n.
+    /// A sequence, or equivalently a function with the domain `1..n`.
     Sequence(Vec<Value>),
     /// A function or map, sorted by argument.
     Function(Vec<(Value, Value)>),
@@ -213,7 +213,7 @@ impl Reader<'_> {
         Some(values)
     }
 
-    /// `[a |-> 1, b |-> 2]` and `(a :> 1 @@ b :> 2)`.
+    /// Parses the rest of a record, `[a |-> 1, b |-> 2]`, or of a function, `(a :> 1 @@ b :> 2)`.
     fn pairs(&mut self, to: &str, and: &str, end: &str, depth: u32) -> Option<Value> {
         let mut pairs = Vec::new();
         while !self.takes(end) {

@@ -39,7 +39,8 @@ struct ErrorTrace {
     behaviour: Behaviour,
 }
 
-/// The byte limit for values that states inherit from earlier states. Each byte of the file adds [`KEPT_PER_BYTE`].
+/// The base limit, in bytes, on the total size of all states once omitted variables are filled in. Each byte of input
+/// raises the limit by `KEPT_PER_BYTE`.
 const MAX_KEPT: usize = 64 << 20;
 const KEPT_PER_BYTE: usize = 100;
 

@@ -10,7 +10,7 @@ const ACROSS_PX: f64 = 560.0;
 pub(super) const ALONG_PX: f64 = 1_600.0;
 /// The default length of the time axis for a picture with a focus.
 const FRAMED_PX: f64 = 1_200.0;
-/// The length up to which a picture whose time runs down is stretched.
+/// When time runs downwards, the time axis is stretched to at most this length.
 const DOWN_PX: f64 = 800.0;
 /// The maximum factor by which the natural zoom is reduced, so that labels stay legible.
 const NEARER: f64 = 6.0;

@@ -35,7 +35,7 @@ pub enum Size {
     Natural,
     /// As close to this width in px as the spacing of marks allows, and as tall as needed.
     Wide(u32),
-    /// A slide: 1280 px by 720, with text for an audience.
+    /// A slide of 1280 × 720 px, with larger text.
     Slide,
     /// One column of a two-column paper: 3.5 inches wide. Time runs down.
     Column,

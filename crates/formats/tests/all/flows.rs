@@ -19,7 +19,7 @@ pub fn flows(text: &str) -> Result<usize, String> {
         let (from, length) = (at(slice, "ts")?, at(slice, "dur")?);
         slices.entry(track(slice)).or_default().push((from, from + length));
     }
-    // Perfetto drops a slice that overlaps another in part, so slices keep a nanosecond of distance for its rounding.
+    // Perfetto drops partly overlapping slices. Require a gap of 1 ns, so that its rounding cannot cause an overlap.
     if let Some(pair) =
         slices.values().flat_map(|track| track.windows(2)).find(|pair| pair[1].0 - pair[0].1 < 0.001)
     {

@@ -51,7 +51,7 @@ fn arrows(trace: &ExternalTrace) -> Vec<String> {
     trace.messages().iter().map(|&(from, to)| format!("{} > {}", label(from), label(to))).collect()
 }
 
-/// The length in ns of the span with this label, whether it failed, and its attributes without its own id.
+/// Returns `(duration in ns, failed, attributes)` of the span with this label. The attribute `span_id` is omitted.
 fn details(trace: &ExternalTrace, label: &str) -> (Option<u64>, bool, String) {
     let run = run(trace);
     let event = run.trace().order().iter().find(|&&event| run.words(event) == Some(label)).expect(label);

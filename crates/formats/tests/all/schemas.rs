@@ -136,8 +136,8 @@ fn broken_scenarios_are_refused_by_schema_and_program_alike() {
     }
 }
 
-/// The schema file is published, so it is checked in complete. Its last `oneOf` list is generated from the declared
-/// entry kinds.
+/// The schema file is published, so the repository stores it in full. Its last `oneOf` list is generated from the
+/// declared entry kinds.
 #[test]
 fn the_schema_has_every_kind_of_entry_as_it_is_declared() {
     let text = Schema::Scenario.text();
@@ -191,7 +191,7 @@ fn the_docs_list_every_kind_of_entry() {
     }
 }
 
-/// A scenario with every model of networks and time, as a person writes it.
+/// A hand-written scenario that uses every network and timing model.
 fn networks() -> Value {
     json!({
         "version": 1, "protocol": "raft", "nodes": 3, "seed": 1, "until": 2_000_000_000,

@@ -319,7 +319,7 @@ impl<'a> Aim<'a> {
         Action::Op { client, op, node: Some(node) }
     }
 
-    /// The new leader and the deposed one each get a rare call, and the other servers are split between them.
+    /// Splits the servers between the new leader and the deposed one, and sends each leader a call from `rare_ops`.
     pub fn split_brain(&mut self, scenario: &mut Scenario) -> Option<()> {
         let (trace, (now, event), at) = (self.trace(), self.moment, self.next_millisecond());
         let leaders =
@@ -345,8 +345,8 @@ impl<'a> Aim<'a> {
         Some(())
     }
 
-    /// Ends the cuts that are under way, and unless `only_cuts`, some of the other faults. With `is_brief`, the
-    /// cuts come back after about one round trip. Returns whether any fault has ended.
+    /// Ends the active cuts and partitions at `at`. Unless `only_cuts` is set, also ends some other faults. With
+    /// `is_brief`, the cuts resume after slightly more than one message delay. Returns whether any fault was ended.
     pub fn end_faults(&mut self, scenario: &mut Scenario, at: Ns, only_cuts: bool, is_brief: bool) -> bool {
         let back = at + scenario.network.latency.usual() + self.dice.ms(1, 15);
         let is_open = |entry: &&Entry| matches!(entry.action, Action::Cut { until, .. } | Action::Partition { until, .. } if entry.at < at && until > Some(back));

@@ -132,8 +132,8 @@ impl Aim<'_> {
         Some(())
     }
 
-    /// Restarts a server again, and replays the messages that completed its previous recovery. May isolate another
-    /// server beforehand, so that it falls behind, and the leader afterwards.
+    /// Restarts a server again, and replays the messages that completed its previous recovery. Before the restart, it
+    /// may isolate another server to make that one fall behind. After the restart, it may isolate the leader.
     pub fn mislead_restarted_server(&mut self, scenario: &mut Scenario, kind: &'static str) -> Option<()> {
         let (now, node) = (self.next_millisecond(), self.moment.1.node);
         let old = self.old_messages(self.moments.receipts.get(kind)?, now, |event, _| event.node == node);

@@ -44,7 +44,7 @@ impl MomentKind {
     };
 }
 
-/// The faults of one chain of runs.
+/// The settings from which one chain of runs draws its faults.
 #[derive(Clone, Debug)]
 pub(crate) struct Mix {
     /// The hazards that the chain's runs must stay within.
@@ -83,7 +83,7 @@ impl Mix {
         self.favourite = dice.one_of(MomentKind::ALL);
     }
 
-    /// A mix of the kinds of faults that a failing run has.
+    /// Returns a mix of all fault kinds that stay within the hazards of `trial`.
     pub fn like(trial: &Trial) -> Mix {
         let hazards = trial.promises.hazards(&trial.scenario);
         let kinds = Kind::ALL.into_iter().filter(|kind| kind.needs().is_within(hazards)).collect();
@@ -176,7 +176,8 @@ pub(crate) fn one_more_fault(
     }
 }
 
-/// Adds a fault of the mix, if one of a few attempts finds its target and keeps the run within the mix's hazards.
+/// Tries up to four times to add a random fault from the mix. An attempt fails if the fault has no target or exceeds
+/// the mix's hazards.
 fn add_fault(scenario: &mut Scenario, mut aim: Aim<'_>) {
     for _ in 0..4 {
         let Some(&kind) = aim.dice.pick(&aim.mix.kinds) else { return };

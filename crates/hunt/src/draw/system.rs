@@ -28,7 +28,7 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
     let mut long_span = None;
     if !is_first {
         scenario.faults.clear();
-        // A scenario's own faults are a place to start from, but they must not be in every run.
+        // Keep the user's scripted faults in half of the runs. Always remove those of a default scenario.
         if !hunt.is_own || dice.percent(50) {
             scenario.script.retain(script::is_call);
         }
@@ -68,7 +68,8 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
     (scenario, mix)
 }
 
-/// The hunted scenario with a drawn size and options, unless the protocol refuses them.
+/// Returns the hunted scenario with a random size and random options, or `None` if the protocol rejects the
+/// combination.
 fn configured(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
     let mut scenario = hunt.scenario.clone();
     if let Some(&nodes) =

@@ -19,7 +19,7 @@ pub(super) enum Edit {
     Simplify(fn(&mut Scenario)),
     /// `Earlier(from, by)` moves all entries at or after `from` earlier by `by`.
     Earlier(Ns, Ns),
-    /// A message is lost instead of late.
+    /// Drops a message instead of delaying it.
     Lose(EntryId),
     /// Replaces random network faults with script entries.
     PinChance,
@@ -167,7 +167,7 @@ fn shift(scenario: &mut Scenario, from: Ns, moved: impl Fn(Ns) -> Ns) {
     }
 }
 
-/// Removes a node and the entries that name it. The last node of its kind takes its name.
+/// Removes `gone` and the entries that name it. The highest-numbered server (or client) takes over the freed id.
 fn remove_node(scenario: &mut Scenario, gone: NodeId) -> Option<()> {
     let count = if gone.is_client() { &mut scenario.workload.clients } else { &mut scenario.nodes };
     *count = count.checked_sub(1).filter(|&last| gone.number() <= last)?;

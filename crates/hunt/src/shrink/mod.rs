@@ -26,13 +26,14 @@ use crate::{convergence, script};
 /// The event budget for random edits. The shrinker stops altogether at three times this number.
 const EVENTS: u64 = 2_000_000;
 
-/// The number of consecutive failed random edits allowed, per fault beyond the second.
+/// Scales how many random edits may fail in a row: this many for each fault after the first two, counting at most
+/// eight.
 const PATIENCE: usize = 120;
 
 /// Above this many faults, the shrinker first hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
 
-/// Extra time that an edited run gets to fail, beyond the best run's failure.
+/// An edited run is simulated at least this long past the best run's failure, in case the edit delays the failure.
 const SLACK: Ns = Ns::ms(400);
 
 struct SmallestFailure {
@@ -146,7 +147,8 @@ impl Shrinker {
             return true;
         };
         if let Some(mut scenario) = edited {
-            // Service and convergence fail at the end of a run, however long it is.
+            // Extend the run in case the edit delays the failure. Service and convergence need no extension, because
+            // they are always judged at the run's end.
             let guarantee = best.failure.guarantee;
             if !matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
                 && convergence::field(guarantee).is_none()
@@ -181,7 +183,8 @@ impl Shrinker {
         Scope { only: Some(self.original.failure.guarantee), ..self.hunt.scope }
     }
 
-    /// Plays an edited run, and keeps it if it fails and is smaller. A random edit may also lead to a run of the same size.
+    /// Simulates an edited run, and keeps it if it still fails and is smaller. After a random edit, a run of equal size
+    /// is also accepted.
     fn attempt(&mut self, mut scenario: Scenario, is_random: bool) {
         let scope = self.scope();
         let mut aims = self.best.as_ref().map_or_else(Vec::new, |best| aim::aims(&best.trial, &scenario));

@@ -87,7 +87,7 @@ pub trait Caller<P: Protocol> {
         Self::timeout(config, ctx).start(ctx);
     }
 
-    /// Sends the request again, to the time-out's fallback.
+    /// Resends the current request after a time-out. The `Fallback` decides which servers receive it.
     fn retry(&mut self, config: &Self::Config, ctx: &mut Ctx<'_, P>) {
         if self.calls().current().is_none() {
             return;
@@ -105,7 +105,8 @@ pub trait Caller<P: Protocol> {
         timeout.start(ctx);
     }
 
-    /// Shortens the time-out to between `pause` and twice that, because the server has said that it cannot help.
+    /// Restarts the timer with a random duration between `pause` and `2 * pause`. Use this when a server has replied
+    /// that it cannot handle the request.
     fn retry_soon(&mut self, config: &Self::Config, pause: Ns, ctx: &mut Ctx<'_, P>) {
         Timeout { wait: pause, jitter: pause, ..Self::timeout(config, ctx) }.start(ctx);
     }
@@ -135,7 +136,8 @@ pub trait Caller<P: Protocol> {
         self.begin_next(config, ctx);
     }
 
-    /// Ends the current call after its time-out. The next call goes to the time-out's fallback.
+    /// Ends the timed-out call with the result `ret`, and begins the next call at the server that the `Fallback`
+    /// selects.
     fn give_up(&mut self, config: &Self::Config, ret: P::Ret, ctx: &mut Ctx<'_, P>) {
         let Some(call) = self.calls().abandon() else { return };
         self.calls().fall_back(Self::timeout(config, ctx).fallback, ctx.server_count());

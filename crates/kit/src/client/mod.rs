@@ -22,7 +22,7 @@ pub struct Call<O> {
     pub at: Option<NodeId>,
 }
 
-/// A client's calls: at most one under way, the others waiting in the order in which they came.
+/// A client's calls: at most one is in progress, and the others wait in a FIFO queue.
 ///
 /// The queue shares its structure between clones, so that a checkpoint of a client with a long queue costs little.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -111,14 +111,15 @@ impl<O: Clone> Calls<O> {
         self.current.take()
     }
 
-    /// Ends the call under way without an answer. The next call goes on with the search for a leader.
+    /// Ends the current call without an answer. Keeps the retry counts, so the next call continues the search for a
+    /// leader.
     pub fn abandon(&mut self) -> Option<Call<O>> {
         self.current.take()
     }
 }
 
 impl Calls<Op> {
-    /// The call under way as a request to a replicated state machine.
+    /// Wraps the current call, if any, in a `Request` with the given client and serial number.
     pub fn numbered(&self, client: NodeId, serial: Serial) -> Option<Arc<Request>> {
         self.current().map(|call| Arc::new(Request { client, serial, id: call.id, op: call.op.clone() }))
     }

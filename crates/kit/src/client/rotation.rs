@@ -1,9 +1,10 @@
-//! Keeps a client that follows hints from going in circles.
+//! Keeps a client that follows leader hints from cycling among the same few servers.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
-/// A server gets a second try, because its first hint may have come just before an election.
+/// The number of retries that a server gets before untried servers take priority. Two, because its first leader hint
+/// may have come just before an election.
 const TRIES: u8 = 2;
 
 /// Counts the retries that each server has had since the client's last answer.
@@ -16,7 +17,8 @@ pub struct Rotation {
 }
 
 impl Rotation {
-    /// Chooses the server for a retry: `next`, or if that has had its tries, the first untried server after it.
+    /// Chooses the server for a retry. Returns `next`, unless `next` has used up its `TRIES`: then returns the first
+    /// untried server after it.
     pub fn choose(&mut self, next: NodeId, servers: impl Iterator<Item = NodeId>) -> NodeId {
         let untried = servers.filter(|server| !self.retries.contains_key(server));
         let chosen = match untried.min_by_key(|&server| (server < next, server)) {

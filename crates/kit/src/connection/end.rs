@@ -123,7 +123,8 @@ impl<M: Clone> End<M> {
         news
     }
 
-    /// The highest sequence number within the receive window. Messages that are read at once take no space.
+    /// The highest sequence number within the receive window. With `reads_at_once`, received messages count as already
+    /// read, so they do not fill the window.
     pub(super) fn room(&self, window: u32, reads_at_once: bool) -> u32 {
         window + if reads_at_once { self.received } else { self.read }
     }

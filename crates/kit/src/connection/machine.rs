@@ -21,7 +21,8 @@ type HostOf<P> = Host<<P as Protocol>::State, <P as Protocol>::Msg>;
 type EndOf<P> = End<<P as Protocol>::Msg>;
 type SegmentOf<P> = Segment<<P as Protocol>::Msg>;
 
-/// Adds a note. All notes share this closure, because this file is compiled once for each protocol.
+/// Adds a note to the event. Routing all notes through this one closure reduces code size, since this file is compiled
+/// once per protocol.
 fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
     ctx.note(|| format!("{text}"));
 }
@@ -249,8 +250,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         if news {
             end.rto = self.options.rto;
         }
-        // Retransmit at once after a partial acknowledgement following a time-out (RFC 6582), or when a closed window
-        // reopens with the probe still unacknowledged.
+        // Retransmit without waiting for the timer in two cases: the ACK covers only some of the messages sent before
+        // the last time-out (RFC 6582), or a closed window has reopened and its probe is still unacknowledged.
         let is_missing = news && end.acked < end.recover || was_shut && end.limit > end.acked;
         if is_missing && end.in_flight() > 0 {
             end.rto = self.options.rto;

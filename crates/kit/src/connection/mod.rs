@@ -67,7 +67,7 @@ impl<S, M: Clone> Host<S, M> {
 pub enum Timer<T> {
     Inside(T),
     Retransmission(NodeId),
-    /// The application has read a message from that node.
+    /// Fires when the application finishes reading a message from the given peer.
     Read(NodeId),
 }
 

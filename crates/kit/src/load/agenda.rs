@@ -1,4 +1,4 @@
-//! Many deadlines behind one timer, which is set for the earliest of them.
+//! Tracks many deadlines with a single timer, which is set for the earliest one.
 
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::time::Ns;

@@ -29,7 +29,8 @@ pub struct Candidates<W, L> {
 }
 
 impl<W: Fn(usize) -> u64, L: Fn(usize) -> u64> Candidates<W, L> {
-    /// Picks a server, if any has weight. `turn` counts the caller's picks, and `draw` gives a number below its argument.
+    /// Picks a server by `rule`; `None` if all weights are 0. `turn` counts the caller's picks, for round robin.
+    /// `draw(n)` returns a random number below `n`.
     pub fn pick(&self, rule: Pick, key: u32, turn: u64, mut draw: impl FnMut(u64) -> u64) -> Option<usize> {
         let mut eligible = (0..self.count).filter(|&server| (self.weight)(server) > 0);
         let compare = |&one: &usize, &other: &usize| {
@@ -65,8 +66,8 @@ fn score(key: u32, server: usize) -> Digest {
     Digest(u64::from(key)).word(0).word(server as u64)
 }
 
-/// The `size` servers of `count` that a key may use. With `shuffle`, each key has a set of its own (MacCárthaigh, "Shuffle
-/// Sharding", 2014). Without it, the servers form fixed groups.
+/// Returns the `size` servers, out of `count`, that a key may use. With `shuffle`, the subset is chosen per key
+/// (MacCárthaigh, "Shuffle Sharding", 2014). Otherwise the key maps to one of several fixed groups.
 pub fn shard(key: u32, size: usize, count: usize, shuffle: bool) -> Vec<usize> {
     let size = size.clamp(1, count.max(1));
     if !shuffle {

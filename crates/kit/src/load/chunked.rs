@@ -16,7 +16,7 @@ type Chunk<K, V> = VecDeque<(K, V)>;
 /// A map in order of its keys. Copies share all but its last chunk.
 #[derive(Clone)]
 pub struct Chunked<K, V> {
-    /// The lower keys. No chunk is empty.
+    /// All chunks before `tail`, in key order. None of them is empty.
     shared: VecDeque<Arc<Chunk<K, V>>>,
     tail: Chunk<K, V>,
     len: usize,

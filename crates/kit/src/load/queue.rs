@@ -14,7 +14,8 @@ pub enum Order {
     Deadline,
 }
 
-/// Requests that wait. The head is the oldest one, or by [`Order::Deadline`] the most urgent.
+/// A queue of waiting requests. The head is the oldest request or, with [`Order::Deadline`], the one with the earliest
+/// deadline.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Queue<T> {
     order: Order,

@@ -83,7 +83,7 @@ fn any_model<P: Explored>(protocol: P, nodes: Nodes, narrowed: Option<Narrowed<P
 }
 
 impl Model {
-    /// The model that a protocol defines, whether or not a chapter lists it.
+    /// Builds the model from a protocol's `Modelled` implementation. The protocol need not be listed in `chapter!`.
     pub const fn of<P: Modelled>() -> Model {
         Model {
             settings: P::SETTINGS,
@@ -169,7 +169,7 @@ impl Context<'_> {
         self.narrowed::<P>(params, server_count(servers)?, &calls, None)
     }
 
-    /// A search that may leave out some schedules.
+    /// Builds a search. If `narrowed` is given, it restricts which schedules are explored.
     pub fn narrowed<P: Explored>(
         &self,
         params: P::Params,

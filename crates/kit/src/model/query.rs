@@ -98,11 +98,11 @@ pub struct Setup {
     pub calls: Vec<Vec<String>>,
     pub watched: Watched,
     pub properties: &'static [&'static str],
-    /// Whether messages that would change nothing stay under way.
+    /// Whether a message stays in flight for as long as delivering it would change nothing.
     pub idle_waits: bool,
     /// Limits on how clocks advance; `None`: clocks stand still.
     pub ticks: Option<Ticks>,
-    /// Whether messages arrive before timers that were set after they were sent.
+    /// Whether the network is synchronous: a message sent before a timer is set always arrives before that timer fires.
     pub is_synchronous: bool,
     pub limits: Limits,
     pub strategy: Strategy,

@@ -101,7 +101,8 @@ impl Config {
         if gone + come > 1 { Err(Refused::SeveralVoters) } else { Ok(next) }
     }
 
-    /// C<sub>old,new</sub>: the joint configuration on the way to these changes (§4.3).
+    /// Applies `changes` and returns the joint configuration C<sub>old,new</sub>, which holds both the old and the new
+    /// voters (§4.3).
     pub fn enter_joint(&self, changes: &[Change], auto_leave: bool) -> Result<Config, Refused> {
         match () {
             () if self.is_joint() => Err(Refused::Joint),
@@ -148,7 +149,7 @@ impl Config {
 }
 
 impl fmt::Display for Config {
-    /// `A B C`; joint, `A B C → B C D`; with learners, `A B C (D learns)`.
+    /// Formats as `A B C`. A joint configuration is `A B C → B C D`, and one with a learner is `A B C (D learns)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let list = |group: &Set<NodeId>| group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
         if self.is_joint() {
@@ -194,7 +195,8 @@ impl Changes {
         (!changes.is_empty()).then_some(Changes { changes, stays_joint })
     }
 
-    /// The configuration that follows: a joint one if more than one voter changes, or if that is asked for.
+    /// Applies the changes to `config`. The result is a joint configuration if more than one voter changes or
+    /// `stays_joint` is set.
     pub fn after(&self, config: &Config) -> Result<Config, Refused> {
         if self.stays_joint {
             return config.enter_joint(&self.changes, false);

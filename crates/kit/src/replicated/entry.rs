@@ -97,7 +97,7 @@ pub struct LastMembers(pub Option<Arc<Members>>);
 
 impl Hash for LastMembers {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // `None` adds nothing, which keeps the hashes of runs without membership changes compatible.
+        // Hash nothing for `None`, so that runs without membership changes keep the hashes of earlier releases.
         if let Some(members) = &self.0 {
             members.hash(state);
         }
@@ -120,7 +120,7 @@ pub struct Sent(pub Option<Ns>);
 
 impl Hash for Sent {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // `None` adds nothing, which keeps the hashes of runs without leases compatible.
+        // Hash nothing for `None`, so that runs without leases keep the hashes of earlier releases.
         if let Some(at) = self.0 {
             at.hash(state);
         }

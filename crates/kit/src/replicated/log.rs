@@ -1,10 +1,10 @@
-//! The log: a list of entries counted from 1, cheap to keep a copy of.
+//! The replicated log: a list of entries indexed from 1, cheap to clone.
 //!
 //! # Ghost data
 //!
-//! Beside every entry stands a [`Digest`] of the log up to it: a hash of the digest before, the entry's term and its
-//! command. Two logs are equal up to an index if their digests there are, so that a monitor compares two logs in one
-//! step. The protocol never looks at digests and never sends them: each server computes its own when it appends.
+//! Each entry is stored with a [`Digest`] of the log up to that entry: a hash of the previous digest, the entry's term
+//! and its command. Equal digests mean equal prefixes, so a monitor can compare two logs in one step. Digests are for
+//! monitors, not for the protocol: each server computes its own when it appends.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub struct Log {
     slots: Stack<Slot>,
     /// Cached term and digest of the last entry.
     tip: Tip,
-    /// Changes of the cluster's members in the log, and the last one before it, each with its index.
+    /// Membership changes with their log indices, oldest first. Includes the last change in the discarded prefix.
     members: Stack<(Index, Arc<Members>)>,
 }
 
@@ -50,7 +50,7 @@ impl Eq for Log {}
 
 impl Hash for Log {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // The digest stands for all entries; equal logs have equal ones.
+        // The last digest covers all entries, so they need not be hashed one by one.
         self.last_index().hash(state);
         self.tip.hash(state);
         if self.discarded > Index(0) {
@@ -142,7 +142,8 @@ impl Log {
         }
     }
 
-    /// Whether the log up to `index` is known not to match `digest`. False if that digest was discarded.
+    /// Whether the log's digest at `index` is missing or differs from `digest`. False if `index` precedes the
+    /// compaction point.
     pub fn differs_at(&self, index: Index, digest: Digest) -> bool {
         index >= self.discarded && self.digest_at(index) != Some(digest)
     }
@@ -195,7 +196,8 @@ impl Log {
 }
 
 impl Digest {
-    /// The digest of a command by itself. Messages of PBFT carry it, so released runs depend on its value.
+    /// The digest of a single command. PBFT messages carry this value, so changing it would change the runs of earlier
+    /// releases.
     pub fn of(command: &Command) -> Digest {
         Digest::default().after(Term::default(), command)
     }

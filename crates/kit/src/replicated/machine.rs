@@ -24,7 +24,7 @@ pub enum Op {
     Put { key: EcoString, value: EcoString },
     /// `append x 1`: puts text at the end of a key's value.
     Append { key: EcoString, value: EcoString },
-    /// `cas x 1 2`: sets a key from `old` to `new`, if it is `old`; `nil` is the value of a key never set.
+    /// `cas x 1 2`: sets the key to `new` if its current value is `old`. A key that was never set has the value `nil`.
     Cas { key: EcoString, old: EcoString, new: EcoString },
     /// `add-server D`, `add-learner D`, `remove-server A`, or several of them: changes who belongs to the cluster.
     Members(Changes),
@@ -115,8 +115,8 @@ impl fmt::Display for Ret {
 pub enum ApplyResult {
     /// The request's result; for a duplicate, the cached result.
     Done(Ret),
-    /// Not executed, because the session has already used this serial number. Only a client that lost its counter with
-    /// its disk is still waiting for this answer.
+    /// Not executed, because the session has already used this serial number. This matters only to a client that lost
+    /// its disk and restarted its numbering.
     Stale { latest: Serial },
 }
 

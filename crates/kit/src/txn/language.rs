@@ -95,7 +95,7 @@ impl FromStr for Op {
                 return Err(format!("`{step}` needs to know `{unseen}`: read it before"));
             }
         }
-        // The first transaction's writes would remain if the second one aborted.
+        // Reject writes before an explicit `commit`: they could not be undone if the rest of the operation aborted.
         let last = steps.iter().rposition(|step| *step == Step::Commit).unwrap_or(0);
         if let Some(step) = steps[..last].iter().find(|step| step.writes()) {
             return Err(format!("`{step}` must come after `commit`: before it a transaction only reads"));

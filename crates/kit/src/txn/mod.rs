@@ -1,4 +1,4 @@
-//! Transactions as clients write them, the items that they are about, and their results.
+//! The transaction language, the data items that transactions access, and their results.
 
 pub mod items;
 pub mod language;

@@ -50,7 +50,8 @@ fn always_taking_the_same_place_is_no_better_than_guessing() {
             counts[place] += 1;
         }
     }
-    // Most shuffled questions have two choices, and a scale has at least three.
+    // No position may hold the right answer much more often than chance: about 1/2 for shuffled questions, which mostly
+    // have two choices, and at most 1/3 for numeric scales.
     for (counts, percent) in [(shuffled, 55), (scales, 45)] {
         let total: u32 = counts.iter().sum();
         assert!(counts.iter().all(|count| count * 100 <= total * percent), "{counts:?}");

@@ -137,7 +137,8 @@ const PUBLISHED: &[(&str, &str)] = &[
     ("Linearizability, and any bound on age", "unavailable"),
 ];
 
-/// Compares only the claimed values. The test of all labs' claims checks them against their runs.
+/// Compares the lab's stated values with the paper, without running anything. Another test checks the stated values
+/// against the runs.
 #[test]
 fn what_can_be_had_in_a_partition_is_what_was_published() {
     let lab = read("cap/hat", find("cap/hat").expect("it is there"), all()).expect("it reads");
@@ -175,7 +176,7 @@ fn a_step_in_short_skips_no_sentence() {
     assert!(summed_up(&lab.steps[7].prose).ends_with("and B's. Then A crashes and loses its disk."));
 }
 
-/// Choices are numbered, so a number at the start of one needs its unit.
+/// Choices are displayed in a numbered list, so a choice that starts with a number needs a unit to avoid confusion.
 #[test]
 fn no_choice_begins_with_a_bare_number() {
     for (id, text) in catalog() {

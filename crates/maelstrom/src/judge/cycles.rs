@@ -69,7 +69,7 @@ impl Graph {
         }
     }
 
-    /// Orders the committed transactions of each client.
+    /// Adds a session edge between consecutive committed transactions of each client.
     pub fn add_sessions(&mut self, history: &History) {
         let mut latest = BTreeMap::new();
         for (to, operation) in
@@ -84,7 +84,8 @@ impl Graph {
     /// Adds real-time edges between committed transactions that do not overlap, omitting transitive edges.
     pub fn add_real_time(&mut self, history: &History) {
         let operations = &history.operations;
-        // `open` holds the running transactions. `frontier` holds the ended ones that precede no other ended one.
+        // `open` holds the transactions that are still running. `frontier` holds the latest finished ones: those after
+        // whose end no other finished transaction began.
         let (mut open, mut frontier) = (Vec::<usize>::new(), Vec::<usize>::new());
         for (to, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == OpStatus::Ok) {
             frontier.extend(open.extract_if(.., |&mut other| operations[other].is_before(operation)));

@@ -51,7 +51,8 @@ impl Calls {
                 operation.ended = (outcome != OpStatus::Unknown).then_some(position as u32);
                 operation.told = match outcome {
                     OpStatus::Ok => value(entry),
-                    // With an error, a failed `cas` says nothing about the register, as in Knossos.
+                    // Marking the result as an error keeps the checker from inferring the register's value from a
+                    // failed `cas`. Knossos infers nothing either.
                     OpStatus::Fail => "error".into(),
                     OpStatus::Unknown => Value::Null,
                 };

@@ -42,7 +42,8 @@ pub(super) fn of(record: &Record, stats: &Stats, figures: &Figures) -> Vec<Mark>
         () if !set.lost.is_empty() => Some("values were lost"),
         () => None,
     };
-    // Late acknowledgements cause retries, and stalls make batches larger, so lag also changes the number of messages.
+    // High lag withholds all marks, even the message count: late acknowledgements cause retries, and stalls make
+    // batches larger.
     let withheld = unfit.or(lag.is_high().then_some("this machine was too busy"));
     let mark = |name, unit, below, measured: Option<f64>| {
         let result = match (withheld, measured) {

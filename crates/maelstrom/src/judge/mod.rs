@@ -24,7 +24,7 @@ pub use self::transactions::model;
 use crate::numbers;
 use crate::record::{Ending, Record, Workload};
 
-/// Maelstrom's `:valid?`. When verdicts are combined, the greatest wins.
+/// Maelstrom's `:valid?`. The variants go from best to worst, and combining verdicts keeps the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Validity {
     /// `true`

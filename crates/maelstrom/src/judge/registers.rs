@@ -1,7 +1,7 @@
-//! Transactions over registers, with the inferences of `elle.rw-register` as Maelstrom sets it up.
+//! Checks transactions over registers, making the same inferences as `elle.rw-register` does in Maelstrom.
 //!
-//! One version of a key precedes another only if it is the initial null, or if a transaction read the one and wrote the other. A
-//! read of a value that nobody wrote is no anomaly.
+//! Version x of a key precedes version y only if x is the initial null, or if one transaction read x and then wrote y.
+//! Reading a value that was never written does not count as an anomaly.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -129,7 +129,7 @@ fn follow(record: &Record, calls: &Calls) -> (Vec<Trail>, Vec<Evidence>) {
     let (mut invented, mut repeated) = (None, None);
     for (place, read) in calls.succeeded("read") {
         let ended = read.ended.unwrap_or(u32::MAX);
-        // Jepsen follows an element from the invocation that adds it.
+        // Like Jepsen, consider only the elements whose add was invoked before this read ended.
         let begun = trails.partition_point(|trail| operations[trail.add].began < ended);
         for element in elements(read) {
             match element.as_i64().and_then(|value| places.get(&value)).filter(|&&at| at < begun) {

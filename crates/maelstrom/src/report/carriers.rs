@@ -23,7 +23,8 @@ type Contents = BTreeMap<Field, Vec<i64>>;
 
 pub(super) struct ElementFields {
     rejected: BTreeSet<Field>,
-    /// False if the nodes send no elements, or encode them, for example as ranges.
+    /// Whether any field was found to carry elements. False if the nodes send no elements, or encode them, for example
+    /// as ranges.
     pub are_known: bool,
 }
 

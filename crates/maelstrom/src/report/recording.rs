@@ -114,7 +114,7 @@ pub(super) fn draw(
     let mut builder =
         Builder { record, workers, bodies, events, arrows, sendings, receipts, endings, latest };
     let mut happenings = builder.happenings(calls, selection, story);
-    // A recording counts time from its first event.
+    // Add a start event at time 0, because a recording measures time from its first event.
     let lanes = happenings.iter().map(|(_, it)| builder.lane_of(it));
     let start = Event::new(lanes.min().unwrap_or(Lane::Server(0)), 0, "start".to_owned());
     builder.events.push(Event { note: remark.map(str::to_owned), ..start });
@@ -152,8 +152,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Returns the real sender's lane. A client talks only to its own node, so a client's message to any other
-    /// destination was forwarded by that node.
+    /// Returns the lane of the party that really sent `message`. A client talks only to its own node, so if `src` is a
+    /// client and `dest` is another party, that node forwarded the message.
     fn sender(&self, message: &Message) -> Lane {
         match self.record.parties[message.src as usize].role {
             Role::Client { node } if node != message.dest => Lane::Server(node),
@@ -223,8 +223,8 @@ impl<'a> Builder<'a> {
         all
     }
 
-    /// A lane begins at its first event. Adds a start event to each lane that would not exist yet when a lost message
-    /// is sent to it.
+    /// Adds a start event to each lane that is sent a lost message before it has any event. Otherwise the lane would
+    /// not exist yet at that time.
     fn start_receivers(&mut self, happenings: &[(Nanos, TimelineEvent)]) {
         let mut begun: BTreeSet<Lane> = self.events.iter().map(|event| event.lane).collect();
         for (_, happening) in happenings {
@@ -273,7 +273,8 @@ impl<'a> Builder<'a> {
                     label
                 };
                 self.events.push(Event::new(lane, message.sent, words));
-                // Merge no later sends into a lost message's event, whose label and note describe only that message.
+                // If the message was lost, do not merge later sends into this event: its label and note describe only
+                // that message.
                 if matches!(lane, Lane::Server(_)) && !is_lost {
                     self.latest.insert(lane, (self.events.len() - 1, id));
                 }

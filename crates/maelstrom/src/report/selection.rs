@@ -67,7 +67,7 @@ impl Selection {
             let around = moments[next.saturating_sub(1)..].iter().take(2);
             around.map(|moment| moment.abs_diff(time)).min().unwrap_or(time)
         };
-        // A long body also costs the time to parse it.
+        // Estimate a message's size in bytes. The last term is a penalty for the time it takes to parse a long body.
         let cost = |it: &Message| 190 + it.body.len().min(KEPT) * 3 / 2 + it.body.len() / 50;
         let candidates = all.iter().enumerate().map(|(id, it)| (distance(it.sent), id, cost(it)));
         messages.extend(nearest(candidates.collect(), bytes * 4 / 5).map(|id| id as MessageId));

@@ -13,7 +13,7 @@ use crate::judge::Calls;
 use crate::numbers;
 use crate::record::{MessageId, PartyId, Record};
 
-/// A service, the source of its stale replies, and the rule that allows them.
+/// For each service: its name, a phrase for where its stale replies come from, and a sentence on why they are allowed.
 const SERVICES: [(&str, &str, &str); 2] = [
     (
         "seq-kv",

@@ -167,7 +167,7 @@ pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
     let (operation, [call, _]) = (&calls.history.operations[place], calls.entries(record, place));
     let argument = match call.f {
         "poll" => None,
-        // The result repeats the steps.
+        // Omit the steps of a successful transaction, because its result lists them.
         "txn" if operation.outcome == OpStatus::Ok => None,
         "send" => Some(format!("{} to key {}", operation.asked[0][2], operation.asked[0][1])),
         _ => Some(excerpt(&operation.asked.to_string())).filter(|_| !operation.asked.is_null()),

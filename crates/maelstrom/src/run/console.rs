@@ -31,7 +31,7 @@ impl<'a> Console<'a> {
 
     pub(super) fn progress(&mut self, now: Nanos, text: &str) {
         if self.is_terminal {
-            // A line that wraps could not be replaced, so wrapping is off while it is written.
+            // Turn off line wrapping while writing, because the next update could not erase a wrapped line.
             let _ = write!(self.stream, "\r\x1b[K\x1b[?7l{text}\x1b[?7h").and_then(|()| self.stream.flush());
             (self.shows_progress, self.next_progress) = (true, now + 200_000_000);
         } else {

@@ -49,7 +49,7 @@ impl Orphans {
 
 impl Drop for Orphans {
     fn drop(&mut self) {
-        // An orphan may start another before it dies, so repeat. The bound is for processes that cannot be killed.
+        // Repeat, because an orphan may fork before it dies. Limit the rounds in case a process cannot be killed.
         for _ in 0..100 {
             let mut orphans = children();
             orphans.retain(|child| !self.earlier.contains(child));
@@ -73,7 +73,7 @@ fn children() -> Vec<Pid> {
 
 #[cfg(target_os = "linux")]
 fn set_subreaper(is_on: bool) {
-    // If the kernel refuses, process groups still catch all but daemons.
+    // Ignore failure: killing the process groups still ends all descendants except daemons.
     let _ = rustix::process::set_child_subreaper(is_on.then(getpid));
 }
 

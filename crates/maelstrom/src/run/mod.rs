@@ -70,7 +70,8 @@ pub fn run(
     Ok(runner.finish(ending))
 }
 
-/// The independent streams of random numbers. Timing changes how many numbers one stream draws, and must not shift the others.
+/// Separate streams of random numbers. How many numbers a stream draws depends on timing, which must not affect the
+/// other streams.
 #[derive(Clone, Copy)]
 enum Stream {
     Operations,
@@ -142,8 +143,8 @@ impl Runner<'_, '_> {
         let (mut next_tick, mut wake) = (0, 0);
         loop {
             let timeout = Duration::from_nanos(Nanos::saturating_sub(wake, self.now()));
-            // Timeouts are checked against this time. Replies written before it are read below, so a stalled runner
-            // causes no false timeout.
+            // Take the time before polling, and check timeouts against it. Any reply written by then is read below, so
+            // a stalled runner causes no false timeout.
             let polled = self.now();
             for pipe in self.nodes.wait(timeout)? {
                 let now = self.now();

@@ -294,7 +294,7 @@ impl Network {
         probability > 0.0 && self.random.random_bool(probability)
     }
 
-    /// Maelstrom draws whole milliseconds.
+    /// Draws a latency. Random latencies are rounded down to whole milliseconds, as in Maelstrom.
     fn draw_latency(&mut self) -> Nanos {
         let factor = match self.distribution {
             Distribution::Constant => return self.latency,

@@ -100,7 +100,8 @@ impl<'a> Nodes<'a> {
         self.nodes[id as usize].handshake.as_ref().is_some_and(|handshake| handshake.party == client)
     }
 
-    /// Handles a message to the client of a node's handshake. After `init`, broadcast nodes get the topology.
+    /// Handles a node's reply during its handshake. In the broadcast workload, a successful `init` is followed by
+    /// `topology`.
     pub fn shake_hands(&mut self, network: &mut Network, now: Nanos, id: PartyId, body: &str) {
         let node = &mut self.nodes[id as usize];
         let Some(client) = &mut node.handshake else { return };
@@ -243,7 +244,8 @@ impl<'a> Nodes<'a> {
     }
 
     fn drain_errors(&mut self, now: Nanos, id: PartyId) {
-        // A pipe holds 1 MiB at most, but a surviving child could keep writing.
+        // Read at most 1 MiB, the most that a pipe holds. A surviving child could otherwise keep this loop going
+        // forever.
         for _ in 0..limits::MIB / CHUNK {
             if !self.read_errors(now, id) {
                 break;
@@ -313,7 +315,8 @@ impl<'a> Nodes<'a> {
 
 fn route(network: &mut Network, now: Nanos, node: PartyId, line: &str) -> Result<(), Mistake> {
     let envelope = wire::parse(line)?;
-    // A node may use another's name: Maelstrom's Raft forwards a client's request to the leader like this.
+    // `src` need not be the sending node: Maelstrom's Raft keeps the client as `src` when it forwards a request to the
+    // leader.
     let src = network.find(&envelope.src).ok_or_else(|| Mistake::UnknownSource(envelope.src.to_string()))?;
     let dest =
         network.find(&envelope.dest).ok_or_else(|| Mistake::UnknownDestination(envelope.dest.to_string()))?;

@@ -131,7 +131,7 @@ impl Process {
             process.signal(Signal::KILL);
         }
         for process in running {
-            // The process may have left its group. An error means that it is gone.
+            // Also kill the process directly, in case it has left its group. An error means that it has already exited.
             let _ = process.child.kill().and_then(|()| process.child.wait());
             process.is_reaped = true;
         }

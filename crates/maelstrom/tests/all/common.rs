@@ -75,7 +75,7 @@ pub fn run(program: Vec<String>, flags: &str) -> Run {
     run_until(program, flags, None)
 }
 
-/// Interrupts the run once it prints this text.
+/// Runs `program`. If `text` is given, interrupts the run as soon as that text is printed.
 pub fn run_until(program: Vec<String>, flags: &str, text: Option<&str>) -> Run {
     let words =
         PATIENT.split_whitespace().chain(flags.split_whitespace()).chain(["--bin", &program[0], "--"]);

@@ -1,4 +1,4 @@
-//! Maelstrom's verdict for each workload, and what only `--strict` counts.
+//! Tests Maelstrom's verdict for each workload, and the findings that count only with `--strict`.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Quantities of clients' calls, against the trace of the same run.
+//! Checks the metrics of clients' calls against the trace of the same run.
 
 use lightcone_protocols::find;
 use lightcone_sim::ids::{EventId, OpId};

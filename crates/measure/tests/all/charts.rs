@@ -27,7 +27,8 @@ fn an_overload_does_not_seem_to_pass_at_the_end_of_the_run() {
     let scenario = scenario("services", &json!({ "until": "10s", "workload": workload, "params": params }));
     let plot = plot(&scenario, json!({ "plot": ["mean", "load"], "window": "1s" }));
     let values = |panel: usize| plot.panels[panel].lines[0].points.iter().filter_map(|point| point.y);
-    // Twice as many calls come as the server can answer, so those of the second half are still in its queue.
+    // Calls arrive twice as fast as the server can answer, so those from the second half of the run are still queued at
+    // its end.
     assert!(values(0).is_sorted(), "{:?}", values(0).collect::<Vec<_>>());
     assert!((4..=6).contains(&values(0).count()));
     assert_eq!(values(1).count(), 10);

@@ -1,4 +1,4 @@
-//! The histogram against a sorted list.
+//! Checks the histogram against a sorted list of the same values.
 
 use lightcone_measure::{Example, Histogram};
 use lightcone_sim::time::Ns;

@@ -1,4 +1,4 @@
-//! Requests at servers, and gauges, against queueing theory.
+//! Checks the server-side metrics and gauges against queueing theory.
 
 use lightcone_measure::changed;
 use lightcone_protocols::all;

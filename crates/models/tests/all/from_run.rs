@@ -198,8 +198,8 @@ fn what_clients_are_told_is_judged_from_the_start_and_from_within_a_run_that_is_
     assert!(reduced.starts_with("no partial-order reduction: "), "{reduced}");
 }
 
-/// Runs the web page's default search: from boot on a reduced scenario if the state space is large, and otherwise also
-/// from mid-run.
+/// Runs the web page's default search for each protocol. Those with a large state space are searched only from boot, on
+/// a reduced scenario. The others are also searched from mid-run.
 #[test]
 fn the_first_question_about_every_protocol_comes_to_an_answer_and_something_happens() {
     let names = [

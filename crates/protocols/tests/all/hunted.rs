@@ -7,7 +7,7 @@ use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
 use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
 use lightcone_story::{seeds, with};
 
-/// A hunt of a protocol's usual scenario, with this variant unless it is empty.
+/// Creates a hunt of the protocol's default scenario. A non-empty `variant` sets the parameter of that name.
 fn hunt(protocol: &str, variant: &str) -> Hunt {
     let usual = (find(protocol).unwrap().scenario)(None);
     hunt_of(

@@ -119,7 +119,8 @@ fn a_long_cut_breaks_connections_and_both_ends_learn_it_from_their_own_time_outs
             let words = format!("with {other} has timed out");
             let broken = places(&story, one, &words);
             let (at, kind) = *broken.first().unwrap_or_else(|| panic!("{one} learns of {other}"));
-            // The first of the time-outs, of 200, 400 and 800 ms, may have begun before the cut.
+            // The connection breaks after three timeouts, of 200, 400 and 800 ms. The first may have begun before the
+            // cut.
             assert!(Ns::s(2) + Ns::ms(400 + 800) <= at && at <= Ns::s(6), "{one} at {at}");
             assert!(broken.iter().all(|&(_, kind)| kind == EventKind::Timer), "{kind:?}");
             let during = places(&story, one, "has been reset").into_iter();

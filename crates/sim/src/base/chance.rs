@@ -42,7 +42,7 @@ impl Chance {
     }
 
     fn draw(self, purpose: Purpose, words: [u64; 3]) -> Draw {
-        // Each word is absorbed through the generator's own mixing function, so that neighbouring keys share nothing.
+        // Mix the key through SplitMix64 for each word, so that similar keys give unrelated draws.
         let mut key = self.seed ^ ((purpose as u64) << 56);
         for word in words {
             key = SplitMix64::seed_from_u64(key).next_u64() ^ word;

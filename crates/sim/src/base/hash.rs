@@ -1,5 +1,5 @@
-//! A hash that is the same on every target: the standard library's `Hash` feeds lengths and discriminants as wide as
-//! the machine's pointers, so they are widened here.
+//! A hasher that gives the same result on every target. The standard `Hash` writes lengths and discriminants as
+//! pointer-sized integers, so this hasher widens them to 64 bits.
 
 use std::hash::Hasher;
 

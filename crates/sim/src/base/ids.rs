@@ -247,7 +247,7 @@ impl fmt::Display for EntryId {
     }
 }
 
-/// A client's operation: the client and the script entry that asked for it, or its place in the client's workload.
+/// Identifies an operation by its client and its source: a script entry, or a position in the client's workload.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OpId {
     pub client: NodeId,

@@ -143,8 +143,8 @@ impl Cone {
         }
     }
 
-    /// Adds a message's scripted copies and forgeries. They depend on its fate, because only a message in flight can be
-    /// copied.
+    /// Adds the receivers of a message's scripted copies and forgeries to the cone. These depend on the original's
+    /// fate, because only a message in flight can be copied.
     fn seed_forms(&mut self, message: MsgId, runs: &[&Trace]) {
         for lane in runs.iter().filter_map(|run| run.lane(message.node)) {
             let made = (message.seq, CHANCE_COPY + 1)..=(message.seq, u32::MAX);

@@ -30,7 +30,8 @@ pub struct Clocks {
     pub tree: Option<Stamp>,
 }
 
-/// A line for each: `Lamport 4`, `vector {A:2, B:1}`, `dotted (A:2){A:1, B:1}`, `interval tree ((1,0),(0,2,1))`.
+/// Prints one line per clock: `Lamport 4`, `vector {A:2, B:1}`, `dotted (A:2){A:1, B:1}`, `interval tree
+/// ((1,0),(0,2,1))`.
 impl fmt::Display for Clocks {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Lamport {}\nvector {}\ndotted {}", self.lamport, self.vector, self.dotted)?;

@@ -27,7 +27,7 @@ pub struct Clock {
     is_true: bool,
 }
 
-/// A span in which a clock runs evenly.
+/// A period in which a node's clocks run at constant rates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Segment {
     /// The start of the segment, in true time.
@@ -136,7 +136,7 @@ impl Segment {
     fn uncertainty_after(&self, elapsed: u64) -> u64 {
         match self.uncertainty_ppm {
             0 => self.uncertainty,
-            // Rounded up: a bound must not be broken by rounding.
+            // Round up, so that the error bound is never too small.
             ppm => self.uncertainty.saturating_add((share(elapsed, i64::from(ppm)) + 1) as u64),
         }
     }

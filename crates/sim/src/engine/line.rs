@@ -31,7 +31,7 @@ pub(crate) struct Call {
     pub ret: Option<Arc<dyn Text>>,
 }
 
-/// The numbers of a node's messages, timers and calls that a resumed run reuses.
+/// Counts how many of a node's messages, timers and calls a resumed run reuses.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Extent {
     pub messages: usize,
@@ -109,13 +109,14 @@ impl Line {
         self.messages.extend(&*from.messages, 0..extent.messages);
         self.timers.extend(&*from.timers, 0..extent.timers);
         self.calls = super::head(&from.calls, extent.calls);
-        // The forms of a message are made when it is sent.
+        // Forgeries are created when their original is sent, so copy those of every reused message.
         for (&form, &place) in from.forms.range(..=Form { seq: extent.messages as u32, copy: u32::MAX }) {
             self.forge(form, from.forged.at(place));
         }
     }
 
-    /// Numbers a copy of a message among the node's messages, as a planted flaw does.
+    /// Inserts a duplicate of message `seq` right after it, shifting the later sequence numbers. Implements
+    /// `Flaw::CopiesConsumeIds`.
     #[cfg(feature = "planted")]
     pub(super) fn insert_copy(&mut self, seq: usize, factory: &Factory) {
         let count = (seq..).find(|&place| self.messages.get(place).is_none()).unwrap_or(seq);

@@ -12,7 +12,8 @@ pub(crate) struct Memory {
     /// Volatile state; `None` while the node is down.
     state: Option<Box<dyn Value>>,
     stable: Box<dyn Value>,
-    /// While a step waits for its disk, the state and the disk above stay as they were before that step.
+    /// The step that is waiting for a disk write, if any. Until it finishes, `state` and `stable` keep their values
+    /// from before the step.
     unfinished: Option<Box<Unfinished>>,
 }
 
@@ -75,7 +76,8 @@ impl Memory {
         *self = Memory { state: None, stable: protocol.empty_disk(), unfinished: None };
     }
 
-    /// Whether the next step happens part by part, because writes take time.
+    /// Whether the next step must be split at its disk writes: true if the disk is slow, or a split step is already in
+    /// progress.
     pub(super) fn steps_in_parts(&self, setting: &Setting) -> bool {
         setting.is_disk_slow || self.unfinished.is_some()
     }

@@ -54,9 +54,9 @@ pub(crate) struct Engine {
     plan: Plan,
     chance: Chance,
     pub trace: Trace,
-    /// Copies of each node, one for each [`replay::checkpoint_interval`] of its events.
+    /// Each node's checkpoints, taken every [`replay::checkpoint_interval`] events of that node.
     checkpoints: Vec<Vec<Checkpoint>>,
-    /// Messages under way after each [`MARK_EVERY`](crate::trace::MARK_EVERY) events.
+    /// The messages in flight, recorded every [`MARK_EVERY`](crate::trace::MARK_EVERY) events.
     marks: Vec<Vec<MsgId>>,
     links: Links,
     pub nodes: Vec<LiveNode>,
@@ -197,7 +197,8 @@ impl Engine {
         Progress::More
     }
 
-    /// Most timers are set again before they fire. Taking them out of the queue all at once costs less than one by one.
+    /// Removes cancelled and replaced timers from the queue. Most timers are reset before they fire, and removing them
+    /// in bulk is cheaper than popping each one.
     fn forget_ended_timers(&mut self) {
         let trace = &self.trace;
         self.queue.retain(|queued| {
@@ -239,7 +240,7 @@ impl Activation {
 
 #[cfg(not(feature = "planted"))]
 type Queued = Key;
-/// A queue item. The middle field is the insertion count, which breaks ties if that flaw is planted.
+/// A queue item. The middle field is the insertion count, which breaks ties under `Flaw::TiesByInsertion`.
 #[cfg(feature = "planted")]
 type Queued = (Instant, u64, Key);
 

@@ -1,4 +1,5 @@
-//! A node as the event loop knows it. Its state and disk are in the [`Machine`](super::machine::Machine).
+//! The event loop's bookkeeping for a node. The node's protocol state and disk are in the
+//! [`Machine`](super::machine::Machine).
 
 use crate::ids::NodeId;
 use crate::order::Key;

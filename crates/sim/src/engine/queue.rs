@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 /// A priority queue in two parts. Items known at the start are sorted once, and only later ones go through the heap.
 /// Otherwise a long script would deepen the heap and slow down every message.
 pub(super) struct Queue<T> {
-    /// The least is last.
+    /// The items known at the start, sorted so that the earliest is last.
     planned: Vec<Reverse<T>>,
     added: BinaryHeap<Reverse<T>>,
     /// The heap's size after the last [`Queue::retain`].

@@ -77,8 +77,8 @@ impl Engine {
         self.marks.push(self.under_way.clone());
     }
 
-    /// Reserves wasm memory in large steps. The allocator's page-by-page growth would dominate a long run: 4.3 times
-    /// the native time instead of 1.5, at a million events.
+    /// Grows wasm memory in large steps. With the allocator's page-by-page growth, a run of a million events takes 4.3
+    /// times as long as a native run; with this, 1.5 times.
     #[cfg(target_arch = "wasm32")]
     fn make_room(&self) {
         const EVENTS: usize = 256 * MARK_EVERY;

@@ -141,7 +141,7 @@ impl Engine {
     fn first_sent(&self, is_concerned: &dyn Fn(NodeId, &MessageRecord) -> bool) -> Ns {
         let firsts = self.trace.lanes().filter_map(|(node, lane)| {
             let is_concerned = |message: &&MessageRecord| is_concerned(node, message);
-            // A copy is decided on when its original is sent, at the sender's event.
+            // A copy's fate is decided when its original is sent, so use the time of that send event.
             let copy = lane.copies.values().find(is_concerned);
             let first = lane.messages.iter().find(is_concerned);
             first.into_iter().chain(copy).map(|message| set_at(lane, message.event)).min()
@@ -217,8 +217,8 @@ impl Engine {
         (line.copies, line.ops) = (copies, ops);
     }
 
-    /// Resets the records of the messages and timers that were pending at the snapshot, which the old run updated
-    /// later.
+    /// Marks the messages and timers that were pending at the snapshot as pending again. Their records were copied from
+    /// the old run, so they include later updates.
     fn undo_what_came(&mut self, snapshot: &Snapshot) {
         for (index, live) in snapshot.nodes.iter().enumerate() {
             for &seq in &live.timers {

@@ -154,7 +154,8 @@ impl Session for Engine {
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let index = self.trace.nodes.index(id.client)?;
         let ops = &self.trace.lanes[index].ops;
-        // Only scripted operations can push the n-th workload operation beyond position n.
+        // The n-th workload operation must be among the first n operations plus the number of scripted ones, so search
+        // backward from there.
         let end = match id.source {
             OpSource::Workload(n) => (n as usize + self.plan.ops.len()).min(ops.len()),
             OpSource::Entry(_) => ops.len(),

@@ -105,7 +105,7 @@ impl Engine {
     }
 }
 
-/// Whether an entry is marked as having acted independently of the event loop: true for notes and global entries.
+/// Whether an action is a note or a global entry. These count as having acted without passing through the event loop.
 pub(crate) fn is_silent(action: &Action) -> bool {
     matches!(action.target(), Target::Everything | Target::Remark(_))
 }

@@ -86,8 +86,8 @@ impl Engine {
         }
     }
 
-    /// Resumes a paused node. The node finishes any interrupted step first; otherwise its backlog is queued in order, a
-    /// nanosecond apart.
+    /// Resumes a paused node. If the pause interrupted a step, the node finishes that step first. Otherwise its backlog
+    /// is queued in order, a nanosecond apart.
     fn resume(&mut self, key: Key, node: NodeId, index: usize, entry: EntryId) {
         let writes = self.open_write(index).is_some();
         let live = &mut self.nodes[index];

@@ -71,7 +71,7 @@ impl Engine {
                 watch.end(*op, record.at(), self.machine.outcome(&**ret));
             }
         }
-        // A step that waits for its disk will run again, so report its served requests only then.
+        // A step that waits for a disk write will run again, so report its served requests only after its last part.
         if !self.trace.begins_write(event) {
             for &served in self.machine.ctx.served.iter().flatten() {
                 watch.observer.served(event.node, record.at(), served);

@@ -32,7 +32,7 @@ struct AnyNodeState<'a> {
     timers: Vec<&'a dyn Any>,
 }
 
-/// The part of a [`GlobalState`] that needs no protocol's types.
+/// The part of a [`GlobalState`] that does not depend on the protocol's types.
 #[derive(Clone, Debug)]
 pub struct Traffic {
     /// Messages that may yet arrive and their receivers, in the order in which they were sent.
@@ -94,7 +94,8 @@ impl Engine {
         Some(AnyNodeState { state: memory.state(), stable: memory.stable(), timers })
     }
 
-    /// Schedules have no time, so no node may be paused or busy.
+    /// Fails if a node is paused or has a backlog. The explorer does not model time, so it cannot start from such a
+    /// state.
     fn check_idle(&self) -> Result<(), String> {
         for (live, node) in self.nodes.iter().zip(self.trace.nodes().iter()) {
             if live.is_paused {

@@ -164,10 +164,12 @@ pub trait Explored: Protocol {
         false
     }
 
-    /// Whether a state that fails [`Explored::always`] has only successors that fail it too.
+    /// Whether violations of [`Explored::always`] are permanent: once a state fails the check, so do all its
+    /// successors.
     const STAYS_BROKEN: bool = !Self::LOOKS_AT_ALL;
 
-    /// Whether [`Explored::always`] and [`Explored::between`] cannot tell two states of one node apart, milestones left aside.
+    /// Whether two states of one node are equivalent as far as [`Explored::always`] and [`Explored::between`] are
+    /// concerned. Milestones are not considered.
     fn looks_alike(&self, one: &Local<Self>, other: &Local<Self>) -> bool {
         one == other
     }

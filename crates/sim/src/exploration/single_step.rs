@@ -75,7 +75,7 @@ impl<P: Protocol> Local<P> {
         Local::with(None, protocol.disk(me))
     }
 
-    /// A node as a run shows it, without its timers and clocks.
+    /// Builds a `Local` from a node's state and disk in a run, with no timers and the clock at zero.
     pub(crate) fn observed(state: Option<&P::State>, stable: &P::Stable) -> Local<P> {
         Local::with(state.cloned(), stable.clone())
     }
@@ -94,7 +94,8 @@ impl<P: Protocol> Local<P> {
         mark_due(&mut self.due, now);
     }
 
-    /// Whether a timer that is set may fire: its shortest span has passed on the node's own clock, in whole units.
+    /// Whether an active timer may fire, meaning that its minimum duration, in whole ticks, has elapsed on the node's
+    /// clock.
     pub fn may_fire(&self, timer: &P::Timer) -> bool {
         self.due_of(timer) == Ns::ZERO
     }
@@ -192,7 +193,7 @@ impl<P: Protocol> PartialEq for Local<P> {
 
 impl<P: Protocol> Eq for Local<P> {}
 
-/// A hash of one timer, so that hashes of all can be added up, whatever their order.
+/// Hashes a single timer. The timers' hashes are summed, so that their order does not matter.
 struct Sum(u64);
 
 impl Hasher for Sum {

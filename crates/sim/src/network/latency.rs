@@ -24,7 +24,7 @@ impl Latency {
         self.sample(chance.latency(MsgId::new(from, n), to, n))
     }
 
-    /// A sample, at least a nanosecond, so that every effect comes after its cause.
+    /// Draws a latency of at least 1 ns, so that every effect comes strictly after its cause.
     pub(crate) fn sample(&self, mut draw: Draw) -> Ns {
         let ns = match self {
             Latency::Constant(span) => span.0,

@@ -93,8 +93,8 @@ pub(crate) struct ByzantineSpan {
 }
 
 impl ByzantineSpan {
-    /// Whether this applies to a message from `me` to `to` sent at `at`. An equivocator lies to the second half of its
-    /// peers: of B, C and D, to D; of B, C, D and E, to D and E.
+    /// Whether this period affects a message from `me` to `to` sent at `at`. An equivocating node lies only to the
+    /// second half of its peers, rounded down: with peers B, C and D, it lies only to D.
     pub fn concerns(&self, me: NodeId, to: NodeId, servers: u16, at: Instant) -> bool {
         let is_now = self.from <= at && at < self.until && self.to.is_none_or(|only| only == to);
         let second_half = || {

@@ -27,7 +27,7 @@ pub(crate) fn shared<T: Text>(value: T) -> Arc<dyn Text> {
     Arc::new(value)
 }
 
-/// A list of messages or of timers. It is a plain vector, because a box for each would take a tenth more memory.
+/// A type-erased `Vec` of messages or timers. Boxing each item instead would take 10 % more memory.
 pub(crate) trait Column: Any + Send + Sync {
     fn get(&self, place: usize) -> Option<&dyn Any>;
     fn push_copy(&mut self, value: &dyn Any);

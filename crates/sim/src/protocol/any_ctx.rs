@@ -1,4 +1,4 @@
-//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once.
+//! The non-generic part of [`Ctx`](super::Ctx), compiled once for all protocols.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub(crate) enum Detail {
     /// Only the node's state and disk. That is enough for a replay: the trace has the rest.
     State,
     Effects,
-    /// Effects, and the handler's reasons.
+    /// Records the effects, and also the notes in which the handler explains its decisions.
     Notes,
 }
 
@@ -73,7 +73,7 @@ pub(crate) struct AnyCtx {
     timer_count: usize,
     /// The disk as it was when the node crashed inside this activation.
     pub disk_at_crash: Option<Box<dyn Value>>,
-    /// Inside a layer: the disk after each write so far.
+    /// A copy of the disk after each write so far. `Some` only in the context of a layer's inner protocol.
     pub disks: Option<Vec<Box<dyn Value>>>,
     /// The requests that the handler has finished; `None` if they are not being collected.
     pub served: Option<Vec<Served>>,
@@ -166,7 +166,7 @@ impl AnyCtx {
         self.setting.crash_after.is_none_or(|after| self.effect_count < after)
     }
 
-    /// Counts the next effect. Returns whether it is to be kept.
+    /// Counts an effect, and returns whether to record it: false after the crash point, or if only the state is wanted.
     fn count_effect(&mut self) -> bool {
         let is_kept = self.setting.detail > Detail::State && self.is_before_crash();
         self.effect_count += 1;

@@ -51,8 +51,8 @@ impl<P: Protocol> Ctx<'_, P> {
         self.any.setting.clock.monotonic
     }
 
-    /// The wall clock minus and plus its uncertainty (TrueTime's `TT.now()`). Contains true time if the clock's error
-    /// bound is correct.
+    /// Returns `(now - uncertainty, now + uncertainty)`, like TrueTime's `TT.now()`. The interval contains true time if
+    /// the clock's error bound is correct.
     pub fn interval(&self) -> (LocalNs, LocalNs) {
         self.any.setting.clock.interval()
     }

@@ -59,7 +59,7 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const PARAMS: &'static [(&'static str, &'static str)] = &[];
     /// Example operations to offer to the user.
     const OPS: &'static [&'static str] = &[];
-    /// The first words of an operator's operations, such as `rollout`. Measures do not count them as users' calls.
+    /// The verbs of administrative operations, such as `rollout`. Measurements do not count these as user calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
 
     /// Builds the protocol, or returns a one-sentence error if the parameters or node counts are invalid.
@@ -111,8 +111,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         View::default().field("state", format!("{state:?}")).durable("disk", format!("{stable:?}"))
     }
 
-    /// At most `count` entries of a server's log after the first `before`; `None`: this protocol keeps no logs. While
-    /// a server is down it has no state, and its log is what its disk holds.
+    /// Returns up to `count` entries of a server's log, skipping the first `before`; `None` if the protocol keeps no
+    /// log. While the server is down, `state` is `None` and the log must come from its disk.
     fn log(
         &self,
         _state: Option<&Self::State>,
@@ -134,7 +134,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// The requests that a node holds, as [`Ctx::served`] would report them if they ended `now` on its monotonic clock.
+    /// Returns the requests that a node has not finished, each as [`Ctx::served`] would report it if it ended at
+    /// monotonic time `now`.
     fn unfinished(&self, _state: &Self::State, _now: Ns) -> Vec<Served> {
         Vec::new()
     }

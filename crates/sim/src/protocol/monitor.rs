@@ -18,7 +18,7 @@ pub struct Seen<'a, P: Protocol> {
     pub event: EventId,
     /// The event's true time, which nodes cannot see.
     pub at: Ns,
-    /// The operation that a client is asked for at this event.
+    /// The operation invoked at this event, if any. Only clients invoke operations.
     pub asked: Option<&'a P::Op>,
     /// The node's volatile state; `None` if the node is down, or crashes inside this activation.
     pub state: Option<&'a P::State>,

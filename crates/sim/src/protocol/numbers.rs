@@ -59,7 +59,8 @@ impl CallResult {
     }
 }
 
-/// A request that a node has just finished, as that node saw it: a span of a trace. Times are by the node's own clock.
+/// A node's timings for a request that it has just finished, like a span in distributed tracing. Durations are measured
+/// on the node's own clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Served {
     /// The client call that the request belongs to.
@@ -68,8 +69,8 @@ pub struct Served {
     pub took: Ns,
     /// The time spent in a queue.
     pub waited: Ns,
-    /// The time that this node worked on the request. The rest of `took`, beyond `waited`, was spent waiting for other
-    /// nodes.
+    /// The time that this node worked on the request. The remainder, `took - waited - worked`, was spent waiting for
+    /// other nodes.
     pub worked: Ns,
     pub outcome: CallResult,
 }

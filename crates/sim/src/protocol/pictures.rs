@@ -40,7 +40,8 @@ pub enum Form {
         need: u32,
         of: u32,
     },
-    /// A span of time on the lane, such as a commit wait. It lasts as long as the protocol describes it with this text.
+    /// A labelled interval on the node's lane, such as a commit wait. It lasts as long as the protocol keeps returning
+    /// a span with the same text.
     Span(String),
 }
 

@@ -1,4 +1,5 @@
-//! Messages that a log knows to be lost. They have no receiving event, so they are attributes of the event that sent them.
+//! Messages that a log reports as lost. They have no receiving event, so they are stored as attributes of the sending
+//! event.
 
 use crate::time::Ns;
 use crate::trace::FateKind;

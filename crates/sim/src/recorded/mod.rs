@@ -1,7 +1,7 @@
 //! Presents the log of a real system as a run.
 //!
 //! A [`Recording`] holds events in a total order consistent with happens-before. It opens as an ordinary
-//! [`Session`](crate::session::Session) over a [`Trace`](crate::trace::Trace), so cones, cuts, diagrams, searches and
+//! `Session` over a [`Trace`](crate::trace::Trace), so cones, cuts, diagrams, searches and
 //! exports need no special case. It is read-only: its script may hold only notes.
 //!
 //! A scenario with the protocol [`NAME`] embeds the recording as text in its parameters. For a long recording it holds

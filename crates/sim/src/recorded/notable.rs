@@ -3,10 +3,10 @@
 use super::Recording;
 use crate::time::Ns;
 
-/// Words that report an error, in any case.
+/// Words that indicate an error. Matched case-insensitively.
 const ERROR_WORDS: [&str; 9] =
     ["error", "fatal", "panic", "panicked", "exception", "failed", "failure", "severe", "traceback"];
-/// Log levels that are ordinary words in lower case.
+/// Log levels that indicate an error. Matched only in upper case, because in lower case they are ordinary words.
 const ERROR_LEVELS: [&str; 4] = ["ERR", "FAIL", "CRIT", "CRITICAL"];
 /// Words that negate a following error word: `no error`, `0 failed`.
 const DENIALS: [&str; 4] = ["no", "not", "without", "0"];

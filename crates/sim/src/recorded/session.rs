@@ -161,7 +161,8 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
         past.incoming[from..to].iter().map(|&message| arrive(trace, past, message)).collect();
     let lamport = tick(trace, lane, &incoming);
     incoming.sort_unstable();
-    // Key the event by its last message in the total order, so that the others have arrived by then.
+    // If the event receives several messages, use the key of the one that sorts last, so that the others have arrived
+    // by then.
     let (key, kind, cause) = match incoming.pop() {
         Some(id) => (Key::message((at, 0), node, id), EventKind::Message, Cause::Message(id)),
         None => (Key::local(at, node, index), EventKind::Local, Cause::Local),

@@ -54,9 +54,9 @@ pub enum RandomFaultKind {
     Slow,
     /// One direction of a link between two servers is cut.
     Cut,
-    /// A server's wall clock is set, ahead of its monotonic clock or behind it.
+    /// A server's wall clock jumps to a random offset, positive or negative, from its monotonic clock.
     Clock,
-    /// A server equivocates, or is silent to one other.
+    /// A server equivocates, or stops sending to one other server.
     Byzantine,
 }
 
@@ -110,7 +110,8 @@ impl Fault {
 /// The time at which the script ends `faults[place]`, if it does.
 fn last_moment(scenario: &Scenario, place: u64) -> Option<Ns> {
     let ends = |entry: &&Entry| matches!(entry.action, Action::EndFaults { fault } if fault.is_none_or(|number| u64::from(number) == place + 1));
-    // Random faults end at rank 0, so add 1 ns if that would come before the entry.
+    // Random faults end at rank 0. If the entry has a higher rank, end them 1 ns later, so that they do not end before
+    // it.
     scenario.script.iter().filter(ends).map(|entry| entry.at + Ns(u64::from(entry.rank > 0))).min()
 }
 

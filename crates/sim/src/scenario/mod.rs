@@ -1,4 +1,4 @@
-//! A scenario: the small value from which everything on the screen derives.
+//! The `Scenario` type, which holds all inputs of a run: protocol, network, clocks, workload, seed and script.
 
 mod action;
 pub(crate) mod entry;
@@ -95,8 +95,8 @@ impl Scenario {
         Nodes { servers: self.nodes, clients: self.workload.clients }
     }
 
-    /// Whether the scenarios differ at most in script, names and end time. Such a change is an edit; any other makes a
-    /// new run.
+    /// Whether two scenarios are equal apart from `script`, `names` and `until`. Changing only those counts as editing
+    /// a run; any other change makes a new run.
     pub fn is_same_world(&self, other: &Scenario) -> bool {
         let bare = |scenario: &Scenario| Scenario {
             script: Vec::new(),
@@ -107,14 +107,15 @@ impl Scenario {
         bare(self) == bare(other)
     }
 
-    /// The id for the next entry: above all in use. A caller that removes entries and must never reuse an id keeps
-    /// its own high-water mark and takes the larger.
+    /// Returns the highest entry ID in use, plus one. This may be the ID of a removed entry, so a caller that must
+    /// never reuse IDs needs its own high-water mark.
     pub fn next_entry(&self) -> EntryId {
         EntryId(self.script.iter().map(|entry| entry.id.0).max().unwrap_or(0).saturating_add(1))
     }
 
-    /// Replaces node IDs in a sentence by display names. Leaves event, message and timer IDs alone, and treats `I` as
-    /// the pronoun. `A` is always the node, so protocols must not begin a sentence with that article.
+    /// Replaces node IDs in a sentence by display names. Event, message and timer IDs are left alone, and so is `I`,
+    /// which is read as the pronoun. `A` is always read as a node, so protocols must not begin a sentence with the
+    /// article "A".
     pub fn named(&self, text: String) -> String {
         self.with_names(text, true)
     }

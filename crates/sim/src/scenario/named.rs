@@ -5,8 +5,8 @@
 //! { "at": "105ms", "do": "drop", "message": { "from": "B", "to": "A", "kind": "RequestVote" } }
 //! ```
 //!
-//! Only a run knows the ids. So the entries are resolved in order of time, each in the run that the earlier ones have
-//! made.
+//! IDs are assigned only during a run. So the entries are resolved in order of time, each by running the scenario with
+//! the entries resolved before it.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -81,7 +81,8 @@ impl Description {
         }
     }
 
-    /// The timers or messages that fit at a moment, oldest first. A purpose may be given by its first words.
+    /// The timers or messages pending at `now` that match the description, oldest first. A timer's purpose may be
+    /// abbreviated to its first words.
     fn candidates(&self, run: &dyn Session, now: Key) -> Vec<Pending> {
         let wanted = self.label.as_deref().unwrap_or_default().to_ascii_lowercase();
         let labelled = |pending| Some((self.label_of(run, &pending)?.to_ascii_lowercase(), pending));
@@ -151,7 +152,7 @@ impl NamedEntries {
         for named in self.entries {
             check_entry(&named.entry)?;
             let Entry { id, at, .. } = named.entry;
-            // `--until` may end the run before the entry.
+            // Run at least up to the entry's time, even if `--until` has set an earlier end.
             let mut run = (protocol.start)(Scenario { until: scenario.until.max(at), ..scenario.clone() })?;
             if run.run_until(at, budget) == Progress::More {
                 return bad(format!(

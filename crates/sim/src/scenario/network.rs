@@ -125,7 +125,7 @@ pub enum Latency {
 }
 
 impl Default for Latency {
-    /// 10 to 30 ms: slow enough to see, fast enough beside usual time-outs.
+    /// 10 to 30 ms: long enough to be visible in a diagram, and short compared with typical time-outs.
     fn default() -> Latency {
         Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) }
     }

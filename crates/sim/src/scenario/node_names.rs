@@ -8,7 +8,8 @@ use crate::ids::NodeId;
 use crate::scenario::Scenario;
 use crate::validate::MAX_ENTRIES;
 
-/// The lists whose items name nodes. The keys of `clocks` do so, too.
+/// JSON pointers to the lists whose items refer to nodes. The keys of `clocks` also refer to nodes, and are handled
+/// separately.
 const LISTS: [&str; 3] = ["/script", "/network/links", "/network/places"];
 /// The fields that hold a single node, in the items of `LISTS`.
 const FIELDS: [&str; 7] = ["/node", "/client", "/from", "/to", "/timer/node", "/message/from", "/message/to"];
@@ -16,14 +17,15 @@ const FIELDS: [&str; 7] = ["/node", "/client", "/from", "/to", "/timer/node", "/
 /// Returns the node IDs that a name stands for. An empty result leaves the name unchanged.
 type Lookup<'a> = &'a mut dyn FnMut(&str) -> Vec<String>;
 
-/// Whether a text is a node name rather than an ID. `DB` is an ID only if there are that many servers; `50ms` is
-/// neither.
+/// Whether `text` is a node's name rather than its ID. Several capitals, such as `DB`, count as an ID only if that
+/// server exists. Text that starts with a digit, such as `50ms`, is never a name.
 fn is_name(text: &str, servers: u64) -> bool {
     let is_id = |node: NodeId| node.is_client() || text.len() == 1 || u64::from(node.number()) < servers;
     text.starts_with(|c: char| !c.is_ascii_digit()) && !text.parse().is_ok_and(is_id)
 }
 
-/// If a scenario uses names, empties all parts that name nodes, and returns the scenario as it was.
+/// If the scenario refers to nodes by name, clears all its parts that refer to nodes and returns the original JSON, to
+/// be resolved later.
 pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
     let (servers, mut has_names) = (written["nodes"].as_u64().unwrap_or(0), false);
     replace(written, &mut |text| {
@@ -78,7 +80,7 @@ fn replace(written: &mut Value, lookup: Lookup<'_>) {
 /// Replaces each item that has a name in `field` by one copy for each node of that name.
 fn repeat_for_nodes(list: &mut Vec<Value>, field: &str, lookup: Lookup<'_>) {
     for mut item in take(list) {
-        // A list of this length is refused anyway, so it need not grow further.
+        // Stop expanding once the list exceeds `MAX_ENTRIES`: validation will reject it anyway.
         let name = item.pointer(field).and_then(Value::as_str).filter(|_| list.len() <= MAX_ENTRIES);
         let ids = name.map(&mut *lookup).unwrap_or_default();
         for id in &ids {

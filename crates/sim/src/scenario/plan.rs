@@ -46,7 +46,7 @@ pub(crate) struct Plan {
     /// The length of `Scenario::faults`.
     pub random_faults: usize,
     pub ops: Map<EntryId, ScriptedOp>,
-    /// The pace of the clients whose load changes.
+    /// The call rate over time of each client that a `Load` entry affects.
     pub paces: Map<NodeId, Pace>,
 }
 

@@ -39,7 +39,8 @@ pub(super) fn params_to_ns(scenario: &mut Scenario, protocol: &ProtocolEntry) {
     }
 }
 
-/// Gives ids to script entries that have none: from `first` on, and above all that are in use.
+/// Assigns consecutive IDs to script entries that have none, starting at `first` or just above the highest ID in use,
+/// whichever is greater.
 pub fn number_entries(script: &mut [Value], first: u64) {
     let last = script.iter().filter_map(|entry| entry.get("id")?.as_u64()).max().unwrap_or(0);
     let without =
@@ -76,7 +77,7 @@ pub(super) fn offset_to_ns(value: &mut Value) {
     }
 }
 
-/// Takes each `until` out of `faults`, and returns the script entries that mean the same.
+/// Removes the `until` field from each of `faults`, and returns equivalent `end-faults` script entries.
 pub(super) fn fault_ends(faults: Option<&mut Value>) -> Read<Vec<Value>> {
     let faults = faults.and_then(Value::as_array_mut).into_iter().flatten();
     let ends = faults.zip(1u32..).filter_map(|(fault, number)| {

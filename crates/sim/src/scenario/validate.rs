@@ -81,7 +81,7 @@ pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), Ba
     Ok((scenario, NamedEntries { written, ..named }))
 }
 
-/// Reads a scenario that calls all nodes by their ids.
+/// Parses a scenario that refers to nodes only by ID, not by name.
 pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
     let Some(object) = value.as_object_mut() else {
         return bad(

@@ -8,7 +8,8 @@ use crate::plan::Plan;
 use crate::scenario::{Latency, Workload, WorkloadMode};
 use crate::time::Ns;
 
-/// Numbers for the independent random draws of one call: its operation, its time and, from `KEYS` on, its keys.
+/// Identifiers of a call's independent random draws: `WHICH` picks the operation, `WHEN` its time, and `KEYS` and above
+/// its keys.
 const WHICH: u32 = 0;
 const WHEN: u32 = 1;
 const KEYS: u32 = 2;
@@ -131,10 +132,11 @@ impl Pace {
         self.0[..self.0.partition_point(|&(from, _)| from <= time)].last().map_or(Pace::USUAL, |step| step.1)
     }
 
-    /// Changes come in order of time. Each overrules the earlier ones while it lasts.
+    /// Applies a change of pace, which overrides earlier changes while it lasts. Changes must be applied in order of
+    /// time.
     pub fn change(&mut self, Change { from, over, until, percent }: Change) {
         let (first, last, after) = (self.at(from), u64::from(percent) * 1_000, self.at(until));
-        // Each step has the pace of its middle, so that a ramp makes as many calls as a straight line would.
+        // Give each step the rate at its midpoint, so that the staircase makes as many calls as a linear ramp would.
         let ramp = (0..Pace::STEPS).map(|step| {
             let (done, whole) = (2 * step + 1, 2 * Pace::STEPS);
             (from + Ns(over.0 / Pace::STEPS * step), (first * (whole - done) + last * done) / whole)

@@ -120,7 +120,7 @@ impl Common {
         self.parting
     }
 
-    /// The numbers of events up to `now` that only the first run has, and that only the second has.
+    /// Counts the events up to `now` that are in only one of the runs, as (only in `one`, only in `other`).
     pub fn only_until(&self, one: &Trace, other: &Trace, now: Key) -> (usize, usize) {
         let now = now.min(Key::end_of(one.reached().min(other.reached())));
         let only = |trace: &Trace| {

@@ -129,7 +129,8 @@ impl Trace {
         self.is_sketch
     }
 
-    /// A time as people read it: `2.31 s`, `event 12` where only the order is known, or `time 2.5` in a sketch.
+    /// Formats a time for display: normally `2.31 s`, `event 12` for a log without timestamps, and `time 2.5` in a
+    /// sketch.
     pub fn when(&self, at: Ns) -> String {
         if self.is_timed {
             return at.to_string();

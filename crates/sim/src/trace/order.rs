@@ -119,7 +119,8 @@ impl Key {
     }
 }
 
-/// `2310000000` for the end of an instant, otherwise all parts: `2310000000.0.3.2.1.7.1.1`.
+/// Formats a key made by `Key::end_of` as just its time, `2310000000`, and any other key with all its fields:
+/// `2310000000.0.3.2.1.7.1.1`.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if *self == Key::end_of(self.at) {

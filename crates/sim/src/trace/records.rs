@@ -51,32 +51,32 @@ event_kinds! {
     Amnesia("amnesia"),
     /// The node was started again; its boot follows.
     Recover("recover"),
-    /// The node stands still.
+    /// The node's process was paused.
     Pause("pause"),
-    /// The node goes on.
+    /// The node's process resumed.
     Resume("resume"),
-    /// Its clock was set.
+    /// The node's clock was set.
     Clock("clock"),
-    /// It no longer hears some nodes.
+    /// Links to the node were cut.
     Cut("cut"),
-    /// It hears again.
+    /// Links to the node were healed.
     Heal("heal"),
     // Add new kinds at the end: a kind's position is part of every run's hash.
-    /// Its steps take time.
+    /// The node's steps became slow.
     Slow("slow"),
-    /// They take none beyond the usual again.
+    /// The node's steps returned to their usual speed.
     Quick("quick"),
-    /// What leaves it is no longer what it says.
+    /// The node became Byzantine: its outgoing messages are tampered with.
     Byzantine("byzantine"),
-    /// What leaves it is what it says again.
+    /// The node stopped being Byzantine.
     Honest("honest"),
-    /// It did something of which a log tells no cause (activation; only in recordings).
+    /// A local event for which the log gives no cause (activation; only in recordings).
     Local("local"),
-    /// Its writes to disk take time.
+    /// The node's disk became slow.
     SlowDisk("slow-disk"),
-    /// They take none again.
+    /// The node's disk writes became instant again.
     QuickDisk("quick-disk"),
-    /// A write to its slow disk is done, and the step that writes goes on (activation).
+    /// A write to a slow disk is done, and the step that writes goes on (activation).
     Written("written"),
 }
 
@@ -114,7 +114,7 @@ impl EventKind {
         matches!(self, Boot | Message | Timer | Op | Local | Written)
     }
 
-    /// Whether this kind begins or ends a fault of a node. Excludes recovery and link changes.
+    /// Whether this kind begins or ends a fault of a node. False for `Recover`, `Cut` and `Heal`.
     pub const fn is_node_fault(self) -> bool {
         !self.is_activation() && !matches!(self, EventKind::Recover | EventKind::Cut | EventKind::Heal)
     }

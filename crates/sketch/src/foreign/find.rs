@@ -78,7 +78,8 @@ struct Frame<'a> {
 }
 
 impl Frame<'_> {
-    /// The diagram's lines. `rest` follows the header on line `first`.
+    /// Collects the diagram's lines. The header is on line `first`; `rest` is the remainder of that line, and `below`
+    /// holds the following lines.
     fn body(&self, first: usize, rest: &str, below: &[&str]) -> Vec<Line> {
         let tag = self.opener.strip_prefix('<').and_then(|tag| tag.split([' ', '>']).next());
         let tags = tag.map(|tag| (format!("<{tag}"), format!("</{tag}>")));
@@ -117,7 +118,8 @@ impl Frame<'_> {
                     || FENCES.iter().any(|fence| self.opener.starts_with(fence) && line.starts_with(fence))
             }
         };
-        // In PlantUML, `sequenceDiagram` is a selector of a style sheet.
+        // Another header ends this diagram, except for `sequenceDiagram` inside PlantUML, where that word is a style
+        // sheet selector.
         let is_next = header(line).is_some_and(|(next, _)| next == self.dialect || next == Dialect::PlantUml);
         is_closed || line.starts_with(CHOICE) || is_next
     }
@@ -134,7 +136,7 @@ fn header(line: &str) -> Option<(Dialect, &str)> {
     mermaid.or_else(|| strip_word(line, "@startuml").map(|_| (Dialect::PlantUml, "")))
 }
 
-/// A fence that names PlantUML needs no `@startuml`.
+/// Detects a code fence marked `plantuml` or `puml` whose diagram omits `@startuml`.
 fn bare_plantuml(line: &str, below: &[&str]) -> Option<(Dialect, &'static str)> {
     let language = FENCES.iter().find_map(|fence| line.strip_prefix(fence))?;
     let language = language.split(|c: char| !c.is_alphabetic()).find(|word| !word.is_empty())?;

@@ -85,7 +85,8 @@ fn tag(dialect: Dialect, text: &str) -> Markup<'_> {
         // A sprite or an icon.
         _ => is_plantuml && name.starts_with(['$', '&']) && value.is_empty(),
     };
-    // PlantUML needs no closing tag. In Mermaid, `List<U>` is a type.
+    // In Mermaid, a bare tag counts as markup only if it is closed, so that `List<U>` stays text. PlantUML needs no
+    // closing tag.
     let is_closed = || inside.starts_with('/') || rest.to_ascii_lowercase().contains(&format!("</{name}>"));
     (is_style && (is_plantuml || !value.is_empty() || is_closed())).then_some((None, rest))
 }

@@ -3,7 +3,7 @@
 use super::{Arrow, Block, Sequence, first_word, lost_meaning, split_alias};
 use crate::model::excerpt;
 
-/// An arrow must precede any arrow that is its prefix.
+/// Mermaid's arrows. Each is listed before its own prefixes (`->>` before `->`), so that the longest match wins.
 const ARROWS: [&str; 28] = [
     "<<-->>", "<<->>", "-->>", "->>", "-->", "->", "--x", "-x", "--X", "-X", "--)", "-)", "--|\\", "-|\\",
     "--|/", "-|/", "--\\\\", "-\\\\", "--//", "-//", "/|--", "/|-", "\\|--", "\\|-", "//--", "//-", "\\\\--",
@@ -63,7 +63,7 @@ fn statements(line: &str) -> Vec<&str> {
 
 fn statement(sequence: &mut Sequence, line: &str) -> Result<(), String> {
     let (word, rest) = first_word(line);
-    // A participant may be called `Link`, or `End user`.
+    // Check for a message first, since a participant's name may start with a keyword: `Link`, or `End user`.
     let takes_any_text = word == "title" || lost_meaning(&word).is_some();
     let is_message = ARROWS.iter().any(|arrow| rest.starts_with(arrow))
         || (!takes_any_text

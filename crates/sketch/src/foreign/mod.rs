@@ -1,4 +1,4 @@
-//! Sequence diagrams of Mermaid and PlantUML. Their messages follow one another, so each arrives before the next is sent.
+//! Parses Mermaid and PlantUML sequence diagrams. They have no times, so each message arrives before the next is sent.
 
 mod find;
 mod markup;

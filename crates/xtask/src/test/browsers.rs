@@ -40,8 +40,8 @@ fn wasm_tests(project: &Project) -> Result<Command, Failure> {
     Ok(tests)
 }
 
-/// The tests that run as WebAssembly. Most run for less time than it takes to optimise them, so only the code that draws
-/// millions of latencies is optimised.
+/// Returns the command that runs the tests as WebAssembly. Only the crates that sample millions of latencies are
+/// optimised. For the rest, optimising would take longer than the tests do.
 pub(super) fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
     let mut tests = command::cargo();
     tests.args(["test", "--locked", "--no-fail-fast", "--profile", "quick", "--target", tools::WASM]);

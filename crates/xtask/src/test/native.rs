@@ -8,11 +8,12 @@ use crate::program::BUNDLER;
 use crate::project::Project;
 use crate::system::{self, Program};
 
-/// Matches the tests that take long and cannot be split, such as those that count over all their seeds.
+/// The name filter for slow tests that cannot be split by seed, for example because they assert on totals over all
+/// seeds.
 const HEAVY: &str = "::heavy_";
 /// Matches the tests that split their seeds with `lightcone_tests::run::seeds`.
 const SEEDED: &str = "::seeded_";
-/// The variable that chooses a part of those seeds.
+/// The environment variable that selects which seeds the seeded tests run: `first` or `rest`.
 const SEEDS: &str = "LIGHTCONE_SEEDS";
 
 pub(super) fn native_stage(project: &Project) -> StageResult {
@@ -42,7 +43,8 @@ fn tool_tests(project: &Project) -> StageResult {
     native_tests(project, &["--locked", "-p", "xtask"]).and(native_tests(project, &BUNDLER))
 }
 
-/// Every stage selects the same packages. Another selection would change features, and cargo would compile again.
+/// Returns the command that tests the workspace. All stages use it, because selecting different packages would change
+/// the features and force a rebuild.
 fn workspace_tests(project: &Project) -> Command {
     // The picture tests use librsvg if it is installed, and require it in CI.
     if let Err(missing) = system::get([Program::RsvgConvert]) {

@@ -1,7 +1,7 @@
 //! Checks that runs are identical natively and in a browser. The tests share one binary, because each binary must be
 //! built with all protocols.
 
-// In a browser, the page itself computes the golden runs.
+// Native only: in a browser, the golden runs are computed by the page itself.
 #[cfg(not(target_arch = "wasm32"))]
 mod golden;
 mod latency;

@@ -152,7 +152,8 @@ fn field(
             let onclick = set.reform(move |_: MouseEvent| word.to_owned());
             html! { <button type="button" class="button" aria-pressed={(value == word).to_string()} disabled={is_fixed} {onclick}>{ word }</button> }
         };
-        // A lone question's label, in the colour of its mark, would read as a verdict.
+        // With a single blank, use a neutral label: its own label, coloured as right or wrong, would look like the
+        // verdict.
         let label = if count == 1 { "Answer" } else { &blank.label };
         return html! {
             <div {class} role="group" aria-label={blank.label.clone()}><b>{ label }</b>{ choice("yes") }{ choice("no") }{ sign }</div>

@@ -29,7 +29,7 @@ pub struct Props {
 #[component]
 pub fn Grading(props: &Props) -> Html {
     let grader = &props.grader;
-    // The row and the item of the exercise that is shown.
+    // The (row, item) indices of the table cell whose exercise is shown in detail.
     let chosen = use_state_eq(|| None::<(usize, usize)>);
     let (done, grades) = use_grades(props, chosen.setter());
     let detail = use_reveal(*chosen, |_, now| now.is_some());

@@ -330,7 +330,7 @@ fn chooser(label: &'static str, is_folder: bool) -> Html {
     let onchange = |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
         field.files().iter().for_each(|files| open_files(files, Callback::noop()));
-        // So that the same files can be chosen again.
+        // Clear the input, so that choosing the same files again fires a change event.
         field.set_value("");
     };
     html! {

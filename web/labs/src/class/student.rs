@@ -104,7 +104,7 @@ pub fn Student(props: &Props) -> Html {
 
 type Change = Callback<Box<dyn FnOnce(&mut Draft)>>;
 
-/// The draft that all tabs share, whether the browser has refused to store it, and the callback that changes it.
+/// Returns the draft, which all tabs share, whether saving it has failed, and a callback that edits it.
 #[hook]
 fn use_draft() -> (Draft, bool, Change) {
     let draft = use_state_eq(|| Draft::recall().unwrap_or_default());
@@ -117,7 +117,7 @@ fn use_draft() -> (Draft, bool, Change) {
     });
     let current = ((*draft).clone(), *is_unsaved);
     let change = Callback::from(move |change: Box<dyn FnOnce(&mut Draft)>| {
-        // Another tab may have added answers, or forgotten them.
+        // Start from the stored draft, since another tab may have added or erased answers.
         let mut changed = if *is_unsaved { (*draft).clone() } else { Draft::recall().unwrap_or_default() };
         change(&mut changed);
         is_unsaved.set(!store(KEPT, serde_json::to_string(&changed).ok().as_deref()));
@@ -126,8 +126,8 @@ fn use_draft() -> (Draft, bool, Change) {
     (current.0, current.1, change)
 }
 
-/// The name seeds the exercises. Once any is answered, a changed name is held in `new_name` until the student confirms
-/// it.
+/// Renders the name input. The name seeds the exercises, so once the student has answered one, a changed name waits in
+/// `new_name` for confirmation.
 fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: &Change) -> Html {
     let (old, typed) = (tidy(&draft.name), (**new_name).clone().unwrap_or_else(|| draft.name.clone()));
     let has_work = !old.is_empty() && draft.answers.values().flatten().any(|answer| !answer.is_empty());

@@ -109,7 +109,7 @@ fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     }
 }
 
-/// Links to the sandbox of each protocol that matches the search, or is used by a lab that does.
+/// Renders a sandbox link for each protocol that matches the search or is used by a matching lab.
 fn sandboxes(words: &str, found: &[&'static Summary], are_wanted: bool) -> Html {
     let entries = if are_wanted { find_protocols(words, found, all()) } else { Vec::new() };
     html! {
@@ -159,7 +159,7 @@ fn chooser(open: Callback<Opening>) -> Html {
         if let Some(files) = field.files() {
             crate::class::open_files(&files, open.clone());
         }
-        // So that the same file can be chosen again.
+        // Clear the input, so that choosing the same file again fires a change event.
         field.set_value("");
     });
     html! {

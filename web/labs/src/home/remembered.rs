@@ -82,7 +82,7 @@ fn importer(progress: UseReducerDispatcher<Progress>, outcome: UseStateSetter<Op
     let onchange = Callback::from(move |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
         let Some(file) = field.files().and_then(|files| files.get(0)) else { return };
-        // So that the same file can be chosen again.
+        // Clear the input, so that choosing the same file again fires a change event.
         field.set_value("");
         let (progress, outcome) = (progress.clone(), outcome.clone());
         spawn_local(async move {

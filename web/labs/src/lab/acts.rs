@@ -128,12 +128,13 @@ fn going_to(sandbox: &Actions, known: &LoadedLab, step: usize) -> Callback<Spot>
     })
 }
 
-/// Builds a document that plays the reader's solution up to the goal, as a what-if with the script entries that they
-/// added.
+/// Builds a document that plays the reader's solution up to the goal. The script entries that the reader added are
+/// played as a what-if.
 fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
     let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
     let task = lab.steps.get(step).and_then(|step| step.task.as_ref());
-    // A what-if can only add entries, so it cannot express a change to the step's own.
+    // A what-if can only add script entries, so it cannot be used if the reader changed or removed one of the step's
+    // entries.
     let Some(task) = task.filter(|_| given.iter().all(|entry| script.contains(entry))) else {
         return stage::mended(lab, step, made);
     };

@@ -47,11 +47,13 @@ pub struct Controls {
     refusal: Option<(usize, String)>,
     /// Receives (control index, setting index).
     onset: Callback<(usize, usize)>,
-    /// Whether the sandbox shows a run with changed settings, or the run of a chart's point.
+    /// Whether the sandbox shows a run other than the step's own, because a control was moved or a chart's point was
+    /// opened.
     pub are_moved: bool,
     /// Whether the reader has moved a control in this scene, even if it is back at the step's own setting.
     pub were_touched: bool,
-    /// The scenario of the settings. It follows a slider at once, before the sandbox does.
+    /// The scenario that the current settings produce. Updated as soon as a slider moves, whereas the sandbox is
+    /// debounced.
     pub scenario: Rc<Scenario>,
     /// Shows the cause of a chart's point in the sandbox. `None` returns to the run of the current settings.
     pub oncause: Callback<Option<(Scenario, Cause)>>,
@@ -136,8 +138,9 @@ pub fn use_controls(
     }
 }
 
-/// Builds the step's scene for the scenario that its controls produce. The playhead starts at the end if the controls
-/// follow a question or task, where the result matters, and when presenting, where the future is hidden.
+/// Builds the step's scene for the scenario that its controls produce. Unless `is_asked`, the playhead starts at the
+/// scene's end in two cases: the controls come after a question or task (the result is what matters), or the lab is
+/// being presented (the future is hidden).
 fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool, is_presented: bool) -> Document {
     let opening = stage::document(lab, step, Some(&Document::from(scenario.clone())), is_asked);
     let is_after = lab.steps.get(step).is_some_and(|of| of.controls.iter().any(|control| control.is_after));

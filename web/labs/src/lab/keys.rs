@@ -1,4 +1,4 @@
-//! The keys of a lab or a lecture. The sandbox gets all others, also while the focus is in the text.
+//! Keyboard shortcuts of a lab or a lecture. Other keys go to the sandbox, even while the lab's text has the focus.
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::{body, document, document_element};
@@ -9,7 +9,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-/// In a presentation, the clicker's keys go through the beats, and j, k and l still go through the run.
+/// Maps a key to a command. In a presentation, a clicker's keys move between beats, while j, k and l still control the
+/// run.
 fn meaning(key: &str, presenting: bool) -> Option<Order> {
     Some(match (key, presenting) {
         ("v", _) => Order::Present,
@@ -61,7 +62,7 @@ pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
     });
 }
 
-/// Carries out a key of the lab. Returns `false` for any other key.
+/// Handles a key if it is one of the lab's shortcuts, and returns whether it was.
 fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> bool {
     let closes_menu = event.key() == "Escape" && sandbox.pop.get().is_some();
     if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() || closes_menu {

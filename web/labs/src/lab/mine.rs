@@ -21,8 +21,8 @@ pub struct SavedRun {
     pub helped: bool,
 }
 
-/// Stores the run on the screen after each edit, and again with its playhead and view when the reader leaves. `own` is the step
-/// and the flag `helped`, or `None` while the run is not the reader's work. The returned callback stores it at once.
+/// Saves the displayed run after each edit, and again with its playhead and view when the reader leaves. `own` is
+/// `(step, helped)`, or `None` while the run is not the reader's work. Returns a callback that saves immediately.
 #[hook]
 pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize, bool)>) -> Callback<()> {
     let latest = use_latest(own.map(|own| (own, sandbox.scenes.get().count)));

@@ -166,8 +166,8 @@ fn asks(
     }
 }
 
-/// Renders a hint at the bottom of the text that a question or task follows. The question covers the hint once it
-/// scrolls into view.
+/// Renders the hint "A question follows" or "A task follows" at the bottom of the text. The question or task covers the
+/// hint when it scrolls into view.
 fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
     let asks = asks.clone();
     let onclick = move |_: MouseEvent| asks.cast::<Element>().iter().for_each(Element::scroll_into_view);

@@ -33,7 +33,7 @@ pub struct Phrases {
 
 #[hook]
 pub fn use_phrases(sandbox: &Actions, known: &LoadedLab, step: usize) -> Phrases {
-    // The phrase that is the scene's focus, and the document that it replaced.
+    // The index of the clicked phrase, and the document that was shown before the click.
     let chosen = use_scene_state::<(usize, Rc<Document>)>(sandbox);
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
     use_effect_with((sandbox.phrases.clone(), all.clone(), step), |(store, all, _)| {

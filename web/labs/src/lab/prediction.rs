@@ -79,7 +79,7 @@ pub fn Prediction(props: &Props) -> Html {
     }
 }
 
-/// The seed of this reader's order of choices. `first.js` draws and stores it.
+/// The per-reader seed for shuffling a question's choices. `first.js` generates and stores it.
 fn reader_seed() -> u32 {
     document_element().get_attribute("data-seed").and_then(|seed| seed.parse().ok()).unwrap_or(0)
 }

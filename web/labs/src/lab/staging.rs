@@ -29,7 +29,7 @@ pub fn use_stage(
 ) -> bool {
     let is_presented = sandbox.lecture.get().on;
     let staged = use_own_store(|| None::<usize>);
-    // A presentation may start and end between two renders, and has then replaced the run all the same.
+    // Subscribe to the store directly: a presentation replaces the run even if it starts and ends between two renders.
     use_memo(sandbox.lecture.clone(), |lecture| {
         let staged = staged.store();
         lecture.subscribe(move || staged.set(None))

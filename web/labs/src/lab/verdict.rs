@@ -13,7 +13,8 @@ use lightcone_web::store::run::Run;
 pub enum Verdict {
     /// There is no run yet, or it is still being computed.
     Waiting,
-    /// The run is not the task's: it has another seed, protocol or parameters, or belongs to an answer.
+    /// The run does not count for the task: its seed, protocol or parameters differ, or it shows an answer to the
+    /// step's question.
     Elsewhere,
     /// The step's controls have changed the run.
     Controlled,

@@ -93,7 +93,7 @@ fn start((player, address): (Player, AttrValue)) -> EventListener {
     EventListener::new(&window(), "hashchange", move |_| follow())
 }
 
-/// Returns the item and the press of each beat, in ascending order.
+/// Returns the `Spot` of each beat, in ascending order.
 fn spots(player: &Player) -> impl Iterator<Item = Spot> {
     player.beats.iter().scan(0, |items, beat| {
         *items += usize::from(beat.press == 0);

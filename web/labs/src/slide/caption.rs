@@ -142,7 +142,7 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
                         Some(true) => ("right", html! { <span class="caption-sign">{ icon(Sign::Check) }<span class="unseen">{ "Right:" }</span></span> }),
                         Some(false) => ("wrong-choice", html! { <span class="caption-sign">{ icon(Sign::Cross) }<span class="unseen">{ "Not so:" }</span></span> }),
                     };
-                    // Nodes have letters, so choices have numbers.
+                    // Number the choices, since letters could be mistaken for node names.
                     html! { <li key={place.to_string()} {class}><span class="caption-number">{ number }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
                 }) }
             </ol>

@@ -9,7 +9,8 @@ use yew::prelude::*;
 /// The smallest text scale. Text that still overflows scrolls.
 const MIN_PERCENT: u32 = 60;
 
-/// Sets the CSS variable `--fit` of the returned element whenever `content` or the window changes.
+/// Returns a ref to attach to the text. Recomputes that element's CSS variable `--fit` whenever `content` or the
+/// window's size changes.
 #[hook]
 pub fn use_fit<T: Clone + PartialEq + 'static>(content: T) -> NodeRef {
     let node = use_node_ref();

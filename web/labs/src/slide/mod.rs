@@ -84,7 +84,8 @@ pub fn place_in_item(beat: &Beat) -> String {
     format!("{} · {} of {}", beat.label, beat.press + 1, beat.presses)
 }
 
-/// On a detour, returns the caption of the edited run's last event.
+/// Returns the caption of the event at the playhead while the presenter is on a detour (an edited run), and `None`
+/// otherwise.
 #[hook]
 fn use_detour(player: &Player) -> Option<Caption> {
     let is_on_detour = player.actions.lecture.get().on && player.is_on_detour();

@@ -78,7 +78,7 @@ async fn all(
     is_wanted: &Cell<bool>,
     publish: &impl Fn(Judgement),
 ) {
-    // Render the click first.
+    // Yield, so that the page can repaint before the check starts.
     TimeoutFuture::new(0).await;
     let data = about.1;
     let mut judgement =
@@ -101,8 +101,8 @@ async fn all(
         let question = Question { data, models: models.to_vec(), initial: None, budget };
         match judge(&about.0.0.history, &question) {
             Ok(mut report) => {
-                // Only for files, which have no operation ids. In a run, the responses may just be ahead of the
-                // playhead.
+                // Treat missing responses as suspicious only in a history file (which has no operation ids). In a run,
+                // they may simply come after the playhead.
                 if about.0.0.ids.is_empty() {
                     report.doubt_if_unanswered(&about.0.0.history);
                 }

@@ -140,7 +140,8 @@ pub fn Marks(props: &MarksProps) -> Html {
                 *free = bar.to;
             }
         }
-        // An end with an unknown outcome belongs to no bar. Give it the previous position.
+        // The end of an operation with an unknown outcome has no position on a bar, so reuse the previous endpoint's
+        // position.
         let mut last = None;
         for moment in &mut moments {
             last = moment.or(last);
@@ -153,7 +154,7 @@ pub fn Marks(props: &MarksProps) -> Html {
     let (marks, bars) = &*marks;
     let bar = |place: u32| bars.get(ids.get(place as usize)?).copied();
     let (flow, text_px) = (layout.view().flow, layout.view().text_px);
-    // Scroll the chosen marks into view, and again when the layout changes.
+    // Scroll the verdict's marks into view whenever the selected verdict, the text size or the flow changes.
     let (reached, gutter) = (reach(marks, &bar), layout.gutter());
     use_effect_with((props.chosen.clone(), text_px, flow), move |_| {
         // Deferred, so that it runs after the diagram has scrolled to the playhead.

@@ -10,7 +10,7 @@ use crate::panels::consistency::verdicts::sign;
 use crate::parts::button::Button;
 use crate::store::verdict::Chosen;
 
-/// The maximum number of operations listed in an order.
+/// The maximum number of operations listed when showing the order that satisfies a model.
 const LONG: usize = 100;
 
 /// Explains a verdict. `onmore` retries an inconclusive check with a larger budget.

@@ -48,7 +48,7 @@ pub struct AnswerProps {
     pub outcome: Rc<Outcome>,
     pub actions: Actions,
     pub number: u32,
-    /// `None` for a search requested by a link, which is not varied.
+    /// The follow-up searches to offer. `None` for a search requested by a link.
     #[prop_or_default]
     pub offers: Option<Offers>,
 }

@@ -80,7 +80,7 @@ impl Form {
     /// Creates a form with defaults small enough for the search to finish.
     pub fn new(askable: Option<Askable>, scenario: &Scenario) -> Form {
         let is_much = askable.is_some_and(|askable| askable.grows) || !supports(scenario.node_set());
-        // Delays can be bounded only from the start.
+        // A synchronous search, which bounds message delays, cannot begin at the playhead.
         let is_synchronous = assumes_synchrony(&scenario.protocol);
         let timers = askable.and_then(|askable| askable.timers).map(|most| most.to_string());
         let calls = askable.map_or(0, |askable| askable.calls).to_string();

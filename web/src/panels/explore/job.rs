@@ -83,7 +83,7 @@ pub fn begin(
     let ticket = Job::begin(job);
     set_status.set(JobStatus::Running(SearchProgress { report: Report::default(), ms: 0.0 }));
     spawn_local(async move {
-        // Render the click first.
+        // Yield, so that the page can repaint before the search starts.
         let Some(()) = ticket.pause().await else { return };
         let status = match put(&scenario, &asking) {
             Ok(query) => search(&ticket, query, (&scenario, &asking), &set_status).await,

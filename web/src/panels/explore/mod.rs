@@ -30,7 +30,7 @@ fn panel(props: &ExploreProps) -> Html {
     }
 }
 
-/// Opens the panel with the question that a link brings.
+/// Expands the Explore panel when a link requests a search.
 #[hook]
 pub fn use_written(look: &Look) {
     use_effect_with((look.replaced, look.written.clone()), |(_, written)| {

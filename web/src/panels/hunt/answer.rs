@@ -18,7 +18,7 @@ use crate::parts::unfold::unfold;
 use crate::store::run::protocol;
 use crate::words::{self, grouped};
 
-/// The parameter that leaves out a rule of a protocol.
+/// The name of the parameter that selects a protocol variant, such as one with a rule left out.
 const VARIANT: &str = "variant";
 
 #[derive(Properties, PartialEq)]

@@ -146,7 +146,7 @@ impl Hunter {
     }
 }
 
-/// Whether two scenarios differ in their length at most. Playing past the end makes a run longer.
+/// Whether two scenarios are equal apart from `until`, which grows when the reader plays past the end.
 fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
     *one == Scenario { until: one.until, ..other.clone() }
 }

@@ -62,7 +62,7 @@ impl Found {
     }
 }
 
-/// The runs of a hunt, block after block.
+/// The state of a hunt, which tries its runs one `Block` at a time.
 pub struct Search {
     hunt: Hunt,
     block: Block,
@@ -96,7 +96,7 @@ impl Search {
     /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS`, or is cancelled, reporting progress
     /// along the way. Returns `None` if the hunt was abandoned.
     pub async fn run(&mut self, ticket: &JobToken, report: &Callback<Status>) -> Option<Stage> {
-        // Render the click first.
+        // Yield, so that the page can repaint before the search starts.
         ticket.pause().await?;
         let mut pace = Pace { ticket, report, slice_began: dom::ms(), reported: dom::ms() };
         let limit = (self.runs() / RUNS + 1) * RUNS;

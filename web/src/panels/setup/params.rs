@@ -69,7 +69,7 @@ fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'st
     }
 }
 
-/// Finds a parameter's allowed values by validating each word of its description.
+/// Finds a parameter's allowed values by trying each word of its description, `means`, as a value.
 fn choices(
     entry: &ProtocolEntry,
     scenario: &Scenario,

@@ -53,7 +53,8 @@ impl Form<'_> {
         html! { <div key={label}><PickList {label} {choices} {value} {onpick} name={label} />{ wrong }</div> }
     }
 
-    /// Returns a control's callback for changing the scenario, and its error line.
+    /// Returns a callback that applies a control's value to the scenario through `put`, and the control's rendered
+    /// error.
     pub fn edit<T: 'static>(
         &self,
         name: AttrValue,

@@ -140,7 +140,8 @@ fn split(op: &str) -> Option<(&str, &str, &str)> {
     Some((&op[..at], key, after))
 }
 
-/// Sets each operation's random key. If an operation has none, appends it to the second word: `put x{zipf:100} 1`.
+/// Sets each operation's random key. If an operation has none yet, the key is appended to its second word: `put
+/// x{zipf:100} 1`.
 fn set_keys(scenario: &mut Scenario, kind: &str, count: &str, hot: &str) {
     let key = match kind {
         "" => String::new(),

@@ -80,7 +80,8 @@ impl Work {
         self.say(format!("Branch {id} begins here. The run so far is kept and shown beside it."));
     }
 
-    /// Compares the run with another scenario. `names` are for this run, if it has no name yet, and for the other.
+    /// Compares the run with `scenario`. `names[0]` names this run's branch unless it already has a name, and
+    /// `names[1]` names the other branch.
     pub(super) fn compare_with(&mut self, names: [&str; 2], scenario: Scenario) {
         self.begin_branches(names[0]);
         let known = self.branches.list.iter().find(|branch| *branch.scenario == scenario);

@@ -108,7 +108,8 @@ impl Work {
         self
     }
 
-    /// Cancels the computation. An edit is undone; a run that was opened keeps the part computed so far.
+    /// Cancels the computation. If an edit started it, the edit is undone. If opening a document started it, the part
+    /// computed so far is kept.
     pub(super) fn cancelled(&self) -> Work {
         let announce = |words: &str| self.announcement.then(words.to_owned());
         if self.coming.is_some() {

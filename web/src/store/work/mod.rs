@@ -184,8 +184,8 @@ pub enum WorkAction {
     DropBranch(u32),
     /// Sets or clears the branch to compare with.
     Beside(Option<u32>),
-    /// Compares the run with another scenario. The names are for this run, if it has none yet, and for the other. An
-    /// empty first name defaults to the log's title.
+    /// Compares the run with another scenario. Holds two branch names: one for this run (used only if it has none yet;
+    /// empty means the log's title), and one for the other scenario.
     CompareWith([String; 2], Box<Scenario>),
     /// Compares the run with its version before the last edit.
     CompareBefore,

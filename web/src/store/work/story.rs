@@ -27,7 +27,7 @@ pub struct Scene {
 }
 
 impl Work {
-    /// Returns the notes of the open lesson, also after an edit.
+    /// Returns the open lesson's notes, even if its run has been edited.
     pub fn lesson_notes(&self) -> Option<&[String; 3]> {
         Some(&self.story.as_ref()?.notes)
     }
@@ -45,7 +45,7 @@ impl Work {
         story.scenes.get(next).filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))
     }
 
-    /// The story of the lesson that is open, unless the run was edited: then its sentences may be untrue.
+    /// Returns the open lesson's story, or `None` if the run has been edited, since the captions may then be wrong.
     pub fn story(&self) -> Option<&Story> {
         let until = self.scenario.until;
         self.story.as_deref().filter(|story| Scenario { until, ..story.scenario.clone() } == *self.scenario)

@@ -62,7 +62,8 @@ pub fn Link(props: &ShareProps) -> Html {
     }
 }
 
-/// The document as an item of a lecture. An unedited lesson keeps its story, and a sketch its text.
+/// Converts the document to a lecture item: an unedited lesson is stored by name, a sketch as its text, and any other
+/// run as a link.
 fn item(props: &ShareProps, document: &Document, fragment: &str) -> Item {
     let scenario = &document.scenario;
     match props.look.lesson.clone().filter(|_| props.work.story().is_some()) {

@@ -1,4 +1,4 @@
-//! Saving the run with the whole page around it, in one file that opens without a network.
+//! Saves the run together with the whole app as a single file that works offline.
 
 use gloo::file::Blob;
 use gloo::utils::{document, window};

@@ -340,7 +340,7 @@ impl Saving {
         let mut frames = Frames::new(self.theme, self.laid.size())?;
         let (width, height) = frames.size();
         let mut draw = |now: Key| frames.draw(&self.laid.shapes(&*self.run.session(), now));
-        // Sample a middle frame for the palette too: it has faint colours that the last frame lacks.
+        // Build the palette from the last frame and a middle one, which has faint colours that the last frame lacks.
         let (end, middle) = (draw(last)?, draw(half)?);
         let text = |error: &dyn std::fmt::Display| JsValue::from(error.to_string());
         let mut film = Film::new(width, height, FRAMES_PER_S, &[&end[..], &middle].concat())

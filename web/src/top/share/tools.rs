@@ -65,7 +65,7 @@ pub fn Tools(props: &ShareProps) -> Html {
     let is_short = props.work.run.events() <= MANY;
     let whole = if is_short { text() } else { String::new() };
     let (beginning, warning) = (beginning(&whole), format.warning(&whole));
-    // A longer run is far beyond what Mermaid draws.
+    // A run too long to preview is also far beyond Mermaid's size limit, so warn without generating the export.
     let too_long = || "Mermaid draws at most 50,000 characters: export a shorter run".to_owned();
     let warning = warning.or_else(|| (!is_short && format == Format::Mermaid).then(too_long));
     html! {

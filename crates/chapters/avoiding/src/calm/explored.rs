@@ -32,7 +32,8 @@ impl Explored for Calm {
         vec![Milestone { property: ONE_ANSWER, about: digest(facts), is: digest(answer), text }]
     }
 
-    /// A withdrawal counts as soon as one server has allowed it.
+    /// Checks the minimum balance over the facts of all servers, so a withdrawal counts as soon as one server has
+    /// allowed it.
     fn always(&self, world: &World<'_, Calm>) -> Result<(), Broken> {
         if self.params.program != Program::Balance {
             return Ok(());

@@ -38,7 +38,7 @@ impl Disk {
         }
     }
 
-    /// Whether every client has sealed, and all of its facts are here.
+    /// Whether this server has every client's seal, and all the facts that precede each seal.
     fn is_complete(&self, clients: u16) -> bool {
         let sealed = self.facts.iter().filter(|(_, fact)| **fact == Fact::Seal).map(|(name, _)| *name);
         let has_all =

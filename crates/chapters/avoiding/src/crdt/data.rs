@@ -215,8 +215,8 @@ impl Data {
         }
     }
 
-    /// Returns the delta of the updates that are not in `known`, and the updates in `known` whose entries are still
-    /// live.
+    /// Returns a pair: the changes made by updates outside `known`, and the updates in `known` whose entries have not
+    /// been removed.
     pub fn since(&self, seen: &Set<Dot>, known: &Set<Dot>) -> (Data, Set<Dot>) {
         let mut kept = Set::new();
         let data = match self {

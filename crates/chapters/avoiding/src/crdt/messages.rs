@@ -17,8 +17,8 @@ const LONGEST: usize = 400;
 pub enum Msg {
     Ask(OpId, Op),
     Answer(OpId, Ret),
-    /// The updates that the sender has seen. If the flag is set and the receiver lacks some, it replies with its own
-    /// `Seen`.
+    /// The updates that the sender has seen. If the flag is set, a receiver that lacks some of them requests them by
+    /// sending its own `Seen`.
     Seen(Set<Dot>, bool),
     Merge(News),
     Updates(Vec<Update>),

@@ -145,8 +145,9 @@ impl Replica {
         can
     }
 
-    /// Counts the register's writes that vanished without being overwritten by a replica that held them. Returns `None`
-    /// unless the form is `Operations`, which keeps the history, and the clock respects causality.
+    /// Counts the register's lost writes: those discarded in favour of a concurrent write, rather than knowingly
+    /// overwritten. Returns `None` unless the form is `Operations`, which keeps the history, and the clock respects
+    /// causality.
     pub(super) fn lost_writes(&self, params: &Params) -> Option<usize> {
         let is_register = matches!(params.kind, Type::LastWriterWins | Type::MultiValue);
         if !is_register || params.form != Form::Operations || params.clock == Clock::Wall {
@@ -171,7 +172,7 @@ impl Replica {
         Some(self.log.keys().filter(|dot| !accounted.contains(*dot)).count())
     }
 
-    /// Returns the delta on top of the updates in `since`. An empty set gives the full state.
+    /// Returns the delta for a replica that already has the updates in `since`. An empty set gives the full state.
     pub fn news(&self, since: Set<Dot>) -> News {
         let (data, kept) = self.data.since(&self.seen, &since);
         News { since, seen: self.seen.clone(), kept, data }

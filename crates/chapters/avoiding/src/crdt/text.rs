@@ -39,7 +39,7 @@ pub enum Place {
     /// RGA: the preceding character (`None` at the start) and a Lamport timestamp. Among siblings, the newest comes
     /// first.
     After(Option<Id>, u64),
-    /// Fugue: the parent character (`None` for the root) and the side of it.
+    /// Fugue: the parent character (`None` for the root), and whether this is its left or right child.
     Beside(Option<Id>, Side),
     /// Logoot: the positions of the two neighbours. In a stored letter, the first path is the letter's own position.
     Between(Path, Path),

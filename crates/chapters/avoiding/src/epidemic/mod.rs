@@ -99,7 +99,7 @@ pub enum Msg {
     Pull,
     /// Starts anti-entropy with all of the sender's items.
     Everything(Items),
-    /// The reply to `Everything`: the items that it lacked or had in an older version.
+    /// The reply to `Everything`: the items that were missing or outdated in that message.
     Rest(Items),
     /// A client writes a key, or deletes it if the value is `None`.
     Change(EcoString, Option<EcoString>),
@@ -186,7 +186,7 @@ impl Protocol for Epidemic {
         }
     }
 
-    /// Empty, because the epoch only marks the role "spreads".
+    /// Returns no name: this protocol uses an epoch only to highlight the sites that are spreading a rumour.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }

@@ -23,14 +23,14 @@ pub struct Item {
 /// The feedback on a hot rumour, which decides when the site loses interest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Rumour {
-    /// The number of cycles with only unnecessary contacts since a partner last needed the rumour.
+    /// The number of cycles in which every contacted partner already knew the rumour. Reset when a partner needs it.
     in_vain: u32,
     /// Whether a contact was counted in this cycle. The contact was unnecessary unless `was_needed` is also set.
     was_known: bool,
     /// Whether the rumour was new to a partner in this cycle.
     was_needed: bool,
-    /// Whether the rumour arrived in an earlier cycle. Contacts within a cycle count as simultaneous, so a duplicate in
-    /// the first cycle is still reported as needed.
+    /// Whether the rumour arrived before the current cycle. Contacts within a cycle count as simultaneous, so until
+    /// this is set, the site reports further copies as needed too.
     is_older: bool,
 }
 

@@ -7,7 +7,8 @@ use lightcone_sim::sorted::Set;
 
 const TRIES: u32 = 200;
 
-/// Returns each server's neighbours: a ring, then random rings, and random pairs if `links` is odd. Deterministic.
+/// Returns each server's neighbours, deterministically. The first two links form a ring in server order, and each
+/// further two a shuffled ring. If `links` is odd, the last link pairs up servers.
 pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
     let mut neighbours = vec![Set::default(); usize::from(servers)];
     let links = links.min(servers.saturating_sub(1));

@@ -195,8 +195,8 @@ impl Client {
         self.ask(Phase::Second, missed, params, ctx);
     }
 
-    /// Returns the keys to fetch again, each with the required timestamp: those that another version's metadata shows
-    /// to be stale.
+    /// Returns the keys that were read in too old a version, each with the timestamp to fetch. A key is too old if
+    /// another version that was read lists it in `beside` and has a later timestamp.
     fn missed(&self) -> Map<Key, Stamp> {
         let mut missed: Map<Key, Stamp> = Map::new();
         for version in self.read.values().flatten() {

@@ -9,7 +9,8 @@ use lightcone_sim::single_step::Local;
 
 use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 
-/// Read atomic isolation (§3.1): a transaction that reads one write of another reads nothing older than its other writes.
+/// Read atomic isolation (§3.1): a reader that sees one write of transaction T sees T's version, or a newer one, of
+/// every other key that T wrote.
 const ATOMIC_READS: &str = "atomic reads";
 const READ: &str = "a client reads two items of one transaction";
 

@@ -83,7 +83,8 @@ variants! {
         OneRound,
         /// A server makes a version visible on prepare, without waiting for the commit.
         CommitAtOnce,
-        /// A late answer to an earlier transaction closes the open request that has the same number.
+        /// A client mistakes a late reply from an earlier transaction for the reply to its pending request with the
+        /// same number.
         LateAnswerCounts,
     }
 }

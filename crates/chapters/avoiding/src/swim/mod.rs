@@ -34,13 +34,12 @@ use lightcone_sim::time::Ns;
 use self::members::{Health, MemberUpdate, Members, Standing};
 use crate::names;
 
-/// A period also pings a dead member if the sender's ping count is a multiple of this.
+/// A member also pings a member that it believes dead, in each period in which its ping count is a multiple of this.
 const TRY_THE_DEAD_EVERY: u32 = 5;
 
 const MEMBERS: u16 = 5;
 
-/// Returns the default suspicion timeout: one 1 s period for each time that an update is piggybacked, as in the paper's
-/// experiments (§5).
+/// Returns the default suspicion timeout: `times_told` protocol periods of 1 s, as in the paper's experiments (§5).
 fn suspicion(members: u16) -> Ns {
     Ns::s(u64::from(times_told(usize::from(members))))
 }
@@ -103,7 +102,7 @@ pub struct Member {
     pings: u32,
     /// This period's ping, until it is acknowledged.
     unanswered: Option<Unanswered>,
-    /// Maps the number of a ping sent for a ping-req to the requester and the requester's ping number.
+    /// The pings sent on behalf of other members: maps our ping number to the requester and its ping number.
     favours: Map<u32, (NodeId, u32)>,
 }
 

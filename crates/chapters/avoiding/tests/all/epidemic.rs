@@ -14,7 +14,7 @@ struct Spread {
     traffic: f64,
     /// The mean number of cycles until a site received the update.
     average: f64,
-    /// The number of cycles until the last receipt.
+    /// The number of cycles until the update reached the last site to receive it.
     last: f64,
 }
 
@@ -55,8 +55,9 @@ fn is_near(measured: f64, published: f64, within: f64) -> bool {
     (measured - published).abs() <= within * published
 }
 
-/// Tables 1 and 3 for n = 1,000: push and pull with feedback and counters. Rows: k, s, m, t_last. (t_ave is 9.7 to 10 cycles
-/// here; the tables have 11 to 12.5 for push, and do not say from when they count.)
+/// Compares push and pull, with feedback and counters, against the paper's Tables 1 and 3 (n = 1,000). Each row is (k,
+/// residue, traffic, t_last). Our mean delay, t_ave, is 9.7 to 10 cycles. The tables give 11 to 12.5 for push, but do
+/// not say when they start counting.
 #[test]
 fn rumours_spread_as_in_the_published_tables() {
     let push = [(1, 0.18, 1.7, 16.8), (2, 0.037, 3.3, 16.9), (3, 0.011, 4.5, 17.4)];

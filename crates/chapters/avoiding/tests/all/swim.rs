@@ -96,7 +96,7 @@ fn a_crash_is_noticed_within_the_periods_that_the_paper_expects() {
     let others = f64::from(members - 1);
     let expected = 1.0 / (1.0 - (1.0 - 1.0 / others).powf(others));
     println!("{mean:.3} periods in {runs} runs; expected: {expected:.3}");
-    // Three standard errors: the deviation of one run is 0.95.
+    // Allow three standard errors. The standard deviation of a single run is 0.95.
     assert!((mean - expected).abs() < 3.0 * 0.95 / (runs as f64).sqrt(), "{mean} is not {expected}");
 }
 

@@ -28,7 +28,7 @@ pub struct Account {
     pub gathered: Option<Map<NodeId, Part>>,
     /// The result of this account's last completed snapshot.
     pub result: Option<SnapshotTotals>,
-    /// Queued snapshot requests. The snapshot in progress serves the first.
+    /// Queued snapshot requests. The snapshot in progress answers the first request in the queue.
     pub callers: Vec<OpId>,
     pub channels: Channels<Body>,
 }

@@ -62,7 +62,7 @@ impl Part {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     Pay(u64),
-    /// Later messages on this channel are not part of the snapshot.
+    /// Marks the cut on this channel: messages sent after the marker are not part of the snapshot.
     Marker(Snapshot),
     /// Naive method only: asks the receiver to record its balance.
     WriteDown(Snapshot),

@@ -13,7 +13,7 @@ use super::{Bank, State};
 struct Album {
     /// For each snapshot and account: the event that recorded the state, and the part once it is complete.
     parts: Map<Snapshot, Map<NodeId, (EventId, Option<Part>)>>,
-    /// Each initiator's last complete snapshot, so that it is checked only once.
+    /// Each initiator's last complete snapshot. Kept so that no snapshot is checked twice.
     judged: Map<NodeId, Snapshot>,
 }
 

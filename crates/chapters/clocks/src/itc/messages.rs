@@ -35,7 +35,7 @@ pub struct Gift {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Knowledge {
     pub stamp: Stamp,
-    /// The reference that stamps are checked against. It does not affect the protocol.
+    /// An exact vector clock, against which the monitor checks `stamp`. It does not affect the protocol.
     pub vector: VersionVector<Process>,
 }
 
@@ -53,7 +53,7 @@ pub enum Msg {
         /// Whether the sender hosts a process after the operation.
         alive: bool,
     },
-    /// A message between processes, with an anonymous stamp.
+    /// Shares the sender's causal knowledge. The stamp is anonymous: it carries no part of the sender's ID.
     Tell(Knowledge),
     /// Transfers an ID along with the sender's knowledge: a fork or a retirement.
     Give {

@@ -21,7 +21,7 @@ pub struct Process {
     pub mine: Option<Request>,
     /// Whether this process is in the critical section.
     pub inside: bool,
-    /// Queued client calls. `mine` serves the first.
+    /// Queued client calls. The request in `mine` was made for the first of them.
     pub callers: Vec<OpId>,
     pub channels: Channels<Body>,
 }
@@ -71,13 +71,13 @@ impl Process {
         self.enter_if_granted(mutex, ctx);
     }
 
-    /// IR1: the clock ticks between any two events.
+    /// The paper's rule IR1: the clock ticks between any two events.
     fn tick(&mut self) -> u64 {
         self.clock += 1;
         self.clock
     }
 
-    /// IR2: a message's receipt is later than its sending.
+    /// The paper's rule IR2: on receiving a message, advances the clock past the message's timestamp.
     fn hear(&mut self, from: NodeId, time: u64) {
         self.clock = self.clock.max(time);
         self.tick();

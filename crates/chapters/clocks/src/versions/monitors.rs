@@ -111,8 +111,8 @@ pub struct NoLostUpdate {
 }
 
 impl NoLostUpdate {
-    /// Returns the writes that this server stored or just acknowledged, but that are neither present nor causally
-    /// overwritten. Each comes with the writes kept instead.
+    /// Returns the lost writes: those that this server stored or just acknowledged, but that are neither present nor
+    /// causally overwritten. Each is paired with the set of writes that the server holds instead.
     fn lost(&mut self, seen: &Seen<'_, Versions>) -> Vec<(OpId, Set<OpId>)> {
         let (node, disk) = (seen.event.node, seen.stable);
         let mut lost = Vec::new();

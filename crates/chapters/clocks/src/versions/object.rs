@@ -90,7 +90,7 @@ impl Object {
         }
     }
 
-    /// Each value with its dot or its vector, if it has one of its own.
+    /// Returns each value with its dot or version vector as text. The text is empty if all values share one clock.
     pub(super) fn versions(&self) -> Vec<(&Written, String)> {
         match self {
             Object::Dotted(set) => {

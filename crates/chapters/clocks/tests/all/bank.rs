@@ -175,8 +175,8 @@ struct Cut {
     in_order: bool,
 }
 
-/// Checks the snapshot's cut using only vector clocks. The cut is consistent if no account, just before recording,
-/// knows of another account's recording or any later event.
+/// Checks the snapshot's cut using only vector clocks. The cut is consistent if no account's recorded state depends on
+/// an event at or after another account's recording.
 ///
 /// A clock ticks for each handled message. If no message arrived early, these clocks equal the trace's own.
 fn cut(session: &dyn Session) -> Cut {

@@ -100,7 +100,7 @@ fn commit_wait_is_a_bar_as_long_as_the_uncertainty() {
             to.since(from)
         };
         let (there, back) = (Ns::ms(10), Ns::ms(10));
-        // The commit wait lasts 2ε: the timestamp is ε ahead of the clock, and the clock must then pass it by ε.
+        // The commit wait lasts 2ε: the timestamp is `clock + ε`, and the server waits until `clock - ε` exceeds it.
         assert_eq!(bar(scenario.clone()), there + Ns::ms(2 * bound) + Ns(1) + back);
         assert_eq!(bar(with(scenario, "commit_wait", false)), there + back);
     }

@@ -21,7 +21,7 @@ pub(super) enum Step {
     Announce,
     /// Election: give the halted nodes their task.
     Reorganize,
-    /// Check: do all others work on their task?
+    /// Check: are all other nodes in status `Normal`?
     Check,
     /// Timeout: is my coordinator up?
     LookForCoordinator,
@@ -46,7 +46,7 @@ impl Bully {
         self.proceed(server, Step::LookAbove, None, ctx);
     }
 
-    /// Calls the node after `last` in the loop `step`, or finishes the step if no node is left.
+    /// Calls the next node that `step` must contact, continuing after `last`. Finishes the step if no node is left.
     fn proceed(&self, server: &mut Server, step: Step, last: Option<NodeId>, ctx: &mut Ctx<'_, Bully>) {
         let Some(to) = next(step, last, ctx) else { return self.finish(server, step, ctx) };
         ctx.send(to, Msg::Call(self.procedure(step, ctx)));

@@ -9,8 +9,8 @@
 //! 3. **Reorganization**: it works out their new task and gives it to them.
 //!
 //! Two nodes that are up then never follow different coordinators (Assertion 1). This needs every message to arrive in
-//! time (Assumption 8) and every node to answer at once (Assumption 9). Without these, silence does not mean that a
-//! node is down, a cut makes two coordinators, and no other protocol could promise more (Theorem 2).
+//! time (Assumption 8) and every node to answer at once (Assumption 9). Without these, a silent node may still be up,
+//! and a partition produces two coordinators. No other protocol can do better (Theorem 2).
 //!
 //! A node's state vector is on disk, and each change to it is written at once (Assumption 4). The pending call is only
 //! in memory, so a node starts a new election after a crash.
@@ -315,7 +315,7 @@ impl Protocol for Bully {
     }
 
     fn promises(&self) -> Promises {
-        // A late answer counts as a crash, so each direction may take at most half of T.
+        // A node that does not answer within T is presumed down, so the one-way latency must be at most T / 2.
         Promises::invariants(hunted::FAIL_STOP).latency(Ns(self.params.answer_within.0 / 2)).sizes(&[3, 4, 5])
     }
 }

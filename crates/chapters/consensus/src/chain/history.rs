@@ -32,7 +32,7 @@ pub struct History {
 
 impl Hash for History {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // The digest stands for all updates.
+        // The last digest covers the whole history, so the updates themselves need no hashing.
         (self.updates.height() as u64, self.digest_at(self.updates.height())).hash(state);
     }
 }

@@ -42,7 +42,7 @@ impl Chain {
                     self.watch(node, ctx);
                 }
             }
-            // The rest is for servers and clients.
+            // The master ignores all other events, which are meant for chain servers and clients.
             Event::Message { .. } | Event::Timer(_) | Event::Op { .. } => {}
         }
     }

@@ -64,7 +64,8 @@ impl Step<'_, '_> {
     pub(super) fn which(&mut self, from: NodeId, id: OpId, key: &EcoString) {
         let me = self.ctx.me();
         if self.config().since(from).is_none() {
-            // A head that was removed may have given the same numbers to other updates.
+            // Do not answer a removed server: if it was the head, it may have assigned the same version numbers to
+            // different updates.
             self.ctx.note(|| format!("{from} does not belong to the chain any more: {me} does not answer."));
         } else if self.is_tail() && self.may_answer() {
             let number = self.disk().history.newest(key).map_or(0, |update| update.number);

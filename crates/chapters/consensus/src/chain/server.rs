@@ -109,8 +109,8 @@ impl Step<'_, '_> {
         let since = config.since(me);
         let joins = since.is_some_and(|since| since != self.disk().since);
         if joins && (since == Some(1) || config.tail() != Some(me)) {
-            // A real join is always at the tail and after epoch 1, so this server has lost its disk. Staying in epoch 0
-            // reports the loss to the master.
+            // A server only ever joins at the tail and after epoch 1, so this one was already a member and has lost its
+            // disk. It stays in epoch 0, so that its heartbeats reveal the loss to the master.
             return self
                 .ctx
                 .note(|| format!("{me} has lost its disk since it joined this chain, and stays out of it."));

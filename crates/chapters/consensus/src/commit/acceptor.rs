@@ -36,7 +36,8 @@ impl Step<'_, '_> {
         self.send_accepted(txn, None, votes, leader);
     }
 
-    /// Persists `votes` as accepted, even below the promised ballot, which only `accept-old-ballot` allows.
+    /// Persists `votes` as accepted in `ballot`, even if a higher ballot was promised. That case arises only in the
+    /// variant `accept-old-ballot`.
     fn write(&mut self, txn: Txn, ballot: Ballot, votes: &Votes) {
         self.ctx.persist(|disk| {
             let mut acceptor = disk.instances.get(&txn).cloned().unwrap_or_default();

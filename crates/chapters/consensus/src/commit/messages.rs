@@ -28,8 +28,8 @@ pub struct Txn {
     pub client: NodeId,
 }
 
-/// The shift of the client number in `Txn::as_number`. With the client in the high bits, its transactions get
-/// consecutive colours.
+/// The number of bits by which `Txn::as_number` shifts the client number. The sequence number stays in the low bits, so
+/// a client's transactions get consecutive colours.
 const CLIENT_BITS: u32 = 32;
 
 impl Txn {

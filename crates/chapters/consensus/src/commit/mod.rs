@@ -77,7 +77,7 @@ params! {
         pub apart: bool = false
             => "whether acceptors and leaders have machines of their own, after the managers",
         pub faster: bool = false => "whether acceptors tell all managers, and not just the leader",
-        /// Each wait is random, between this and twice this.
+        /// Each wait is chosen at random between `timeout` and twice `timeout`.
         pub timeout: Ns = Ns::ms(200)
             => "how long servers wait before they ask or take over, in ns of local time",
         pub client_timeout: Ns = Ns::s(1)
@@ -111,7 +111,7 @@ pub struct Stable {
     pub votes: TreeMap<Txn, Vote>,
     /// Manager: the outcome of each finished transaction.
     pub decisions: TreeMap<Txn, Decision>,
-    /// Acceptor: the instances of each transaction.
+    /// Acceptor: the promise and the accepted votes for each transaction.
     pub instances: TreeMap<Txn, Acceptor<Ballot, Votes>>,
     /// Leader: the round of the last ballot that it began. Client: the number of its last transaction.
     pub last: u32,
@@ -197,7 +197,8 @@ impl Step<'_, '_> {
         if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
     }
 
-    /// Sends `msg` to all servers with a role. If this server has the role, it handles the message last.
+    /// Sends `msg` to all servers in `role`. If this server is one of them, it handles the message directly, after
+    /// sending it to the others.
     fn send_all(&mut self, role: &Range<u16>, msg: &Msg) {
         let me = self.ctx.me();
         for to in Commit::all(role).filter(|&to| to != me) {

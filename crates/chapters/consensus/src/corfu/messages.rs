@@ -71,7 +71,7 @@ pub enum Msg {
     Which,
     /// The auxiliary's current projection, in reply to `Which` or `Propose`.
     Kept(Option<Projection>),
-    /// Tells a server to reject all requests with a lower epoch than this.
+    /// Tells a server to reject all requests from epochs below the given one.
     Seal(u64),
     Sealed {
         epoch: u64,

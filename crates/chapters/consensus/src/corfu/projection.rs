@@ -118,8 +118,8 @@ impl Step<'_, '_> {
                 self.proceed();
             }
             Phase::Ask { is_known } => *is_known = true,
-            // Seal only on the current projection. An older one is a late reply, and the auxiliary would reject a
-            // proposal based on it.
+            // Seal only if the reply names this client's current projection. A reply with an older projection is stale,
+            // and the auxiliary would reject a proposal based on it.
             Phase::Confirm if projection.epoch == self.client.projection.epoch => {
                 self.seal(projection.clone())
             }

@@ -79,7 +79,7 @@ impl Corfu {
                 }
                 ctx.send(from, Msg::Kept(ctx.stable().projection.clone()));
             }
-            // The rest is for clients.
+            // Servers ignore all other messages, which are meant for clients.
             _ => {}
         }
     }

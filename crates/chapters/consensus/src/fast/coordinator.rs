@@ -85,7 +85,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Picks a value from a quorum's last votes. Returns `None` if there are no votes, so that any value is safe.
+    /// Picks a value from a quorum's last votes. Returns `None` if there are no votes, in which case any value is safe.
     fn value_to_propose(&mut self, answers: &Map<NodeId, Option<Vote>>) -> Option<Value> {
         let me = self.ctx.me();
         if self.fast.is(Variant::ClassicRule) {

@@ -75,7 +75,7 @@ params! {
         pub classic_quorum: u16 = 0 => "how many acceptors are a quorum of a classic round; 0: a majority",
         pub fast_quorum: u16 = 0
             => "how many acceptors are a quorum of a fast round; 0: the fewest that will do",
-        /// The shortest wait.
+        /// Each wait is chosen at random between `timeout` and twice `timeout`.
         pub timeout: Ns = Ns::ms(200)
             => "how long a server waits for a choice before it begins a round, in ns of local time",
         pub client_timeout: Ns = Ns::s(1)

@@ -56,8 +56,8 @@ mod tests {
         (0..).map(NodeId::server).zip(votes.iter().map(|value| value.map(vote))).collect()
     }
 
-    /// A value chosen by a fast quorum is picked whichever classic quorum answers. Exhaustive for up to seven
-    /// acceptors.
+    /// Checks that if a fast quorum has chosen a value, `pick` returns it no matter which classic quorum answers.
+    /// Exhaustive for up to seven acceptors.
     #[test]
     fn what_may_have_been_chosen_is_picked() {
         let round = Round::first(1, NodeId::server(0), true);

@@ -49,7 +49,8 @@ impl Quorums {
     pub fn proved_safe(&self, accepted: &[&History], answered: usize) -> History {
         let enough = self.fast.saturating_sub(self.acceptors.saturating_sub(answered));
         if let Some(&history) = accepted.first().filter(|_| accepted.len() < enough) {
-            // Nothing can have been chosen in that ballot, and each of its histories extends everything chosen earlier.
+            // Too few acceptors took part in that ballot to choose anything. Any of its histories is safe, since each
+            // includes all commands chosen in earlier ballots.
             return history.clone();
         }
         let mut safe = History::default();

@@ -19,7 +19,7 @@ pub struct Client {
     pub request: Option<Arc<Request>>,
     /// The histories reported by acceptors since the command was sent, by ballot.
     pub heard: Map<Ballot, Map<NodeId, History>>,
-    /// The chosen commands on the key of this client's last command, up to and including that command.
+    /// The chosen sequence for the key that this client last used, ending with the client's own command.
     pub learned: Sequence,
 }
 

@@ -224,7 +224,7 @@ impl Step<'_, '_> {
         let before = accepted.get(&from).cloned().unwrap_or_default();
         let is_longer = |key: &&Key| before.of(key).len() < news.history.of(key).len();
         let longer = news.history.iter().map(|(key, _)| key).filter(is_longer).cloned().collect_vec();
-        // Histories only grow, so a message with no longer sequence is stale.
+        // Histories only grow, so the message is stale if it extends no key's sequence.
         if longer.is_empty() {
             return;
         }

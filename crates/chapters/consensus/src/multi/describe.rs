@@ -104,7 +104,8 @@ pub(super) fn pictures(multi: &Multi, state: Option<&State>, stable: &Stable) ->
             pictures.push(count("promises", promises.len(), multi.prepare_quorum(), *ballot));
         }
         Role::Leader { ballot, pending, inherited, .. } => {
-            // Count the first pending slot. If there is none, show a full quorum for this leader's last chosen slot.
+            // Show how many servers have accepted the first pending slot. If none is pending but this leader has got a
+            // slot chosen, show a full quorum.
             let chosen = (stable.chosen.last_index() > *inherited).then(|| multi.accept_quorum());
             let have = pending.values().next().map(|slot| slot.accepted.len()).or(chosen);
             pictures.extend(have.map(|have| count("accepts", have, multi.accept_quorum(), *ballot)));

@@ -32,7 +32,8 @@ pub enum Role {
         pending: Map<Index, Pending>,
         /// The client requests that this leader must answer once they are executed.
         asked: Set<(NodeId, Serial)>,
-        /// The last slot inherited from earlier leaders, which may already have acknowledged it to a client.
+        /// The last slot inherited from earlier leaders. Clients may already have received replies for slots up to this
+        /// one.
         inherited: Index,
     },
 }
@@ -191,9 +192,9 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Compares pending proposals with the commands just learned from slot `first` on. If they differ, a higher ballot
-    /// has overruled this leader, and it steps down. Otherwise its next `chosen` index would make followers learn the
-    /// losing proposal.
+    /// Steps down if a command just learned, in slot `first` or later, differs from this leader's pending proposal,
+    /// which means that a higher ballot has won. If the leader stayed, its next `chosen` index would make followers
+    /// learn the losing proposal.
     pub(super) fn check_proposals(&mut self, first: Index) {
         let Role::Leader { ballot, pending, .. } = &self.server.role else { return };
         let chosen = &self.disk().chosen;

@@ -162,8 +162,8 @@ impl Step<'_, '_> {
         self.learn_up_to(from, ballot, chosen);
     }
 
-    /// Promises `ballot`, follows its leader and returns true, unless a higher ballot was promised. In that case sends
-    /// a `Nack`, an optimisation that saves the leader from waiting (§2.2).
+    /// Promises `ballot`, follows its leader and returns true. If a higher ballot was already promised, returns false
+    /// instead and sends a `Nack`, which saves the leader from waiting (§2.2).
     fn follows(&mut self, leader: NodeId, ballot: Ballot) -> bool {
         let promised = self.disk().promised;
         let keeps_promise = !self.multi.is(Variant::AcceptOldBallot);
@@ -181,8 +181,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// Learns the slots up to `chosen`. Proposals accepted in the leader's own ballot are the chosen ones. Other slots
-    /// are requested from the leader.
+    /// Learns the slots up to `chosen`. A proposal that this server accepted in the leader's `ballot` must be the
+    /// chosen one. The commands of the other slots are requested from the leader.
     fn learn_up_to(&mut self, leader: NodeId, ballot: Ballot, chosen: Index) {
         let known = |slot: &Index| {
             let proposal = self.disk().accepted.get(slot)?;

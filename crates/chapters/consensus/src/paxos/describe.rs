@@ -89,7 +89,7 @@ pub(super) fn pictures(paxos: &Paxos, server: Option<&Server>, stable: &Stable) 
     match server.proposer.as_ref().map(|proposer| &proposer.phase) {
         Some(Phase::Prepare { ballot, promises }) => add(count("promises", promises.len()), *ballot),
         Some(Phase::Accept { proposal }) => {
-            // Phase 2 starts at exactly a quorum of promises.
+            // Phase 2 starts as soon as a quorum has promised, so show that many promises.
             add(count("promises", paxos.quorum()), proposal.ballot);
             add(
                 count("accepts", server.learner.heard.get(proposal).map_or(0, |who| who.len())),

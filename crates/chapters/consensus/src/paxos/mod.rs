@@ -110,7 +110,8 @@ pub struct Paxos {
 /// A server's durable state. The fields of roles that it does not play keep their defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// Proposer: the round of its latest ballot, 0 at first, so that no ballot is used for two proposals (§2.5).
+    /// Proposer: the round of its latest ballot, or 0 if there is none. Persisted so that no ballot is used for two
+    /// proposals (§2.5).
     pub round: u32,
     /// Acceptor: the highest ballot promised. Lower ballots are rejected.
     pub promised: Option<Ballot>,
@@ -174,8 +175,8 @@ impl Paxos {
         if to == ctx.me() { self.receive(server, to, &msg, ctx) } else { ctx.send(to, msg) }
     }
 
-    /// Sends `msg` to all servers with a role. This server handles its own copy last, so that `msg` is sent before any
-    /// reaction to it.
+    /// Sends `msg` to all servers in `role`. If this server is one of them, it handles its own copy last, so that `msg`
+    /// goes out before any message that it triggers.
     fn broadcast(&self, server: &mut Server, role: &Range<u16>, msg: &Msg, ctx: &mut Ctx<'_, Paxos>) {
         let me = ctx.me();
         for to in Self::range(role).filter(|&to| to != me) {

@@ -69,8 +69,9 @@ impl Step<'_, '_> {
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
         }
         if is_changing || view < mine {
-            // This replica has left the sender's view, or is leaving it. Resending old messages promises nothing new,
-            // and replicas still in that view may need them if too few want a view change.
+            // This replica has left the sender's view, or is leaving it. Resend that view's messages anyway. This is
+            // safe, since they were sent before, and replicas still in the view need them if the view change finds too
+            // little support.
             self.say_again(from, view, executed);
             return self.show_view(from);
         }

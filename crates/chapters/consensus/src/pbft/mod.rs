@@ -24,8 +24,9 @@
 //! primary. It broadcasts 2f + 1 `ViewChange` messages as proof, and every replica derives from them which requests
 //! keep their numbers.
 //!
-//! In the paper the primary has no timer. Here it has one if it lacks a request that another replica has executed, and
-//! a third replica has left the view: without the primary, too few may ask for the view change.
+//! In the paper the primary has no timer. Here it starts one when it lacks a request that another replica has executed,
+//! and some replica has already left the view. Without the primary's vote, that view change might never get enough
+//! support.
 //!
 //! # Simplifications
 //!

@@ -15,7 +15,7 @@ use super::{CHECKPOINT, Pbft, Variant, WINDOW};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The view that the replica is in, or wants to be in.
+    /// The current view or, during a view change, the requested view.
     pub view: u64,
     /// Whether the replica is waiting for the `NewView` of `view`. Until then it accepts no proposals.
     pub is_changing: bool,
@@ -283,8 +283,8 @@ impl Step<'_, '_> {
         let (view, digest) = (proposal.view, proposal.digest);
         let primary = self.pbft.primary(view);
         let others = votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
-        // An executed request is committed in every view, so it needs no new quorum. This replica may be the only one
-        // that can confirm it.
+        // If this replica has already executed the request, send `Commit` without waiting for a quorum of prepares. The
+        // request is committed in every view, and no other replica may be able to confirm that.
         let is_done =
             disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);
         if !is_known && (is_done || 1 + others >= self.pbft.quorum()) {

@@ -35,8 +35,8 @@ impl Step<'_, '_> {
         self.replica.view_changes.values().filter(|change| change.view >= view).count()
     }
 
-    /// Whether some replica has executed a request that this one lacks, and some replica has left the view. Up-to-date
-    /// backups never time out, so the view change may need the primary's vote.
+    /// Whether this replica lacks a request that another has executed, while some replica is asking for a later view.
+    /// The primary must then time out too: up-to-date backups never do, so the view change may need its vote.
     fn is_stranded(&self) -> bool {
         let (view, executed) = (self.disk().view, self.disk().executed.last_index());
         self.wanting(view.saturating_add(1)) > 0 && self.replica.reports.keys().any(|(n, _)| *n > executed)
@@ -48,7 +48,8 @@ impl Step<'_, '_> {
         let is_behind = disk.accepted.get_max().is_some_and(|(n, _)| *n > disk.executed.last_index())
             || disk.checkpoint > disk.executed.last_index();
         let misses = !self.replica.waiting.is_empty() || disk.is_changing || is_behind;
-        // Time the new primary only once a quorum has requested its view (§4.5.2). It cannot start earlier.
+        // During a view change, start the timeout only once a quorum has requested the view (§4.5.2), because the new
+        // primary cannot start the view before then.
         let waits = if disk.is_changing {
             self.wanting(disk.view) >= self.pbft.quorum()
         } else {

@@ -63,7 +63,7 @@ impl Client {
                     None => format!("{from} knows of no leader: the client asks another in a moment."),
                 });
             }
-            // The client has moved on to another server.
+            // Ignore a redirect from a server that the client has already moved on from.
             Answer::NotLeader { .. } => {}
             Answer::NotYet => self.retry_soon(raft, pause, ctx),
         }

@@ -22,7 +22,8 @@ impl Step<'_, '_> {
     /// duration, and all entries of earlier terms are known to be committed.
     pub(super) fn lease_holds(&self) -> bool {
         let (me, now, answered) = (self.me(), self.ctx.monotonic(), &self.server.lease.answered);
-        // `answered` is empty after a leadership transfer, so not even the leader itself counts.
+        // A leadership transfer clears `answered`. The lookup then fails for every server, including the leader, so the
+        // lease does not hold.
         let answered = |server: NodeId| {
             let at = answered.get(usize::from(server.number()))?;
             if server == me { Some(now) } else { *at }

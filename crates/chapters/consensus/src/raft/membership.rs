@@ -70,7 +70,8 @@ impl Step<'_, '_> {
     /// Whether this server may call elections: one that is being removed "might still be needed until the C<sub>new</sub> entry is
     /// committed" (§4.2.2).
     pub(super) fn may_lead(&self) -> bool {
-        // A restart resets commitIndex. But a change begins only once the one before it is committed (§4.1).
+        // commitIndex is reset by a restart, so it may be too low. But every configuration before the latest must be
+        // committed, since a change begins only after the previous one commits (§4.1).
         let before_latest = self.log().members().map_or(Index(0), |(index, _)| index.prev());
         let committed = self.log().members_at(self.server.commit_index.max(before_latest));
         let committed = committed.map_or(&*self.raft.first_config, |(_, members)| &members.config);

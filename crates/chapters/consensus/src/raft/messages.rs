@@ -17,7 +17,7 @@ pub enum Msg {
     AppendEntriesReply(AppendEntriesReply),
     Request(Arc<Request>),
     Reply(Reply),
-    /// A server asks whether it would have a vote in the next term (dissertation, §9.6).
+    /// A server asks whether the receiver would vote for it in the next term (dissertation, §9.6).
     PreVote(RequestVote),
     PreVoteReply(RequestVoteReply),
     /// A leader asks whether it still leads, before it answers a read (dissertation, §6.4).

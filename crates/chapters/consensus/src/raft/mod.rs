@@ -262,7 +262,8 @@ impl Protocol for Raft {
         let is_live = is_undisturbed && self.params.noop;
         let changes: &[&str] =
             &["add-server {s}", "remove-server {s}", "add-learner {s}", "add-server {s} remove-server {s}"];
-        // A majority of the servers need not be a majority of the members.
+        // Promise service during faults only if all servers are members. Otherwise a majority of the servers may be up
+        // while a majority of the members is not.
         let has_all_voters = self.params.members == 0;
         Promises::invariants(under)
             .model("linearizable", under)

@@ -6,8 +6,8 @@ use lightcone_sim::single_step::Local;
 
 use super::{Appended, Msg, Raft, Role, Server, State, Timer};
 
-/// Skips repeated candidacies, heartbeats, and messages of past terms. Servers learn a newer term from a vote request,
-/// in one step, instead of from a rejection, which takes two.
+/// Skips repeated candidacies, heartbeats, and messages of past terms. Also skips rejections that carry a newer term: a
+/// server can learn that term from a vote request, which takes one step instead of two.
 pub(super) const NARROWED: Narrowed<Raft> = Narrowed {
     words: "no messages of past terms arrive, candidates do not ask again, leaders send no heartbeats",
     fires: |_, _, local, timer| match (server(local), timer) {

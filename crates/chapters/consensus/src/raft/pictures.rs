@@ -25,7 +25,7 @@ pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Pi
             pictures.push(count("votes", &|voter| votes.contains(&voter)));
         }
         Role::Leader { progress } => {
-            // A leader has voted for itself.
+            // A leader has voted for itself, so `voted_for` gives this server's own ID.
             let is_me = |voter| Some(voter) == stable.voted_for;
             if let Some(index) = drawn::counted(server.commit_index, stable.log.last_index()) {
                 let stores = |voter: NodeId| {

@@ -121,8 +121,8 @@ impl Step<'_, '_> {
         if rpc.term == term && !matches!(self.server.role, Role::Leader { .. }) {
             self.hear_leader(rpc.leader_id);
         }
-        // A rejection must not confirm a round: rounds restart at 1 in each term, and the sender may also lead the
-        // current term. The broken variant echoes the old term's round.
+        // Echo the round only for a heartbeat of the current term. Rounds restart at 1 in each term, so a sender that
+        // has been re-elected would mistake an old round for a current one. The broken variant echoes it anyway.
         let confirms = rpc.term == term || self.raft.is(Variant::CountOldHeartbeats);
         let round = if confirms { rpc.round } else { 0 };
         self.ctx.send(from, Msg::HeartbeatReply(HeartbeatReply { term, round }));

@@ -92,8 +92,8 @@ impl Step<'_, '_> {
         if next_index <= discarded && limit > 0 {
             return self.send_snapshot(peer);
         }
-        // If the follower needs discarded entries, base the heartbeat on the snapshot's last index. It then only
-        // prevents an election.
+        // If the follower needs discarded entries, use the snapshot's last index as `prev_log_index`. Such a heartbeat
+        // only serves to keep the follower from starting an election.
         let prev_log_index = next_index.prev().max(discarded);
         let rpc = AppendEntries {
             term: self.term(),
@@ -131,7 +131,7 @@ impl Step<'_, '_> {
 
     /// "If successful: update nextIndex and matchIndex for follower" (§5.3).
     fn matched(&mut self, from: NodeId, index: Index) {
-        // No honest follower matches more than the leader has.
+        // Clamp the index: a correct follower never acknowledges entries beyond the end of the leader's log.
         let index = index.min(self.log().last_index());
         let Some(progress) = self.progress(from) else { return };
         // Replies can be reordered, so never decrease an index here.

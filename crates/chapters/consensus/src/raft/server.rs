@@ -177,14 +177,15 @@ impl Step<'_, '_> {
         if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
     }
 
-    /// Whether `request` is already in a backlog of more than `max_entries` uncommitted entries.
+    /// Whether `request` is already among the uncommitted entries, and there are more than `max_entries` of those.
     ///
-    /// The paper appends every retry (§8). But retries could then grow the log as fast as followers catch up, and
-    /// nothing would ever commit.
+    /// Such a retry is not appended again. The paper appends every retry (§8), but retries could then grow the log as
+    /// fast as followers catch up, and nothing would ever commit.
     fn is_in_backlog(&self, request: &Arc<Request>) -> bool {
         let (log, committed) = (self.log(), self.server.commit_index);
         let is_same = |index| matches!(log.get(Index(index)), Some(Entry { command: Command::Client(other), .. }) if other == request);
-        // Entries of earlier terms are committed only by one of this term (§5.4.2).
+        // If the log has no entry of this term, the retry must be appended: older entries commit only together with an
+        // entry of the current term (§5.4.2).
         log.last_term() == self.term()
             && log.last_index().0.saturating_sub(committed.0) > u64::from(self.raft.params.max_entries)
             && !self.raft.is(Variant::NoSessions)

@@ -49,8 +49,8 @@ pub struct Server {
 /// monotonic clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Lease {
-    /// The time of the last message from a leader or, with leases, of the last restart. Only set with leases or
-    /// CheckQuorum.
+    /// When this server last heard from a leader. With leases, a restart also counts. Always `None` unless leases or
+    /// CheckQuorum are enabled.
     pub heard: Option<Ns>,
     /// Leader only: the send time of the latest AppendEntries that each server has answered, by server number.
     pub answered: Vec<Option<Ns>>,

@@ -11,11 +11,12 @@ use super::{Op, State, Value, Variant, Vote};
 pub(super) const AGREEMENT: &str = "agreement";
 /// Only proposed values are learned.
 pub(super) const NONTRIVIALITY: &str = "nontriviality";
-/// Some value can still get enough votes, or has them.
+/// At least one value has a quorum of votes or can still get one.
 pub(super) const DECIDABLE: &str = "still decidable";
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
-    // The other two properties have monitors of their own, which remember proposals and votes that a node has lost.
+    // Keep only the generated agreement monitor. The other two properties have hand-written monitors, which remember
+    // proposals and votes even after a node has lost them.
     let mut monitors = lightcone_sim::explored::monitors::<Vote>();
     monitors.retain(|monitor| monitor.name() == AGREEMENT);
     monitors.push(Box::<Nontriviality>::default());

@@ -31,8 +31,8 @@ pub struct Replica {
     pub machine: Machine,
     /// Primary only: the highest op-number that each backup has acknowledged.
     pub prepared: Map<NodeId, Index>,
-    /// Primary only: the op-number at the last heartbeat. The next heartbeat resends that operation if it is still the
-    /// latest and uncommitted.
+    /// Primary only: the op-number at the last heartbeat. If that operation is still uncommitted and no later one has
+    /// been added, the next heartbeat resends it.
     pub told: Index,
     pub restarts: Restarts,
 }

@@ -29,7 +29,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     ]
 }
 
-/// Replicas lose memory and disk, each after the one before has recovered.
+/// The first `replicas` replicas lose their memory and disk in turn, each after the previous one has recovered.
 fn crashes(replicas: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(1_500 + 1_500 * u64::from(replicas)), ..usual(3) };
     for number in 0..replicas {

@@ -18,7 +18,8 @@ const PRIMARY_ORDER: &str = "primary order";
 const BROADCASTS: &str = "a leader broadcasts";
 const DELIVERED: &str = "an operation is delivered";
 
-/// Returns the index of a leader's latest proposal if operations of earlier epochs are still undelivered.
+/// Detects a leader that has proposed a new operation before delivering all those of earlier epochs. Returns the index
+/// of its latest proposal.
 fn broadcast_early(state: Option<&State>, stable: &Stable) -> Option<Index> {
     let Some(State::Server(server)) = state else { return None };
     let Role::Leading(leading) = &server.role else { return None };

@@ -28,8 +28,8 @@ pub struct LeaderState {
     pub accepted: Map<NodeId, Index>,
     /// The followers that have answered since the last quorum check.
     pub heard: Set<NodeId>,
-    /// The last proposed index at the previous ping. The next ping resends proposals to followers that are still behind
-    /// it.
+    /// The last proposed index at the time of the previous ping. The next ping resends proposals to followers that have
+    /// not accepted up to this index.
     pub pinged: Index,
     /// Pending `sync` requests: the requesting server, the client's request, and the index that must be delivered
     /// first.
@@ -48,8 +48,8 @@ pub enum Phase {
 }
 
 impl LeaderState {
-    /// Whether the leader accepts requests. With `early` (variant `broadcast-early`), it also does during
-    /// synchronisation.
+    /// Whether the leader accepts requests: during broadcast or, if `early` is set (variant `broadcast-early`), also
+    /// during synchronisation.
     pub(super) fn is_serving(&self, early: bool) -> bool {
         self.phase == Phase::Broadcast || early && self.phase == Phase::Synchronisation
     }

@@ -45,7 +45,7 @@ pub enum Msg {
     /// NEWLEADER: the history with which the epoch begins.
     NewLeader {
         epoch: u64,
-        /// I in the paper.
+        /// The epoch's initial history (`I` in the paper).
         history: Log,
     },
     /// ACK-LD: the follower has accepted the history.

@@ -103,7 +103,7 @@ variants! {
         BroadcastEarly,
         /// A leader answers `sync` without asking whether it still leads.
         SyncUnconfirmed,
-        /// A server answers a client that has already seen a newer state.
+        /// A lagging server answers a client that has seen a state newer than its own, so reads can go back in time.
         GoBack,
     }
 }

@@ -9,7 +9,7 @@ use crate::open;
 
 const END: Ns = Ns::s(1);
 
-/// A process for each digit, with messages that take 10 ms each.
+/// Returns a scenario with one process per digit of `inputs`, and a message latency of 10 ms.
 fn processes(inputs: &str) -> Scenario {
     let scenario = Scenario { nodes: inputs.len() as u16, until: END, ..quiet::<BenOr>() };
     with(scenario, "inputs", inputs)
@@ -89,7 +89,7 @@ fn whoever_crashes_stays_out() {
 
 #[test]
 fn who_gives_up_after_some_rounds_decides_no_more() {
-    // Two processes with different inputs cannot decide in the only round.
+    // Only one round is allowed, which is not enough for two processes with different inputs to decide.
     let story = play::<BenOr>(with(processes("01"), "rounds", 1));
     assert_eq!(decisions(&story, 2), ["not yet", "not yet"]);
     assert_eq!([A, B].map(|node| story.role(node, END)), [Some("out"), Some("out")]);
@@ -163,7 +163,8 @@ fn an_adversary_who_sees_everything_loses_to_the_coin_as_soon_as_all_coins_agree
     assert_eq!(never, None, "without a coin it always wins");
     let runs = 400;
     let rounds: Vec<u64> = (0..runs).map(|seed| adversary(seed, "flip", 60).0.expect("it loses")).collect();
-    // All three coins agree with probability 1/4. The first round uses the inputs, not coins.
+    // The adversary loses once all three coins agree, which has probability 1/4 per round. Round 1 uses the inputs
+    // instead of coins, so a run is undecided after round r with probability (3/4)^(r - 1).
     let lab = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/labs/agree/ben-or.md");
     let lab = std::fs::read_to_string(lab).expect("the lab is there");
     for round in 2..=10 {

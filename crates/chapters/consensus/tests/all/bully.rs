@@ -55,7 +55,7 @@ fn as_assumed(seed: u64) -> Scenario {
     scenario
 }
 
-/// Whether random runs without one of the rules violate a monitor.
+/// Whether any of `TRIES` random runs of the broken `variant` violates `monitor`.
 fn is_found_out(variant: &str, monitor: &str) -> bool {
     let found = (0..TRIES)
         .find(|&seed| play::<Bully>(with(as_assumed(seed), "variant", variant)).broken().contains(&monitor));
@@ -90,13 +90,13 @@ fn where_messages_arrive_in_time_all_follow_one_whoever_crashes() {
 fn each_rule_is_needed() {
     assert!(is_found_out("no-halt", "one coordinator"));
     assert!(is_found_out("no-halt", "one task"));
-    // Two elections must overlap within some milliseconds.
+    // This variant only fails if two elections overlap within a few milliseconds.
     assert!(is_found_out("follow-anybody", "one coordinator"));
 }
 
 #[test]
 fn a_node_that_goes_down_during_an_election_makes_it_begin_again() {
-    // B halts for D, and is down before D tells it who leads.
+    // D halts B, and B crashes before D can announce itself as the coordinator.
     let mut scenario = calm();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     let story = play::<Bully>(with_script(scenario, [at(55, Action::Crash { node: B })]));
@@ -141,7 +141,7 @@ fn a_client_hears_from_each_node_whom_it_follows() {
     let mut scenario = calm();
     scenario.workload.clients = 1;
     let ask = |node| Action::Op { client: NodeId::client(0), op: "who".to_owned(), node: Some(node) };
-    // D is down when it is asked last, so the client asks the next one.
+    // The last request goes to D, which has crashed, so the client retries with the next server.
     let script = [at(5, ask(A)), at(900, ask(A)), at(1_000, Action::Crash { node: D }), at(1_900, ask(D))];
     let story = play::<Bully>(with_script(scenario, script));
     let answers: Vec<String> = story.answers().into_iter().flatten().collect();

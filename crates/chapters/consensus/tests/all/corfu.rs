@@ -84,7 +84,8 @@ fn whoever_crashes_a_client_seals_the_rest_and_makes_a_new_projection() {
 
 #[test]
 fn a_sequencer_that_was_replaced_misleads_who_only_asks_it() {
-    // A, c1 and the last storage node D are partitioned off, and c2 creates a projection without A and D.
+    // The sequencer A, the last storage node D and c1 are cut off from the rest. c2 then creates a projection without A
+    // and D.
     let script = [
         op(300, C1, "put x 1"),
         cut(500, [&[A, D, C1], &[B, C, E, C2]], 9_000),
@@ -99,7 +100,7 @@ fn a_sequencer_that_was_replaced_misleads_who_only_asks_it() {
 
 #[test]
 fn without_sealing_a_write_through_the_old_sequencer_is_missed() {
-    // Only c1 loses A, and makes B the sequencer. c2 still reaches A.
+    // Only c1 is cut off from the sequencer A, so it makes B the sequencer. c2 can still reach A.
     let script = [
         op(100, C2, "put x 0"),
         cut(300, [&[A], &[C1]], 9_000),

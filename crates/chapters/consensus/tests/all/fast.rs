@@ -23,7 +23,7 @@ fn delays(story: &Story) -> Vec<Option<u64>> {
         .collect()
 }
 
-/// The figures are from the abstract of Lamport's *Fast Paxos* (2006).
+/// The expected delay counts are from the abstract of Lamport's *Fast Paxos* (2006).
 #[test]
 fn clients_learn_in_two_delays_where_paxos_takes_three() {
     let scenario = with_script(quiet::<Fast>(), [(Ns::ms(100), propose(0, "tea"))]);
@@ -52,7 +52,8 @@ fn quorums_that_are_too_small_are_refused() {
     assert_eq!(refused("fast_quorum", 4), "");
 }
 
-/// With five acceptors, a majority has chosen tea, and a coordinator that hears three of them finds more votes for coffee.
+/// Three of five acceptors vote for tea. A coordinator that hears from a different three sees more votes for coffee, so
+/// a majority is too small a fast quorum.
 #[test]
 fn a_majority_is_not_enough_in_a_fast_round() {
     let mut scenario = Scenario { nodes: 5, ..quiet::<Fast>() };

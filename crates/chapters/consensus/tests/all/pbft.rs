@@ -39,7 +39,7 @@ fn a_request_takes_three_phases_and_five_delays() {
     let story = play::<Pbft>(with_script(calm(4), [op(500, C1, "put x 1", A)]));
     assert_eq!((answers(&story), answered(&story, 0)), (vec!["ok".to_owned()], Some(Ns::ms(550))));
     let count = |kind| story.labels_of(kind).len();
-    // With n replicas: n - 1, (n - 1)², n (n - 1) and n messages.
+    // With n replicas, expect n - 1 pre-prepares, (n - 1)² prepares, n (n - 1) commits and n replies.
     let counts = ["PrePrepare", "Prepare", "Commit", "Reply", "Status"].map(count);
     assert_eq!(counts, [3, 9, 12, 4, 0]);
 }
@@ -58,7 +58,7 @@ fn a_primary_that_lies_or_is_silent_is_replaced_and_the_request_is_executed_once
     }
 }
 
-/// The primary tells C the two writes in the opposite order.
+/// The Byzantine primary swaps the sequence numbers of two writes in its messages to C.
 fn two_orders(nodes: u16) -> Scenario {
     let script = [
         lies(400, A, Some(C), "n", 2),
@@ -124,7 +124,8 @@ fn troubled(seed: u64) -> Scenario {
     scenario
 }
 
-/// A hunt only checks liveness after the lies stop. This test checks it while they continue.
+/// Checks liveness while a replica is still lying. The random fault search (`hunt`) only checks it after the lying has
+/// stopped.
 #[test]
 fn whatever_one_replica_says_the_others_agree_and_clients_see_one_store() {
     // Regression seeds. In 360 and 554, a replica leaves the view while others still need its messages. In 1222, a

@@ -10,8 +10,8 @@ use lightcone_sim::sorted::Map;
 use super::log::{Log, Version};
 use super::{Backup, State};
 
-/// *No acknowledged write is lost*: each new primary has every write that an earlier primary acknowledged, before or
-/// after the takeover.
+/// *No acknowledged write is lost*: each new primary has every write that an earlier primary acknowledged, even if the
+/// acknowledgement came after the takeover.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostWrite {
     /// The acknowledged writes not yet reported lost, each with its text and the event in which the client got the

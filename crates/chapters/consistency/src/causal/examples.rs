@@ -48,7 +48,7 @@ fn reply() -> Scenario {
     ])
 }
 
-/// c1 writes at A, and looks for it at C.
+/// c1 writes x at A, and then reads x at C.
 fn moved() -> Scenario {
     scenario(&[(20, 0, "put x 1", 0), (100, 0, "get x", 2), (450, 0, "get x", 2)])
 }

@@ -63,7 +63,8 @@ impl Request {
         ctx.send(self.client, Msg::Answer(Answer { id, ret, version }));
     }
 
-    /// Maps each replica that still lacks a reply to a server that was contacted for it.
+    /// Returns the replicas for which no reply has arrived, each with the server contacted: the replica itself or a
+    /// stand-in.
     fn missing(&self) -> Map<NodeId, NodeId> {
         let homes = |answered| {
             let asked =
@@ -73,7 +74,7 @@ impl Request {
         homes(false).filter(|(home, _)| !homes(true).any(|(other, _)| other == *home)).collect()
     }
 
-    /// Asks a server; the coordinator itself answers at once.
+    /// Sends the read or write to `node`, or executes it locally if `node` is the coordinator.
     fn ask(&mut self, id: OpId, node: NodeId, home: NodeId, params: &Params, ctx: &mut Ctx<'_, Dynamo>) {
         self.asked.insert(node, home);
         let key = self.key.clone();

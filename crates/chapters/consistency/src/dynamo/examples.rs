@@ -32,7 +32,7 @@ fn ask(scenario: &mut Scenario, at: Ns, client: NodeId, op: &str, node: u16) {
     scenario.push(at, Action::Op { client, op: op.to_owned(), node });
 }
 
-/// A, a replica of x, is down. D stores the write for it and hands it over later.
+/// A, a replica of x, is down. D stores the write on A's behalf, and hands it over once A recovers.
 fn stand_in() -> Scenario {
     let mut scenario = quiet(Ns::ms(1_200));
     scenario.push(Ns::ms(50), Action::Crash { node: A });

@@ -88,8 +88,8 @@ impl Trees {
         common.map(root).map(|place| (place, self.hash(place))).collect_vec()
     }
 
-    /// Compares another server's hashes with ours. Returns our hashes for the children of the differing inner nodes,
-    /// and the differing leaves.
+    /// Compares another server's hashes with ours. Returns a pair: our hashes for the children of each inner node that
+    /// differs, and the leaves that differ.
     pub fn differences(&self, theirs: &[(Place, Digest)]) -> (Vec<(Place, Digest)>, Vec<Place>) {
         let differ =
             theirs.iter().filter(|(place, hash)| self.hash(*place) != *hash).map(|(place, _)| *place);

@@ -261,7 +261,8 @@ impl Protocol for Dynamo {
     fn promises(&self) -> Promises {
         // The later timestamp wins, so the invariants need accurate clocks.
         let true_clocks = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
-        // Even with r + w > n, a read can miss what an earlier read saw of a write that is unfinished or has failed.
+        // "No stale read" is not promised even with r + w > n: one read can see an unfinished or failed write, and a
+        // later read can miss it.
         Promises::invariants(true_clocks)
             .invariant("no stale read", None)
             .service(Hazards::ASYNCHRONOUS)

@@ -251,8 +251,8 @@ impl Client {
         }
     }
 
-    /// Detects a fractured read. Returns a write read earlier in this transaction, and a value from the latest read
-    /// that misses another write of the same writer.
+    /// Detects a fractured read: this transaction saw one write of some transaction T, but its latest read missed
+    /// another write of T. Returns the write seen and the stale value, as text.
     pub(super) fn fractured(&self) -> Option<(String, String)> {
         let (latest, before) = self.seen.split_last()?;
         let earlier = before.iter().flat_map(|(_, writes)| writes);

@@ -92,7 +92,8 @@ pub struct Write {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
-    /// A client's read: the call, the request number, the items, and the versions of them that it has read before.
+    /// A client's read: the call ID, the request number, the items to read, and the versions of those items that the
+    /// client has already seen.
     Read(OpId, u16, Items, Map<Key, Version>),
     /// The reply to `Read`.
     Found(OpId, u16, Vec<Write>),

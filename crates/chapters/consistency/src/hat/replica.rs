@@ -97,7 +97,8 @@ fn settle(params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
     ctx.persist(|replica| drop(replica.unheard.remove(&version)));
     if params.guarantee == Guarantee::MonotonicReads {
         ctx.persist(|replica| replica.show(version));
-        // A replica that misses this still has the write, and shows it to clients that have seen it elsewhere.
+        // `Everywhere` need not be resent. A replica that misses it still has the write, and returns it to clients that
+        // have read it elsewhere.
         for peer in ctx.peers() {
             ctx.send(peer, Msg::Everywhere(version));
         }

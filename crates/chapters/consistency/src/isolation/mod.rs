@@ -173,7 +173,7 @@ impl Protocol for TxnStore {
         describe::status(state)
     }
 
-    /// Empty, because the epoch only gives each client's transactions a colour.
+    /// Returns no name: this protocol uses epochs only to give each client's transactions a colour.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }
@@ -207,7 +207,8 @@ impl Protocol for TxnStore {
             Level::CursorStability | Level::ReadCommitted => "read-committed",
             _ => "read-uncommitted",
         };
-        // Each crashed client keeps its locks for `idle`, one client after another.
+        // Each crashed client can block the others for `idle`, and these waits add up. Service despite client crashes
+        // is therefore promised only if `idle` is short.
         let frees_soon = (Ns(1)..=Ns::s(1)).contains(&self.params.idle);
         let crashes: &[Hazard] = if frees_soon { &[] } else { &[Hazard::ClientCrash, Hazard::ClientRestart] };
         Promises::invariants((self.params.level == Level::Serializable).then_some(Hazards::ASYNCHRONOUS))

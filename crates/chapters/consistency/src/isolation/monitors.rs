@@ -12,7 +12,7 @@ pub use crate::compat::isolation_monitors::*;
 /// alone preserves it.
 pub const CONSTRAINT: &str = "constraint";
 
-/// Watches [`CONSTRAINT`], and reports once until it holds again.
+/// Checks `CONSTRAINT`. After a violation, reports nothing more until the constraint has held again.
 #[derive(Clone, Debug, Default)]
 pub struct ConstraintHolds {
     commits: u32,

@@ -290,8 +290,8 @@ impl Store {
         self.end(params, client, &open, Some(outcome).filter(|_| tells), ctx);
     }
 
-    /// Cleans up after a commit or abort: sends the outcome, if given, and wakes the requests that waited for its
-    /// locks.
+    /// Cleans up after a commit or abort: sends the client the outcome `told`, if any, and wakes the requests that
+    /// waited for the transaction's locks.
     fn end(
         &mut self,
         params: &Params,
@@ -352,8 +352,8 @@ impl OpenTxn {
         self.locks.iter().any(|(items, mode)| !is_shared(*mode) && items.meet(&need.items))
     }
 
-    /// Records the locks that outlast the step. After a short predicate lock, the items found are locked as for a plain
-    /// read.
+    /// Records the locks that are held beyond this step. If a predicate lock is only short, each item that it matched
+    /// still gets the level's usual read lock.
     fn lock(&mut self, need: Option<LockRequest>, level: Level, answer: &Answer) {
         let Some(need) = need else { return };
         let mut keep = |items: Items, mode: Mode, duration: Duration| {

@@ -20,7 +20,7 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Session>>> {
 #[derive(Debug)]
 struct Guarantee {
     name: &'static str,
-    /// Whether the operation is a read, and its verb in reports. Likewise for `later`.
+    /// The earlier operation as `(is_read, verb used in reports)`. `later` has the same form.
     earlier: (bool, &'static str),
     later: (bool, &'static str),
 }
@@ -39,8 +39,8 @@ struct GuaranteeHolds {
     sessions: Map<NodeId, (u32, LatestWrites)>,
 }
 
-/// For each server: the number of its latest write that the client has read or made, and the event in which the client
-/// did so.
+/// Maps each server to the highest of its write numbers that the client has read or written, and the event in which
+/// that happened.
 type LatestWrites = Map<NodeId, (u32, EventId)>;
 
 impl Monitor<Session> for GuaranteeHolds {

@@ -184,7 +184,8 @@ const PROSCRIBED: [(Level, &str, &[&str]); 6] = [
     (Level::Serializable, "PL-3", &["G1", "G2"]),
 ];
 
-/// Returns the phenomena that proscribing `proscribed` rules out. G-single on items is a special case of G2-item.
+/// Returns the phenomena that cannot occur at a level that forbids `proscribed`. G-single on items is a special case of
+/// G2-item.
 fn cases(proscribed: &str) -> &'static [&'static str] {
     match proscribed {
         "G0" => &["G0"],

@@ -34,7 +34,7 @@ pub struct Deposits {
 
 params! {
     pub struct Params {
-        /// Clients send the numbers either way.
+        /// Clients always send sequence numbers, even if the server does not check them.
         pub numbers: bool = true => "whether the server checks the sequence numbers of the clients' deposits",
     }
 }

@@ -33,8 +33,9 @@ fn floods(story: &Story, node: NodeId) -> Vec<EventId> {
     .collect()
 }
 
-/// Returns the crash points within a broadcast, as numbers of completed effects. The first broadcast starts with a disk
-/// write, which is skipped because no other process sees it.
+/// Returns the points at which a broadcast can crash, each as the number of effects completed before the crash. The
+/// first broadcast starts with a disk write. A crash before that write is left out, since other processes cannot tell
+/// the difference.
 fn places(event: EventId) -> std::ops::RangeInclusive<u32> {
     let writes = u32::from(event.index == 1);
     writes..=writes + u32::from(NODES) - 1
@@ -87,7 +88,7 @@ fn survey(crashes: u32, rounds: u32) -> (u32, u32) {
         assert_eq!(decided, NODES as usize - scenario.script.len(), "who does not crash decides");
     });
     println!("{crashes} crashes, {rounds} rounds: {all} placements, {wrong} disagree");
-    // Each process, in each round, after 0, 1, 2 and 3 sends.
+    // Every process must have been crashed in every round, after each of 0, 1, 2 and 3 sends.
     assert!(crashed.len() >= NODES as usize * rounds as usize * NODES as usize);
     (all, wrong)
 }

@@ -169,7 +169,7 @@ fn what_is_measured_is_what_the_model_says() {
     // quantiles.
     let (p50, p99) = (ms("p50 "), ms("p99 "));
     assert!((38.3..41.8).contains(&p50), "{text}");
-    // From the 98.5 % to the 99.5 % quantile.
+    // The measured p99 must lie between the distribution's 98.5 % and 99.5 % quantiles.
     assert!((178.0..238.0).contains(&p99), "{text}");
 }
 

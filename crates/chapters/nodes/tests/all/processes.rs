@@ -29,7 +29,8 @@ fn senders_in_a_circle_deadlock_only_in_a_rendezvous() {
     let actors = run(3, "mailbox", circle);
     assert!(actors.broken().is_empty());
     assert_eq!(actors.field(A, END, "variable"), ["x=c"]);
-    // C receives first. Each process sends while its own sender still waits for the answer "taken".
+    // C receives before it sends, which breaks the cycle. A sender whose "taken" reply is still in flight must not
+    // count as deadlocked.
     let mended = run(3, "rendezvous", "send B a, receive x; send C b, receive x; receive x, send A c");
     assert!(mended.broken().is_empty());
     assert_eq!([A, B, C].map(|node| mended.role(node, END)), [Some("done"); 3]);

@@ -56,7 +56,7 @@ enum Placement {
     /// Each shard has an equal range of all possible ids.
     Range,
     User,
-    /// By the user, and the id names the shard.
+    /// By user, with the shard included in the id.
     Named,
 }
 
@@ -65,7 +65,7 @@ variants! {
         Correct,
         /// Flake ids are made although the clock has stepped back.
         NoGuard,
-        /// A client forgets its last id in a crash. Only the invariant reads it from the disk.
+        /// A client forgets its last id in a crash. The id is still persisted, but only for the invariant to check.
         GuardInMemory,
         CounterInMemory,
     }
@@ -178,8 +178,8 @@ impl Ids {
                 }
                 ctx.send(from, Msg::Block(call, first..state.last + 1));
             }
-            // Drop a block whose call does not need it. Saving it could give a later call an id below those of earlier
-            // rows.
+            // Drop the block if the call that requested it is no longer waiting for an id. If the block were kept, a
+            // later call could get an id lower than those of earlier rows.
             Msg::Block(call, _) if !matches!(state.calls.0.get(&call), Some(Call::NeedsId(_))) => {}
             Msg::Block(call, ref block) => {
                 // Ignore an out-of-order block: a client's ids must ascend.

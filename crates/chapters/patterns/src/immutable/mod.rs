@@ -206,7 +206,7 @@ impl Protocol for Immutable {
     type State = State;
     type Stable = Disk;
     type Msg = Msg;
-    /// The version whose garbage is due.
+    /// Carries the version whose replaced blocks are due for deletion.
     type Timer = Timer<u64>;
     type Op = Op<Action>;
     type Ret = String;

@@ -123,9 +123,9 @@ pub enum Msg {
     Request(OpId, Op<Action>),
     Answer(OpId, String),
     Write(OpId, String, u32, Guard),
-    /// The store has the write, or a later one, with this version.
+    /// The store has this write or a later one. Carries the version of the write that it has.
     Written(OpId, u64),
-    /// Compare-and-set has failed: the store has only this version.
+    /// The compare-and-set failed. Carries the version that the store currently holds.
     Mismatch(OpId, u64),
     Scan(String),
     Rows(String, Vec<(String, Row)>),

@@ -152,7 +152,8 @@ impl Sharding {
                     ctx.send(id.client, Msg::Answer(*id, answer));
                 }
             }
-            // An old report must not evict a store that has joined again. A store that is still full reports under each map.
+            // Ignore reports from older epochs, which could evict a store that has since rejoined. A store that is
+            // still full reports again for each new map.
             Event::Message { from, msg: Msg::Full(epoch) } if *epoch == ctx.stable().map.epoch => {
                 self.set_member(state, from, false, ctx);
             }

@@ -18,7 +18,7 @@ pub(super) type Queue = VecDeque<(OpId, Op<Action>)>;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Shard {
-    /// The value, which is also the size. A key without one has the size 1.
+    /// The key's value, which also serves as its size. A key with no value has size 1.
     pub(super) value: Option<u32>,
     /// The number of times the key has changed owner.
     pub(super) generation: u32,
@@ -52,7 +52,7 @@ impl Sharding {
         self.params.memory > 0 && disk.shards.used > self.params.memory.into()
     }
 
-    /// A store must stop serving a key before it sends the key away.
+    /// Whether the store answers requests for this key. A correct store stops as soon as the handover begins.
     pub(super) fn serves(&self, shard: &Shard) -> bool {
         shard.leaving.is_none() || self.params.variant == Variant::ServeWhileMoving
     }
@@ -136,7 +136,8 @@ impl Sharding {
         }
     }
 
-    /// Takes a map and the keys that came with it. Then sends away every key that the newest map gives to another store.
+    /// Adopts `map` if it is newer, and stores the `arriving` keys. Then hands over every key that the newest map
+    /// assigns to another store.
     fn follow(&self, map: &Map, arriving: &[(u32, Shard)], ctx: &mut Ctx<'_, Self>) {
         let (me, is_newer, mut leaving) = (ctx.me(), map.epoch > ctx.stable().map.epoch, Vec::new());
         ctx.persist(|Disk { map: newest, shards, .. }| {

@@ -99,7 +99,7 @@ pub fn last(story: &Story, node: NodeId, field: &str) -> String {
     story.field(node, story.session().scenario().until, field).concat()
 }
 
-/// All answers, client by client, without their reasons.
+/// All answers, client by client, each cut off at its first colon: `refused: …` becomes `refused`.
 pub fn told(story: &Story) -> Vec<String> {
     story
         .answers()

@@ -7,7 +7,7 @@ use crate::common::{MessageFault, calling, last, outcomes, told};
 const CALLS: &[(u64, u16, &str)] =
     &[(50, 1, "plan"), (130, 1, "plan"), (160, 1, "plan"), (1_800, 1, "resolve")];
 
-/// There are fewer than three plans if requests are lost, and never more.
+/// Three plans are requested. A lost request means fewer plans, but no fault may create an extra one.
 #[test]
 fn after_any_one_fault_the_newest_plan_is_active() {
     let found = outcomes::<Enactors>(&calling::<Enactors>(json!({ "keep": 1 }), CALLS), |story| {

@@ -21,7 +21,8 @@ fn only_a_counter_costs_messages_and_blocks_spread_that_cost() {
     }
 }
 
-/// The birthday bound: n ids of N collide with the probability 1 - exp(-n(n - 1)/2N). That is 0.49 for 19 of 256.
+/// The birthday bound: n ids drawn from N values collide with probability 1 - exp(-n(n - 1)/2N). For n = 19 and N =
+/// 256, that is 0.49.
 #[test]
 fn random_ids_collide_as_the_birthday_bound_says() {
     let scenario = calling::<Ids>(json!({ "scheme": "random", "bits": 8 }), &rows(19));

@@ -119,7 +119,8 @@ fn after_any_one_fault_the_new_store_has_each_acknowledged_write_and_no_refused_
     }
 }
 
-/// A has the write before it stops, and its answer is late.
+/// A scenario in which A applies a write just before the hard cut, and its acknowledgement is delayed until
+/// `answer_ms`.
 fn written_before_a_hard_cut(answer_ms: u64) -> Scenario {
     let calls = [(100, 1, "put k1 5"), (105, 2, "migrate")];
     let scenario = calling::<Migration>(json!({ "strategy": "hard-cut", "rows": 1 }), &calls);

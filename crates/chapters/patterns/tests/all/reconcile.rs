@@ -67,7 +67,8 @@ fn after_any_one_fault_two_loops_reach_the_target_without_overshoot() {
     }
 }
 
-/// Two workers run again when B wakes up, so a comparison of counts would let its change through.
+/// While B is paused, the worker count goes from 2 to 6 and back to 2. Comparing counts instead of versions would
+/// accept B's stale change.
 #[test]
 fn a_controller_that_wakes_up_with_an_old_look_is_rejected_although_the_count_is_the_same() {
     for (compare, running) in [(true, "2"), (false, "6")] {

@@ -54,7 +54,7 @@ fn after_any_one_fault_two_orders_end() {
 #[test]
 fn a_crash_during_each_recovery_only_delays_the_order() {
     let calm = calling::<Recovery>(json!({}), &[(100, 1, "order")]);
-    // Each start asks for the charge, and A crashes before the answer arrives.
+    // Three times in a row, A requests the `charge` step and crashes before the answer arrives.
     let story = play::<Recovery>([205, 320, 435].into_iter().fold(calm, |run, ms| restarting(run, A, ms)));
     assert_eq!(story.labels_of("Step").iter().filter(|(_, step)| step == "charge").count(), 4);
     assert_eq!([&told(&story)[0], &last(&story, B, "in effect")], ["ok", "reserve charge ship"]);

@@ -1,7 +1,8 @@
 //! The calling side of a node, client or server: timeouts, retries, hedges, and the policies that guard a dependency.
 //!
-//! A call has one *leg* for each server of its fan-out. A leg makes *attempts*, one after another, and an attempt has at
-//! most two requests in flight: its own and a hedge. Results go to [`Caller::results`], so that no chain of failures recurses.
+//! A call has one *leg* for each server of its fan-out. A leg makes *attempts*, one after another, and an attempt has
+//! at most two requests in flight: its own and a hedge. Results go to [`Caller::results`], so that cascading failures
+//! are handled in a loop instead of by recursion.
 
 use std::collections::VecDeque;
 
@@ -56,7 +57,7 @@ pub(super) struct Leg {
     /// The server of the last attempt.
     server: Option<u16>,
     tried: TriedServers,
-    /// Attempts at the current round trip.
+    /// The number of attempts made for the current round trip.
     attempts: u32,
     sent: u32,
     items_left: u32,

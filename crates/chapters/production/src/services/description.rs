@@ -30,8 +30,8 @@ impl Default for Params {
 }
 
 impl Params {
-    /// The default system for this many servers: web servers, plus a database from two servers up, and a balancer from
-    /// three.
+    /// The default system for this many servers. It always has web servers. With two or more servers it also has a
+    /// database, and with three or more a load balancer.
     pub fn of_size(servers: u16) -> Params {
         let work = |ms| json!({ "exponential": { "min": 0, "mean": Ns::ms(ms) } });
         let balancer = json!({ "name": "balancer", "calls": [{ "to": "web" }] });
@@ -253,7 +253,7 @@ pub enum OverLimit {
     Wait,
 }
 
-/// A request's dependence on one of its calls.
+/// Whether a request waits for one of its calls, and whether it fails if the call does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Need {

@@ -42,8 +42,8 @@ pub enum Kind {
     List(&'static str, &'static [Field]),
 }
 
-/// Declares a struct and the table of its fields. A field is written `name: type = default, kind, group;`. A [`Field`] after
-/// `and` is only in the table.
+/// Declares a struct and the table of its fields. A field is written `name: type = default, kind, group;`. A trailing
+/// `and FIELD` adds a [`Field`] to the table but not to the struct.
 macro_rules! described {
     ($(#[$doc:meta])* $type:ident, $table:ident {
         $(#[doc = $help:literal] $name:ident: $of:ty = $default:literal, $kind:expr, $group:literal;)*

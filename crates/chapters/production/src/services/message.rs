@@ -11,7 +11,7 @@ use super::op::{Change, Subject};
 pub enum Msg {
     Request(Request),
     Reply(Tag, Answer),
-    /// An answer on its way to a switch, which forwards it to this node.
+    /// An answer sent via a switch. The `NodeId` is its final destination.
     Packet(NodeId, Tag, Answer),
     /// A health check, with the index of the caller's route.
     Check(u8),
@@ -31,7 +31,7 @@ pub enum Msg {
         change: Change,
         /// The server's version before the change.
         previous: u16,
-        /// Whether the server failed too many requests while it baked.
+        /// Whether the server failed too many requests during the rollout's observation period (`bake`).
         is_bad: bool,
     },
 }
@@ -90,7 +90,8 @@ pub(super) enum Error {
     Dropped,
     /// Skipped without a reply because the deadline had passed. Appears only in spans.
     Late,
-    /// A full queue pushes back. The caller keeps the request, so no call ends with this.
+    /// The server's queue is full (backpressure). The caller resends the request later, so this is never a call's final
+    /// result.
     NoRoom,
 }
 
@@ -140,7 +141,7 @@ pub enum Timer {
     /// The next health checks on this route.
     Check(u8),
     Flags,
-    /// Draining, starting or baking ends.
+    /// Ends the process's current phase: draining, starting or baking.
     Phase,
     /// An operator stops waiting for a confirmation.
     Change(OpId),
@@ -162,7 +163,7 @@ impl Timer {
     }
 }
 
-/// The epoch that colours a version. Version 1 has no colour.
+/// Maps a version to the epoch that selects its colour in the diagram. Version 1 has no colour.
 pub(super) fn epoch(version: u16) -> Option<u64> {
     (version > 1).then_some(version.into())
 }

@@ -59,7 +59,8 @@ pub struct Node {
     process: Process,
     operations: Map<OpId, Operation>,
     counts: Counts,
-    /// Starts at the boot time, so that replies to requests from before a restart match no leg.
+    /// The last id allocated. Starts at the boot time, so that a reply to a request from before a restart cannot match
+    /// a new request.
     last_id: u64,
     last_step: Ns,
 }

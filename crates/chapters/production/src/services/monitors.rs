@@ -37,7 +37,7 @@ impl Monitor<Services> for Invariant {
 
 fn miscounted(_: &Role, node: &Node) -> Option<String> {
     let (begun, ended) = (node.counts.arrivals, node.counts.successes + node.counts.failures);
-    // A client's call has at least one leg.
+    // Each open call of a client has at least one leg, so the number of legs is an upper bound on its open calls.
     let held = node.server.load() as u64;
     let legs = if node.is_client { node.caller.legs.len() as u64 } else { 0 };
     (!(ended + held..=ended + held + legs).contains(&begun))

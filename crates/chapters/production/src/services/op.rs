@@ -66,8 +66,8 @@ impl fmt::Display for Subject {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     Request(Subject),
-    /// A change to a tier's servers, or only to the numbered server. The `Word` names the tier, or the flag for a flag
-    /// change.
+    /// An operator's change: (target, server number, change). The target is a tier's name, or a flag's name for a flag
+    /// change. Without a number, the change goes to all of the tier's servers.
     Change(Word, Option<u16>, Change),
 }
 
@@ -79,7 +79,7 @@ pub enum Change {
     Fail(Share),
     /// Some requests get no answer.
     Hang(Share),
-    /// The server fails its health checks, or passes them again.
+    /// `true` makes the server fail its health checks, and `false` makes it pass them again.
     Drain(bool),
     Restart,
     /// The server drains and restarts with this version.

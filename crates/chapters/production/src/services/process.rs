@@ -11,7 +11,7 @@ use super::op::{Change, Share};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// The version that was deployed last; `None`: the tier's first one.
+    /// The most recently deployed version, or `None` if the server still runs the tier's initial version.
     pub(super) version: Option<u16>,
     /// At a flag service: one bit for each flag that is off.
     pub(super) flags_off: u32,

@@ -161,12 +161,14 @@ impl Step<'_, '_> {
 
     fn is_full(&self) -> bool {
         let (tier, depth) = (&self.role.tier, self.node.server.queue.len());
-        // Without a queue, the first request of a batch would be pushed back for ever.
+        // Admit the first request of a batch even if the queue's bound is 0. Otherwise it would be pushed back for
+        // ever.
         let opens_batch = tier.full == Full::PushBack && depth == 0 && self.has_free_worker();
         tier.queue.is_some_and(|bound| depth >= bound as usize) && !self.starts_at_once() && !opens_batch
     }
 
-    /// Whether a worker can take a health check with this arrival time. Older requests go first only in `fifo` order.
+    /// Whether a health check that arrived at `arrived` can be served now. It needs a free worker and, in a `fifo`
+    /// queue, must also wait for older requests.
     pub(super) fn is_turn_of(&self, arrived: Ns) -> bool {
         let head = self.node.server.queue.iter().next().filter(|_| self.role.tier.order == Order::Fifo);
         self.has_free_worker() && head.is_none_or(|job| job.arrived > arrived)
@@ -380,7 +382,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Every request that has arrived ends here, once.
+    /// Finishes a request. Called exactly once for every request that arrives.
     fn finish(&mut self, mut job: Job, error: Option<Error>) {
         self.release_worker(&mut job);
         let is_silent =

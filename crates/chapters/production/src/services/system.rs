@@ -46,7 +46,8 @@ pub(super) struct Route {
     pub servers: Servers,
     pub fan: u16,
     pub enough: u16,
-    /// The concurrency limit: the call's own, or this caller's share of a push-back tier if that is smaller.
+    /// The concurrency limit: the call's `limit`, capped at this caller's share of the target tier's capacity if that
+    /// tier uses backpressure.
     pub limit: u32,
     /// A new call fails if this many are already in flight or held back.
     pub fails_at: Option<u32>,
@@ -255,7 +256,8 @@ fn caller_count(tiers: &[Tier], name: &str) -> u32 {
     tiers.iter().map(|tier| calls(tier) as u32 * u32::from(tier.count)).sum()
 }
 
-/// The number of requests that each caller may have at a tier that pushes back.
+/// Each caller's share of the tier's capacity (workers plus queue slots). `None` unless the tier is bounded and uses
+/// backpressure.
 fn share_of_room(to: &Tier, callers: u32) -> Option<u32> {
     let room = (to.workers? + to.queue?) * u32::from(to.count);
     (to.full == Full::PushBack).then(|| (room / callers.max(1)).max(1))

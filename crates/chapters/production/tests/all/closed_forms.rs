@@ -43,7 +43,8 @@ fn a_bounded_queue_follows_m_m_1_k() {
     }
 }
 
-/// Mitzenmacher 1996: at load 0.9, one random choice takes 10 service times, and the better of two 2.614.
+/// Mitzenmacher 1996: at load 0.9, the mean latency is 10 service times with a random server, and 2.614 with the less
+/// loaded of two random servers.
 #[test]
 fn two_choices_follow_the_supermarket_model() {
     let tier = json!({ "count": 50, "workers": 1, "work": exponential(10) });
@@ -52,8 +53,8 @@ fn two_choices_follow_the_supermarket_model() {
     assert_near(mean("random"), 100.0, 30.0);
 }
 
-/// Dean and Barroso 2013: a call to 100 servers that are each slow once in 100 is slow 63.4 % of the time. With a hedge, a
-/// part is slow only if both copies are: 0.995 %, for 1 % more requests.
+/// Dean and Barroso 2013: if each server is slow for 1 % of requests, a fan-out to 100 servers is slow 63.4 % of the
+/// time. A hedged request is slow only if both copies are, which cuts that to 0.995 % at the cost of 1 % more requests.
 #[test]
 fn a_fan_out_meets_the_tail_and_a_hedge_cuts_it() {
     let leaves = json!({ "count": 100, "work": "10ms", "slow_percent": 1 });
@@ -117,8 +118,8 @@ fn shuffle_sharding_shrinks_the_blast_radius() {
     }
 }
 
-/// Bronson et al. 2021: once the queue is longer than the timeout, the system recovers only if load × attempts is below its
-/// capacity, here 100 a second.
+/// Bronson et al. 2021: once the queueing delay exceeds the timeout, the system recovers only if load × attempts is
+/// below its capacity, here 100 requests a second.
 #[test]
 fn an_outage_lasts_if_retries_exceed_the_capacity() {
     let successes = |rate| {

@@ -26,7 +26,7 @@ fn a_canary_stops_a_bad_version_at_a_share_of_the_requests() {
     let bad = |halt| json!({ "drain": "200ms", "bad_version": 2, "bad_percent": 50, "halt_percent": halt });
     let (halted, blind) = (rollout(bad(5), "rollout web v2"), rollout(bad(100), "rollout web v2"));
     assert_eq!((versions(&halted), versions(&blind)), ([1.0; 4], [2.0; 4]));
-    // A quarter of 100 requests a second, for 2 s, of which half fail.
+    // The one upgraded server gets 25 requests a second for 2 s and fails half of them, so expect 25 errors.
     assert_near(halted.ended("error") * halted.calls.len() as f64, 25.0, 50.0);
     assert_eq!(halted.share(|_, outcome| outcome.error.is_some() && outcome.version != Some(2)), 0.0);
 }

@@ -21,7 +21,7 @@ fn the_examples_stay_down_after_an_overload_unless_retries_have_a_budget() {
     }
 }
 
-/// Twice the capacity arrives, and callers wait half a second.
+/// Requests arrive at twice the server's capacity, and time out after half a second.
 #[test]
 fn under_overload_only_a_plain_fifo_queue_loses_all_goodput() {
     let successes = |mut tier: Value| {
@@ -71,7 +71,8 @@ fn with_deadlines_a_server_skips_what_nobody_waits_for() {
 #[test]
 fn a_queue_that_grows_runs_out_of_memory() {
     let run = run(200, json!({}), json!([{ "workers": 1, "work": "10ms", "memory": 100, "start": "1s" }]));
-    // A second to fill up, in which 100 succeed, and a second to restart.
+    // Memory fills up in 1 s, during which 100 requests succeed. The restart takes another 1 s, so 300 of every 400
+    // requests fail.
     assert_near(run.ended("down"), 0.75, 8.0);
 }
 
@@ -94,7 +95,7 @@ fn a_slow_dependency_takes_all_workers_unless_it_is_fenced_off() {
 fn a_breaker_spares_a_failing_server_and_closes_when_it_is_well() {
     let script = json!([op("1us", "fail server 100%"), op("10s", "fail server 0%")]);
     let run = measure(system(100, 20, json!({ "breaker": 5 }), json!([{}]), script));
-    // Five failures, and one trial in each of the nine seconds that follow.
+    // Five failures open the breaker. It then lets one trial request through in each of the next nine seconds.
     assert_eq!(run.spans.iter().filter(|span| span.1.outcome.error.is_some()).count(), 14);
     assert_eq!(run.since(12).ended("ok"), 1.0);
 }

@@ -43,7 +43,8 @@ impl Client {
             }
             Event::Message { msg, .. } => self.on_answer(cache, msg, ctx),
             Event::Timer(Timer::Patience(id)) => self.finish(id, Ret::NoAnswer, ctx),
-            // A reader queries only once: an answer to an earlier query could be older than its lease.
+            // Never resend a database query: a reply to an earlier query could hold a value from before the reader's
+            // lease.
             Event::Timer(Timer::Retry(id)) => match self.calls.get(&id) {
                 Some((_, Phase::Query(_))) | None => {}
                 Some(&(_, phase)) => self.request(cache, id, phase, ctx),

@@ -31,7 +31,7 @@ impl Explored for Cache {
                 _ => false,
             })
         };
-        // A key that was never written can only be cached as nil.
+        // Check only the keys that have been written. Any other key can only be cached as nil, which is not stale.
         for (key, row) in &database.stable.rows {
             let owner = self.cache_of(key);
             let local = world.nodes.iter().find(|(node, _)| *node == owner);

@@ -48,8 +48,8 @@ impl Client {
             }
             Event::Message { .. } => None,
             Event::Timer(_) => {
-                // The timer has already fired, but keep the cancel: saved scripts that crash in mid-step count it as an
-                // effect.
+                // This cancel looks redundant, since the timer has fired. But saved scripts that crash a node in
+                // mid-step count the step's effects, including this one.
                 ctx.cancel(Timer::Patience);
                 return self.give_up(&(), Ret::NoAnswer.to_string(), ctx);
             }

@@ -6,7 +6,7 @@ use lightcone_sim::time::Ns;
 
 use super::{Failover, Params, State, Variant};
 
-/// The latest primary has every write that an earlier one has acknowledged.
+/// The latest primary has every write that any earlier primary acknowledged.
 const NOTHING_LOST: &str = "no acknowledged write is lost";
 /// A client reads nothing older than its own acknowledged write.
 pub(super) const OWN_WRITES: &str = "read your writes";

@@ -13,8 +13,8 @@ use super::{BEAT, Failover, Msg, Op, Params, Timer, read};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Primary {
-    /// For each replica: (writes confirmed in this epoch, unanswered heartbeats). The heartbeat count is `u64::MAX`
-    /// until the replica first answers.
+    /// For each replica: (writes confirmed in this epoch, unanswered heartbeats). The second number is `u64::MAX` until
+    /// the replica first answers.
     replicas: Map<NodeId, (u64, u64)>,
     /// Writes that are not acknowledged yet, with their places in the log.
     waiting: List<(u64, OpId)>,

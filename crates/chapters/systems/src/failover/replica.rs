@@ -121,7 +121,8 @@ impl Replica {
         ctx.send(protocol.primary_of(epoch), Msg::Has(epoch, received, self.applied));
     }
 
-    /// The owner of the next epoch asks for votes at once. Other replicas wait for a second, random timeout.
+    /// Handles a timeout on the primary. If the next epoch belongs to this replica, it asks for votes at once.
+    /// Otherwise it waits for a second, random timeout.
     fn on_silence(&mut self, protocol: &Failover, ctx: &mut Ctx<'_, Failover>) {
         let (me, known, wait) = (ctx.me(), ctx.stable().epoch, protocol.params.down_after);
         let epoch = (known + 1..).find(|&epoch| protocol.primary_of(epoch) == me).unwrap_or(known);

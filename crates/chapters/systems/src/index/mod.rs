@@ -155,7 +155,7 @@ impl fmt::Display for Ret {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     Ask(OpId, Op),
-    /// Coordinator to a copy.
+    /// The coordinator forwards an operation to a copy of a shard.
     Scatter(OpId, Op),
     /// A copy's answer: the documents that it has stored or found.
     Hits(OpId, Vec<Document>),

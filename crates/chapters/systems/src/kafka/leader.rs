@@ -14,7 +14,8 @@ const BATCH: usize = 64;
 struct Follower {
     /// The number of records that the follower has replicated.
     offset: usize,
-    /// The length of the leader's log at the follower's previous fetch. Reaching that counts as catching up.
+    /// The length of the leader's log at the follower's previous fetch. The follower counts as caught up once it
+    /// reaches this length.
     target: usize,
     /// A fetch that is held until there are new records.
     waiting: Option<Fetch>,
@@ -28,7 +29,7 @@ pub(super) struct Leader {
     start: usize,
     /// The calls that wait for the high watermark, by the offsets of their records.
     pending: Map<usize, OpId>,
-    /// Each client's open `count`, and the high watermark that it waits for.
+    /// Each client's pending `count` call, and the high watermark needed before it can be answered.
     counts: Map<NodeId, (OpId, usize)>,
 }
 
@@ -71,7 +72,8 @@ impl Leader {
             {
                 self.fetch(kafka, from, *fetch, matches!(msg, Msg::Poll(_)), ctx);
             }
-            // The timer also runs for a follower outside the ISR, which the controller may be about to add.
+            // Restart the timer even for a follower outside the ISR, because the controller may be about to add that
+            // follower.
             Event::Timer(Timer::Lag(follower)) => {
                 propose(kafka, follower, false, ctx);
                 watch(follower, ctx);

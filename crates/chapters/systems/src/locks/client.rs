@@ -134,7 +134,7 @@ impl Client {
                 (self.token, self.is_holding, self.watched) = (None, false, None);
                 let answer = match op {
                     Some(Op::Lock) => "refused: session expired",
-                    // The write may still arrive.
+                    // Report an unknown outcome, because the write may still reach the storage.
                     Some(Op::Write(_)) => "no answer",
                     _ => "ok",
                 };

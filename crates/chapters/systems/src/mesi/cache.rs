@@ -12,14 +12,14 @@ pub struct Core {
     pub(super) cache: Map<Address, (Mode, Data)>,
     /// Invalid lines with their last contents, for the picture.
     pub(super) invalidated: Map<Address, Data>,
-    /// The value that the current increment has loaded.
+    /// The value that the current increment loaded, which its compare-and-swap expects to find.
     expected: Option<u32>,
     is_computing: bool,
     has_missed: bool,
     /// The number of compare-and-swaps, including failed ones.
     pub(super) attempts: u64,
     pub(super) failed: u64,
-    /// The first value that an increment overwrote without having loaded it.
+    /// The first lost update: the address and value that an increment overwrote after loading a different value.
     pub(super) overwritten: Option<(Address, u32)>,
 }
 

@@ -9,7 +9,7 @@ use super::{Mesi, Mode, Params, State, Variant, words};
 /// A line that is modified or exclusive in one cache is invalid in all others.
 const SINGLE_WRITER: &str = "single writer";
 const COPIES_AGREE: &str = "copies agree";
-/// An increment replaces the value that it has loaded.
+/// An increment overwrites only the value that it loaded, never one stored by another core in between.
 const NO_LOST_UPDATE: &str = "no lost update";
 
 impl Explored for Mesi {

@@ -37,7 +37,8 @@ pub(super) fn view(state: &State, Stable { outbox, backlog, database }: &Stable)
     }
 }
 
-/// One picture for all roles, so that a message can be followed down one column. Dashed ones are unfinished.
+/// Draws the messages that a node holds; unfinished ones are dashed. All roles use the same picture, so that a message
+/// can be followed down one column.
 pub(super) fn pictures(state: Option<&State>, Stable { backlog, database, .. }: &Stable) -> Vec<Picture> {
     let unfinished = |message: &Message| Item::new(message).standing(Standing::Tentative);
     let mut items: Vec<Item> = last_effects(database).map(Item::new).collect();

@@ -11,7 +11,7 @@ use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 /// forgets a message on sending it.
 const NOTHING_LOST: &str = "no message is lost";
 pub(super) const ONCE: &str = "once in effect";
-/// One producer's messages with one key first take effect in the order in which they were sent.
+/// Messages with the same producer and key take effect in the order in which they were sent, ignoring duplicates.
 pub(super) const IN_ORDER: &str = "in order";
 const APPLIED: &str = "a message is applied";
 
@@ -26,7 +26,8 @@ impl Queue {
             _ => local.stable.backlog.messages.iter().any(|message| message.id == *id),
         };
         let accepted = servers().flat_map(|local| local.stable.backlog.accepted.iter());
-        // A queue that loses its disk also forgets what it has accepted. The producers remember.
+        // Also include the messages that producers know to be confirmed, because a queue that loses its disk forgets
+        // what it accepted.
         let confirmed = world.nodes.iter().flat_map(|(node, local)| local.stable.outbox.confirmed(*node));
         let streams = accepted.map(|(stream, last)| (stream.clone(), *last)).chain(confirmed);
         let mut open = streams.flat_map(|(stream, last)| {

@@ -1,17 +1,20 @@
 //! A message queue with consumers: delivery guarantees, order, and the move to another queue.
 //!
-//! Clients are **producers**. The first server is the **queue**; with `queues=2`, the second one is too. The last server is a
-//! **database**, and the servers in between are **consumers**. A consumer works on one message at a time, and then applies it to
+//! Clients are **producers**. The first server is the **queue**; with `queues=2`, the second one is too. The last
+//! server is a
+//! **database**, and the servers in between are **consumers**. A consumer works on one message at a time, and then
+//! applies it to
 //! the database. That is the message's **effect**.
 //!
 //! | parameter | decides |
 //! |---|---|
-//! | `ack` | when the queue may forget a message: too early loses it, and late enough can deliver it twice |
+//! | `ack` | when the queue may forget a message: acknowledging before the effect can lose it, and acknowledging afterwards can deliver it twice |
 //! | `dedupe` | where the ids of applied messages are kept. Only an id that is stored with the effect stops every duplicate |
 //! | `routing` | whether a message goes to any free consumer, or waits its turn in its key's partition |
 //! | `resequence` | whether the database holds a message back until its predecessor is applied |
 //!
-//! A producer numbers its messages for each key, keeps the unconfirmed one on disk, and repeats it until a queue has it. So
+//! A producer numbers its messages for each key, keeps the unconfirmed one on disk, and repeats it until a queue has
+//! it. So
 //! the way into the queue is exact, and all loss and duplication happens on the way out. That needs the producer's
 //! disk: one that loses it counts from 1 again, and a queue takes its messages for repetitions.
 //!
@@ -61,7 +64,7 @@ params! {
             => "whether the database restores each key's order from sequence numbers",
         pub queues: u16 = 1
             => "how many queues there are, 1 or 2; the second has no consumers until `attach B`",
-        /// A message can override this time.
+        /// A `send` operation can set a different time for its own message.
         pub work: Ns = Ns::ms(40) => "how long a consumer works on a message, in ns of local time",
         pub work_varies: bool = false => "whether the time of the work is exponentially distributed",
         pub redeliver: Ns = Ns::ms(300)
@@ -96,9 +99,10 @@ pub enum Dedupe {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Routing {
-    /// The owner of the key's partition, once all earlier messages of that partition are acknowledged.
+    /// A message goes to the consumer that owns its key's partition, once all earlier messages of that partition are
+    /// acknowledged.
     ByKey,
-    /// The next free consumer.
+    /// A message goes to the next free consumer.
     Any,
 }
 

@@ -14,7 +14,7 @@ use super::{Op, Params, State, Tso};
 
 /// Some interleaving of the cores' accesses explains all loaded values, and the final memory (Lamport, 1979).
 pub const SEQUENTIAL: &str = "sequential consistency";
-/// The outcome that the parameter `outcome` names does not occur.
+/// The outcome given in `Params::outcome` never occurs.
 pub const OUTCOME: &str = "outcome never occurs";
 /// The invariants try all interleavings, so they skip runs with more accesses than this.
 pub(super) const ACCESSES_MAX: usize = 10;
@@ -112,7 +112,8 @@ impl Explored for Tso {
     const LOOKS_AT_ALL: bool = true;
 
     fn always(&self, world: &World<'_, Tso>) -> Result<(), Broken> {
-        // A search for an outcome must not stop at a shorter run that is not sequentially consistent.
+        // When searching for a given outcome, check only that. Otherwise the search could stop early, at a violation of
+        // sequential consistency.
         self.holds(if self.params.outcome.is_empty() { SEQUENTIAL } else { OUTCOME }, world)
     }
 

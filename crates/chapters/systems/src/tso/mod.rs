@@ -7,8 +7,9 @@
 //! 3. A load takes the newest store to its address from the core's own buffer, and otherwise reads memory.
 //! 4. A fence waits until the core's buffer is empty.
 //!
-//! The paper's steps are atomic, and messages are not. So each answer of the memory says how many of the core's stores it has
-//! taken: a core that has read something newer never forwards one of them again. Locked instructions are left out.
+//! The paper's steps are atomic, and messages are not. So each reply from memory says how many of the core's stores it
+//! has applied. The core drops these from its buffer, so that a later load cannot return a value that has since been
+//! overwritten. Locked instructions are left out.
 
 use std::fmt;
 use std::str::FromStr;

@@ -8,7 +8,7 @@ use super::{Op, Pane, Params, Time, Timing, Window};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Sum {
     pub(super) all: u64,
-    /// The part that no pane has reported.
+    /// The part of `all` that has been added since the window's last pane.
     pub(super) unreported: u64,
     /// The log offset of the event that started this window's early-pane timer, if one is running.
     pub(super) trigger: Option<usize>,
@@ -47,7 +47,7 @@ impl Job {
             self.dropped += value;
             return;
         }
-        // A fixed window overlaps only itself.
+        // Merge overlapping windows. Only sessions can grow this way, since different fixed windows never overlap.
         let (mut window, mut sum) = (own, Sum { all: value, unreported: value, trigger: None });
         self.windows.retain(|other, part| {
             let overlaps = other.start < own.end && own.start < other.end;

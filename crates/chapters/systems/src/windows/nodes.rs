@@ -144,7 +144,8 @@ fn save(variant: Variant, job: &Job, is_due: bool, ctx: &mut Ctx<'_, Windows>) {
     }
 }
 
-/// Takes panes in order. A pane replaces the results of all windows that have merged into its own.
+/// Applies panes in sequence order. A pane's result replaces those of all windows that have merged into the pane's
+/// window.
 pub(super) fn sink(
     params: &Params,
     inbox: &mut Inbox<Pane>,

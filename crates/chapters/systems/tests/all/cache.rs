@@ -57,7 +57,8 @@ fn a_stampede_is_as_large_as_the_readers_during_one_refill() {
     assert_near(mean(true), 1.0, 0.0);
 }
 
-/// The database gets rate × (1 − hit rate) queries, so at 90 % a cold cache multiplies them by 10.
+/// The database gets rate × (1 − hit rate) queries, so a cold cache causes 10 times as many as a cache with a 90 % hit
+/// rate.
 #[test]
 fn the_database_gets_the_misses() {
     // Each of 10 keys gets 100 reads a second, and one miss is followed by 90 ms of hits.
@@ -104,7 +105,7 @@ fn a_lease_from_before_a_restart_of_the_cache_is_void() {
     assert_eq!(last(&play::<Cache>(scripted::<Cache>(script)), A, "values"), "x=2");
 }
 
-/// This is why a cold cache with leases loads the database in waves.
+/// Keys blocked in this way are the reason why a cold cache with leases loads the database in waves.
 #[test]
 fn a_reader_whose_query_is_refused_blocks_its_key_until_the_lease_expires() {
     let script =

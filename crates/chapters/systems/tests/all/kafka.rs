@@ -63,7 +63,7 @@ fn a_broker_that_returns_at_once_with_an_empty_disk_leaves_the_in_sync_set() {
 #[test]
 fn the_last_replica_begins_another_epoch_after_it_loses_its_disk() {
     let alone = [cut(200, [&[A], &[B, C]], 2_000), wipe(1_000, A), recover(1_010, A)];
-    // The controller drops B and C, and says so before it hears of the empty disk.
+    // The controller drops B and C from the ISR, and publishes that before it learns that A has lost its disk.
     let unaware = [cut(150, [&[A, D], &[B, C]], 2_000), wipe(350, A), recover(580, A)];
     for script in [alone, unaware] {
         let story = play::<Kafka>(scripted::<Kafka>(script));

@@ -101,7 +101,8 @@ fn a_holder_that_is_cut_off_still_believes_in_its_lock() {
     assert_eq!([roles(2_000), roles(3_500)], [["holder", "holder"], ["client", "holder"]]);
 }
 
-/// The first ping comes a whole session after the create, so the client's look must renew the session.
+/// The client's first ping comes a full session timeout after its `create`, so the session survives only if `Look`
+/// renews it too.
 #[test]
 fn a_session_survives_the_loss_of_the_answer_to_its_create() {
     for seed in 0..10 {

@@ -80,7 +80,8 @@ fn running(ops: &[(u64, usize, &str)]) -> Script {
     script
 }
 
-/// Two sharers upgrade at once, a third core writes a neighbour in the line, and each core misses again right after a grant.
+/// Two cores that share a line request ownership at the same time, while a third writes another variable in that line.
+/// Each core misses again right after a grant.
 #[test]
 fn whichever_message_is_overtaken_no_write_is_lost() {
     let mut ops = vec![(10, 0, "load x"), (15, 1, "load x"), (100, 0, "inc x"), (100, 1, "inc x")];

@@ -7,8 +7,9 @@ use lightcone_story::*;
 use lightcone_systems::tso::Tso;
 use lightcone_systems::tso::litmus::SEQUENTIAL;
 
-/// A test's name, its outcome of interest, whether x86 allows that, and how many outcomes there are without and with buffers.
-/// The verdicts are those of Sewell et al., *x86-TSO* (2010), and of herdtools7, `catalogue/x86_64/tests/kinds.txt`.
+/// Each row is (test name, outcome of interest, whether x86 allows it, number of outcomes without store buffers, number
+/// with them). The verdicts are those of Sewell et al., *x86-TSO* (2010), and of herdtools7,
+/// `catalogue/x86_64/tests/kinds.txt`.
 const PUBLISHED: [(&str, &str, bool, usize, usize); 12] = [
     ("SB", "Wx1 Ry0 | Wy1 Rx0 | x=1 y=1", true, 3, 4),
     ("SB+mfence+po", "Wx1 Ry0 | Wy1 Rx0 | x=1 y=1", true, 3, 4),

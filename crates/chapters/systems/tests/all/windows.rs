@@ -169,8 +169,8 @@ fn a_reported_session_grows_only_while_it_is_kept() {
     }
 }
 
-/// Two sessions with early and on-time panes, which a late event merges. Panes are discarding, so the sink adds them
-/// up.
+/// Two sessions emit early and on-time panes, and then a late event merges the sessions. Panes are in discarding mode,
+/// so the sink adds them up.
 fn merging() -> Scenario {
     let scenario = appended("event 1 0:00, event 2 3:00, watermark 5:00, event 4 1:30");
     let scenario = with(with(scenario, "sessions", true), "discarding", true);

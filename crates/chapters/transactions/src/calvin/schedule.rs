@@ -53,7 +53,7 @@ pub struct Schedule {
     early: Map<Call, Map<u16, Seen>>,
     /// This server's reads for each transaction, kept so that they can be resent.
     pub read: TreeMap<Call, Seen>,
-    /// The result of each client's last transaction here, whether sent or not.
+    /// For each client: the last transaction that ran here and its result, even if another server sent the reply.
     pub ended: Map<NodeId, (Call, Ret)>,
 }
 

@@ -209,9 +209,9 @@ impl Step<'_, '_> {
         while let Some((_, record)) = self.server.replica.next(&self.ctx.stable().log) {
             let Some(batch) = record.get::<Batch>() else { continue };
             let place = self.ctx.stable().schedule.known(mine);
-            // Skip an epoch that is already closed: the leader has sent the batch, the log is being replayed after a
-            // crash, or two leaders closed the same epoch. In the last case the first batch wins, and the second's
-            // clients retry.
+            // Skip the batch if its epoch is already closed. This happens if the batch came directly from the leader,
+            // if the log is being replayed after a crash, or if two leaders closed the same epoch. In the last case the
+            // first batch wins, and the clients of the other batch retry.
             if batch.epoch <= self.ctx.stable().schedule.closed(mine) {
                 continue;
             }
@@ -252,8 +252,9 @@ impl Step<'_, '_> {
             || self.groups(&waiting.task.op).iter().all(|group| waiting.reads.contains_key(group))
     }
 
-    /// Advances a transaction by one step: does and shares its local reads, or runs it if they are done. Drops it if
-    /// this group takes no part.
+    /// Advances the queued transaction at `place` by one step. The first step reads the local items and sends their
+    /// values to the other groups; the second runs the transaction. If this group takes no part, the transaction is
+    /// dropped.
     fn proceed(&mut self, place: usize) {
         let mine = self.mine();
         let waiting = self.ctx.stable().schedule.queue[place].clone();

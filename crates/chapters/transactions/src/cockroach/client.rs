@@ -214,8 +214,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Restarts the transaction above `at`, or aborts it at the restart limit. With `is_aborted`, it drops its intents
-    /// and takes a new number.
+    /// Restarts the transaction at a timestamp above `at`, or gives up if it has restarted too often. If `is_aborted`
+    /// is set, the transaction drops its intents and gets a new number.
     fn restart(&mut self, at: Hybrid, why: AbortReason, is_aborted: bool) {
         let Txn { restarts, .. } = self.client.txn;
         if restarts >= self.cockroach.params.restarts {

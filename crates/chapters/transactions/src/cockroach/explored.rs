@@ -45,7 +45,8 @@ fn serial(cockroach: &Cockroach, world: &World<'_, Cockroach>) -> Result<(), Bro
         Some(State::Client(client)) => client.txn.committed.is_some().then_some(&**client),
         _ => None,
     });
-    // A replica that is behind, such as a deposed leader, lacks versions that a client may have read.
+    // Check only leaders that have the whole log. A lagging replica, such as a deposed leader, lacks versions that a
+    // client may have read.
     let leaders = || {
         world.nodes.iter().filter_map(|(node, local)| match &local.state {
             Some(State::Server(server)) if server.replica.leads().is_some() => {

@@ -49,7 +49,7 @@ impl Step<'_, '_> {
         self.server.lease = Lease::new(ballot, start, self.ctx.monotonic());
     }
 
-    /// Writes the lease into the log, and extends it when half of it is used.
+    /// Proposes this leader's lease to the log, or an extension once half of the lease has elapsed.
     pub(super) fn renew_lease(&mut self) {
         let (span, server) = (self.cockroach.lease_span(), &mut *self.server);
         let Lease { ballot, start, proposed, .. } = server.lease;

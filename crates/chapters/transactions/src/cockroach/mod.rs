@@ -85,7 +85,7 @@ variants! {
         NoTimestampCache,
         /// A transaction that commits above its read timestamp does not revalidate its reads.
         NoRefresh,
-        /// A new lease starts by its holder's own clock, and not where the last one ends.
+        /// A new lease starts at its holder's current clock time, instead of where the previous lease ends.
         LeasesOverlap,
     }
 }

@@ -42,8 +42,8 @@ pub struct Lease {
     pub(super) led_since: Ns,
     /// The transactions with a log entry in flight, and the keys that each entry writes.
     under_way: Map<Txn, Vec<Key>>,
-    /// For each blocking transaction: the time of the first push if its record is in this range, and otherwise of the
-    /// last push sent.
+    /// When each blocking transaction was pushed. If its record is in this range, this is the first push, for the idle
+    /// timeout. Otherwise it is the last push sent, for rate limiting.
     since: Map<Txn, Ns>,
     /// The blocking transactions already pushed on behalf of an older one.
     urged: Set<Txn>,
@@ -385,8 +385,8 @@ impl Step<'_, '_> {
         false
     }
 
-    /// Handles a push of a transaction whose record belongs in this range. Aborts it if the waiter is older, or if it
-    /// has blocked others for `idle`. Returns false if the push must wait for the log.
+    /// Handles a push of `txn`, whose record belongs in this range. Aborts `txn` if it is younger than the waiter or
+    /// has blocked others for `params.idle`. Returns false if the push must wait for the log.
     fn pushed(&mut self, from: Option<NodeId>, txn: Txn, is_older: bool) -> bool {
         if let Some(fate) = self.server.store.records.get(&txn).cloned() {
             if let Some(from) = from {

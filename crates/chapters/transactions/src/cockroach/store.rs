@@ -32,7 +32,8 @@ impl Store {
             Entry::Write(intents) => {
                 for (key, intent) in intents.iter() {
                     let is_over = self.resolved.contains_key(&intent.txn);
-                    // Paxos can choose an old leader's proposal after a later leader has served reads (§4.3).
+                    // Reject intents from before the current lease: Paxos can choose an old leader's proposal after a
+                    // later leader has served reads (§4.3).
                     let is_in_lease = intent.at > self.lease.start;
                     let is_free = self.intents.get(key).is_none_or(|other| other.txn == intent.txn);
                     if !is_over && is_in_lease && is_free {

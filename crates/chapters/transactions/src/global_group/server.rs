@@ -67,7 +67,8 @@ pub struct Server {
     pub queue: VecDeque<Task>,
     /// Whether this shard is paused for a global transaction.
     pub is_held: bool,
-    /// The number of the last global transaction that this shard paused for or, in the global group, that finished.
+    /// In a shard: the number of the last global transaction that it paused for. In the global group: the number of the
+    /// last one that finished.
     pub number: u32,
     /// The values that this shard read for global transaction `number`, kept to answer a repeated `Hold`.
     values: Seen,

@@ -35,8 +35,8 @@ impl Call {
     }
 }
 
-/// The number of timeouts before `Rotation` takes over the choice of server. Some are normal: a live leader is also
-/// silent while it waits for a lock or another group.
+/// The number of timeouts before `Rotation` takes over the choice of server. A few timeouts are normal, because even a
+/// live leader is silent while it waits for a lock or another group.
 const ORDINARY_TIMEOUTS: u8 = 4;
 
 /// A cache of each group's presumed leader.

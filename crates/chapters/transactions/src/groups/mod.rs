@@ -228,7 +228,8 @@ impl Replica {
         self.act(protocol, LogAction::On(Event::Timer(timer)), ctx);
     }
 
-    /// Writes into the log. Nothing happens if this server does not lead: then the requester must retry.
+    /// Proposes a record for the log. Does nothing if this server is not the leader, in which case the requester must
+    /// retry.
     pub fn write<P: Grouped>(&mut self, protocol: &P, record: Record, ctx: &mut Ctx<'_, P>) {
         self.act(protocol, LogAction::Write(record), ctx);
     }
@@ -277,13 +278,13 @@ impl Replica {
         self.ballot().filter(|&ballot| self.office == Some(ballot))
     }
 
-    /// Whether this server leads under the ballot of the group's very first leader.
+    /// Whether this server is the group's first leader, and still leads under its original ballot.
     pub fn is_first(&self, disk: &multi::Stable) -> bool {
         first_ballot(disk).is_some_and(|ballot| self.leads() == Some(ballot))
     }
 
-    /// Returns the leader's ballot as of the last entry consumed by `next`, or `None` if that is still the group's
-    /// first leader.
+    /// Returns the ballot of the latest leader in the log consumed so far, or `None` if the group's first leader has
+    /// not been replaced by that point.
     pub(crate) fn successor(&self, disk: &multi::Stable) -> Option<Ballot> {
         self.office.filter(|&ballot| first_ballot(disk) != Some(ballot))
     }

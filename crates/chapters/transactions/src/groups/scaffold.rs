@@ -12,8 +12,8 @@ pub(crate) fn timer_name(timer: &multi::Timer) -> &'static str {
     if *timer == multi::Timer::Leader { "no leader heard" } else { "heartbeat" }
 }
 
-/// The items of `impl Protocol` that follow from a module's `Params`, `State`, `Disk`, `Msg` and `Timer`, and from its
-/// submodules `scenarios` and `describe`. `servers` is the default number of servers.
+/// Generates the common items of `impl Protocol` from the calling module's `Params`, `State`, `Disk`, `Msg` and
+/// `Timer`, and its submodules `scenarios` and `describe`. `servers` is the default number of servers.
 macro_rules! protocol_items {
     (servers: $servers:literal) => {
         type Params = Params;

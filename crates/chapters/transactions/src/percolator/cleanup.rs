@@ -1,4 +1,5 @@
-//! Lock cleanup (§2.2): a client that meets another's lock looks up that transaction's outcome and applies it there.
+//! Lock cleanup (§2.2): a client that is blocked by another transaction's lock looks up that transaction's outcome, and
+//! rolls the lock forward or back.
 
 use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::outcome::AbortReason;

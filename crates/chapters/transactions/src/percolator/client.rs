@@ -280,7 +280,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Prewrites. Without conditional mutations, reading and writing a row are two requests (§2.5).
+    /// Starts the prewrite of `part`. Without conditional mutations, a separate request checks for conflicts first
+    /// (§2.5).
     fn lock(&mut self, part: Part) {
         self.enter(if self.percolator.params.conditional {
             Phase::Prewrite(part)
@@ -289,7 +290,8 @@ impl Step<'_, '_> {
         });
     }
 
-    /// The primary is committed, and so is the transaction. If the client crashed here, others would finish the rest.
+    /// Called once the primary, and hence the transaction, is committed. Commits the remaining locks. If the client
+    /// crashes first, other clients roll them forward.
     fn on_commit_point(&mut self) {
         let Some(running) = &self.client.running else { return };
         let keys = running.program.writes.keys().cloned().collect_vec();

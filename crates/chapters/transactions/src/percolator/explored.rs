@@ -11,7 +11,8 @@ use lightcone_sim::time::Ns;
 
 use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
 
-/// Once a client knows that its transaction committed, each item that it wrote has either the commit or the lock.
+/// Once a client knows that its transaction committed, each item that it wrote either has a commit record or is still
+/// locked by that transaction.
 const ATOMICITY: &str = "all or nothing";
 /// A transaction's reads always match the values committed up to its start timestamp (§2.1).
 const SNAPSHOT: &str = "snapshot";

@@ -43,7 +43,8 @@ impl Saga {
         }
     }
 
-    /// Returns the phase that undoes the step before `from`'s, or ends the saga if there is none.
+    /// Returns the next phase of a rollback: undoing the step of the server before `from`, or ending the saga if `from`
+    /// has the first step.
     fn back(&self, from: NodeId) -> Phase {
         match NodeId::server(from.number() - 1) {
             COORDINATOR => Phase::Ended(Ret::Undone),

@@ -92,7 +92,8 @@ impl SingleWriter {
         self.proceed(client, ctx);
     }
 
-    /// Runs reads against the local snapshot. If the operation writes, sends its last transaction to the writer.
+    /// Runs reads against the local snapshot. An operation can hold several transactions; if it has any writes, the
+    /// last transaction is sent to the writer.
     fn proceed(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
         let op = &call.op;

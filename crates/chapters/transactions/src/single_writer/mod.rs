@@ -15,8 +15,8 @@
 //! 1.0.7075*](https://jepsen.io/analyses/datomic-pro-1.0.7075) (2024), §1.
 //!
 //! **What is different from Datomic.** The steps of a transaction see one another, as in SQL. With `sync` a client asks
-//! the storage, and not the transactor: one that was replaced would not know it. The storage is one server, whose disk
-//! is never lost.
+//! the storage, and not the transactor, which may have been replaced without knowing it. The storage is one server,
+//! whose disk is never lost.
 
 use std::fmt;
 

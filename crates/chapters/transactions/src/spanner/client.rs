@@ -21,14 +21,14 @@ pub struct Client {
     pub runner: Runner<Question>,
     /// The transaction under way, or the last one.
     pub txn: Txn,
-    /// The inactive set of contacts: the leaders if `is_near`, and otherwise the nearest replicas, which serve stale
-    /// reads. Swapped with the runner's set when `is_near` changes.
+    /// The client keeps two tables of servers to contact: the leaders, and the nearest replicas for stale reads. The
+    /// runner holds the table in use, and this is the other one. They are swapped when `is_near` changes.
     others: Leaders,
     is_near: bool,
     /// The number of finished calls, and the last one's timestamp if it committed.
     pub told: (u32, Option<Timestamp>),
-    /// Whether the last committed transaction was read-only. Those skip commit wait, so the timestamp may not have
-    /// passed.
+    /// Whether the last committed transaction was read-only. If so, it skipped commit wait, and its timestamp may still
+    /// be in the future.
     pub has_only_read: bool,
     /// The highest timestamp of this client's transactions. Lets it read its own writes even if its clock is wrong.
     known: Timestamp,

@@ -38,7 +38,8 @@ pub enum Question {
     ReadAt(Items, Timestamp),
     /// A participant's vote: its group, and its prepare timestamp or reason to abort.
     Vote(u16, Result<Timestamp, AbortReason>),
-    /// Asks the coordinator to abort an undecided transaction, because it blocks the given client's older one.
+    /// Asks the coordinator to abort an undecided transaction, because it blocks an older transaction of the given
+    /// client.
     Wound(NodeId),
     /// The coordinator's decision, sent to the participants.
     End(Fate),

@@ -27,7 +27,8 @@ impl Monitor<Spanner> for ExternalConsistency {
             self.0.begins(node);
         }
         let (told, at) = client.told;
-        // An aborted transaction has no timestamp. A read in the past promises no order.
+        // Use `MIN` to skip the check: an aborted transaction has no timestamp, and with `behind` set, no real-time
+        // order is promised.
         let at = at.filter(|_| seen.protocol.params.behind == Ns::ZERO).unwrap_or(Timestamp::MIN);
         // A read-only transaction skips commit wait, so later transactions may have lower timestamps.
         let counts = if client.has_only_read { Timestamp::MIN } else { at };

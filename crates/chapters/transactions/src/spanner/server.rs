@@ -41,7 +41,8 @@ pub struct Waiting {
     pub question: Question,
 }
 
-/// An entry with the ballot of the leader that wrote it. A group's first leader writes plain entries.
+/// A log entry tagged with the ballot of the leader that proposed it. A group's first leader leaves its entries
+/// untagged.
 #[derive(Hash)]
 struct Signed(Ballot, Entry);
 

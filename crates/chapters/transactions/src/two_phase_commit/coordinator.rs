@@ -155,7 +155,8 @@ impl TwoPhaseCommit {
         }
     }
 
-    /// Work or votes are missing. Nobody can have committed, so it is safe to abort.
+    /// Aborts a transaction whose `Done` replies or votes have not all arrived in time. This is safe, since no
+    /// participant can have committed.
     pub(super) fn on_votes_timeout(
         &self,
         coordinator: &mut Coordinator,
@@ -186,8 +187,8 @@ impl TwoPhaseCommit {
     ) {
         // Log the decision first. Otherwise a crash could lose a decision that participants have already carried out.
         if self.params.variant != Variant::DecisionNotForced {
-            // Before phase one, no log record names the call. Persist it here, or a duplicate could run again after a
-            // crash and commit.
+            // If the transaction aborts before voting starts, no log record holds its call ID. Persist the ID here, or
+            // a duplicate of the call could run again after a crash and commit.
             let unlogged = match coordinator.open.get(&txn) {
                 Some(&TxnPhase::Working { op, .. }) => Some(op),
                 _ => None,

@@ -163,7 +163,7 @@ fn participant_view(participant: &Participant) -> View {
     view
 }
 
-/// A local time, which a skewed clock may show as less than zero.
+/// Formats a local time, which can be negative on a skewed clock.
 fn clock(local: LocalNs) -> String {
     let sign = if local < 0 { "−" } else { "" };
     format!("{sign}{}", Ns(local.unsigned_abs()))

@@ -18,7 +18,8 @@ impl fmt::Display for Txn {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Coordinator: votes are about to be asked for. Holds the client's call, so that it is never run twice.
+    /// Logged by the coordinator before it requests votes. Holds the ID of the client's call, so that the call never
+    /// runs twice.
     Start {
         txn: Txn,
         op: OpId,
@@ -84,7 +85,7 @@ pub enum Msg {
         txn: Txn,
         vote: Vote,
     },
-    /// COMMIT or ABORT: from the coordinator, or from a participant who was asked.
+    /// COMMIT or ABORT, sent by the coordinator, or by a participant in reply to `DecisionRequest`.
     Decision {
         txn: Txn,
         decision: Decision,
@@ -93,7 +94,7 @@ pub enum Msg {
     Ack {
         txn: Txn,
     },
-    /// DECISION-REQ: an uncertain participant asks.
+    /// DECISION-REQ: an uncertain participant asks for the decision.
     DecisionRequest {
         txn: Txn,
     },
@@ -133,15 +134,15 @@ impl Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Coordinator: work or votes are missing.
+    /// The coordinator's timeout for `Done` replies or votes.
     Votes(Txn),
-    /// Coordinator: acknowledgements are missing.
+    /// The coordinator's timeout for acknowledgements of the decision.
     Acks(Txn),
-    /// Participant: the work is done and no vote was asked for.
+    /// A participant's timeout for the vote request, after it has done its work.
     VoteRequest(Txn),
-    /// Participant: voted yes, and knows no decision.
+    /// A participant's timeout for the decision, after it has voted yes.
     Decision(Txn),
-    /// Client: no answer.
+    /// The client's timeout for the outcome.
     Outcome,
 }
 

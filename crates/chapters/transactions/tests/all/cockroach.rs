@@ -181,7 +181,7 @@ fn a_late_write_of_an_earlier_attempt_does_not_replace_the_intent() {
     let says = |id: &MsgId| id.node == c1 && session.message(*id).is_some_and(|msg| msg.label == "w y=11");
     let message =
         session.trace().messages().map(|(id, _)| id).find(says).expect("the first attempt writes 11");
-    // The write is held, c1 sends it again, and the held one arrives at any later moment.
+    // Hold back the first attempt's write, so that c1 resends it. Then deliver the original at a range of later times.
     for ms in (800..1_400).step_by(10) {
         let late = [(Ns::ms(425), Action::Hold { message }), (Ns::ms(ms), Action::Deliver { message })];
         let story = play::<Cockroach>(with_script(scenario.clone(), late));

@@ -80,7 +80,8 @@ fn a_leader_that_is_deposed_or_restarts_during_a_transfer_repeats_nothing() {
     }
 }
 
-/// Each message of c1's transfer arrives again while the shards are held for c2's, or after that.
+/// Delivers a duplicate of each message of c1's transfer, either while the shards are paused for c2's transfer or
+/// afterwards.
 #[test]
 fn an_old_message_of_one_transfer_does_not_disturb_the_next() {
     let calm = play::<GlobalGroup>(Scenario { until: Ns::ms(420), ..transfer([]) });

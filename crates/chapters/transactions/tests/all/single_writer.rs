@@ -56,7 +56,7 @@ fn more_clients_do_not_make_the_writer_faster() {
     let (one, three, six) = (written(1), written(3), written(6));
     assert!(one + 10 < three, "{one} and {three}: one client alone also waits for messages, and thinks");
     assert!(six.abs_diff(three) <= 2, "{three} and {six}");
-    // Each takes 50 ms of work and 20 ms to store.
+    // Each transaction takes 50 ms to run and 20 ms to store.
     assert!(six <= 4_000 / 70, "{six}");
 }
 

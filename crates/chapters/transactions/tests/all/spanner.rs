@@ -39,7 +39,8 @@ fn takes(bound: u64, commit_wait: bool) -> Ns {
     at(op.returned.unwrap()).since(at(op.invoked))
 }
 
-/// §4.2.1: the expected wait is at least twice the average error, and "is typically overlapped with Paxos communication".
+/// §4.2.1: the expected commit wait is at least twice the average clock uncertainty, and "is typically overlapped with
+/// Paxos communication".
 #[test]
 fn commit_wait_is_hidden_behind_replication_unless_clocks_are_bad() {
     // Two round trips take 40 ms. The commit wait of 2 × 4 ms overlaps the 20 ms of replication.
@@ -141,9 +142,9 @@ pub fn cut_off(ms: u64, nodes: Vec<NodeId>, clients: u16, until: Option<Ns>) -> 
     (Ns::ms(ms), Action::Partition { groups: vec![nodes, rest], until, one_way: false })
 }
 
-/// A is cut off with seven writers, so its proposals of their writes reach no follower. Its successor fills the first
-/// of these slots, serves a read of z, and crashes. The third leader finds A's proposals for the other slots, and has
-/// Paxos choose them.
+/// The leader A is cut off together with seven writing clients, so its proposals for seven log slots reach no follower.
+/// The second leader fills the first of these slots, serves a read of z, and crashes. The third leader finds A's
+/// proposals for the other slots, and has Paxos choose them.
 pub fn chosen_late<P: Registered>() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(7), ..quiet::<P>() };
     scenario.workload.clients = 8;

@@ -12,7 +12,7 @@ pub(crate) struct Interrupt(Arc<AtomicBool>);
 impl Interrupt {
     pub fn catch() -> Interrupt {
         let has_come = Arc::new(AtomicBool::new(false));
-        // If the system refuses, Ctrl+C ends the process without a report.
+        // If the handlers cannot be registered, Ctrl+C ends the process without a report.
         let _ = flag::register_conditional_default(SIGINT, has_come.clone())
             .and_then(|_| flag::register(SIGINT, has_come.clone()));
         Interrupt(has_come)
@@ -29,7 +29,7 @@ impl Interrupt {
 }
 
 impl Drop for Interrupt {
-    /// The handler cannot be removed. With the flag set, it does what Ctrl+C usually does.
+    /// Sets the flag, so that the next Ctrl+C ends the process as usual. The signal handler itself stays installed.
     fn drop(&mut self) {
         self.0.store(true, Ordering::Relaxed);
     }

@@ -77,7 +77,7 @@ fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     let mut paths = BTreeSet::new();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        // Reading a named pipe would wait for ever.
+        // Skip special files: reading a named pipe could block forever.
         let is_special = entry.path().metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
         if !is_special && !Upload::is_hidden(&entry.file_name().to_string_lossy()) {
             paths.insert(entry.path());

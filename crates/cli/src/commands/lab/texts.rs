@@ -13,7 +13,7 @@ use crate::failure::{Code, Failure};
 
 use super::{bad, put};
 
-/// `first.js` gives each reader a seed below this.
+/// The number of seeds for shuffling a question's choices. `first.js` gives each reader one of them.
 const SEEDS: u32 = 24;
 
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
@@ -59,7 +59,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
         0 => format!("<p class=\"claim\">{}</p>{}", marked(lab.lead()), blocks(&lab.intro)),
         _ => String::new(),
     };
-    // The text after a question or task would give away the answer.
+    // Omit the text that follows a question or task, because it would give away the answer.
     let after = if step.prediction.is_none() && step.task.is_none() {
         with_controls(step, true)
     } else {
@@ -178,7 +178,7 @@ fn inlines(content: &[Inline]) -> String {
                     inlines(content)
                 )
             }
-            // These links point into the run, which has not loaded yet.
+            // Render these links as plain spans: they point into the run, which has not loaded yet.
             Target::Moment(_) | Target::Event(_) | Target::Focus(_) => {
                 format!("<span class=\"spot\">{}</span>", inlines(content))
             }

@@ -78,7 +78,7 @@ pub(super) fn run(
         }
     }
     let names = names(name);
-    // Everything is read before anything is written.
+    // Read all files before writing any, so that a failed read leaves the checkout unchanged.
     let sources = protocols.join(folder).join("src");
     let (module, list) = (sources.join(format!("{name}.rs")), sources.join("lib.rs"));
     let line = format!("run_{name}: {name}::{} => explored", names.type_name);

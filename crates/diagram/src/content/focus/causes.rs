@@ -32,7 +32,8 @@ impl Search<'_> {
             words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
         };
         let (mut found, mut others) = (Vec::new(), Vec::new());
-        // A call named by id need not be open: servers may work on it long after its client has given up.
+        // A call named by its id may have ended before the span, since servers can work on it long after the client has
+        // given up.
         let began = |op: &&OpRecord| words.contains('/') && self.time(ends(op).0) <= self.to;
         let named = self.trace.ops().filter(began).find(|op| op.id.to_string() == words);
         for op in named.map_or_else(|| self.ops(), |&op| vec![op]) {
@@ -64,8 +65,8 @@ impl Search<'_> {
         self.trace.ops().filter(is_open).copied().collect()
     }
 
-    /// Adds a call and its messages within the span. `named` lists the messages tagged with the call's id. Without it,
-    /// they are inferred from causality.
+    /// Adds a call and its messages within the span. `named` lists the messages tagged with the call's id. If `named`
+    /// is `None`, the messages are inferred from causality.
     fn add_call(&mut self, op: &OpRecord, named: Option<Vec<MsgId>>) {
         let (called, returned) = ends(op);
         let returned = returned.filter(|&id| self.time(id) <= self.to);

@@ -105,8 +105,8 @@ impl Search<'_> {
         highlights
     }
 
-    /// Adds an event, the messages that it sends, and up to `most` messages that led to it. Each message brings its
-    /// whole group.
+    /// Adds an event, the messages that it sends, and up to `most` messages that led to it. For each message, the rest
+    /// of its group is added too.
     fn add_causes(&mut self, choice: &mut Choice, event: EventId, most: usize) {
         self.add_event(event);
         let chain = self.chain(event, self.from + Ns(1));

@@ -9,7 +9,8 @@ use lightcone_sim::time::Ns;
 
 use crate::content::focus::search::Search;
 
-/// With more calls in focus, per-server times are omitted: they would not fit, and each costs a replay.
+/// The maximum number of calls in focus for which per-server times are shown. More would not fit, and each call costs a
+/// replay.
 const MOST_CALLS: usize = 24;
 
 /// A request at one server, from its arrival until the server has finished it.

@@ -7,7 +7,7 @@ pub const LANES: [char; 4] = ['a', 'b', 'c', 'd'];
 
 pub const MAX_ITEMS: usize = 12;
 
-/// A message from one lane to another, or a local event if both are the same.
+/// A message from one lane to another, or a local event if `from == to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Item {
     /// The sender, as an index into `LANES`.

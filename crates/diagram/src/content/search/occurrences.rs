@@ -66,8 +66,8 @@ struct Matcher<'a> {
     plan: Vec<usize>,
     /// The events matched to each item of the motif so far.
     placed: Vec<Option<Ends>>,
-    /// The messages and local events used by earlier occurrences. Indexed by the send event's position in
-    /// `graph.events`, and lists the receive events.
+    /// The messages and local events used by earlier occurrences. `taken[i]` lists the receive events of the used
+    /// messages that `graph.events[i]` sent.
     taken: Vec<Vec<EventId>>,
     tries: u32,
 }

@@ -32,7 +32,8 @@ pub(super) fn joined(
     steps
 }
 
-/// The senders among `from` and the receivers among `to` that a message joins.
+/// Finds the messages from an event in the mask `from` to one in the mask `to`. Returns masks of their send and receive
+/// events.
 fn joined_by_message(
     trace: &Trace,
     events: &[EventId],

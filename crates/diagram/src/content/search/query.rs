@@ -181,7 +181,7 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
     let positive = term.strip_prefix('-').filter(|rest| !rest.is_empty());
     let (not, from) = (positive.is_some(), at.end - positive.unwrap_or(term).len());
     let term = positive.unwrap_or(term);
-    // `http://a`, `12:30` and `a.b:c` are text.
+    // Do not mistake `http://a`, `12:30` or `a.b:c` for a `key:value` term.
     let keyed = term.split_once(':').filter(|(key, value)| {
         !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_alphabetic()) && !value.starts_with("//")
     });

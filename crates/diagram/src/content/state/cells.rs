@@ -139,7 +139,7 @@ pub(crate) fn cell(
     Cell { pieces, order, title }
 }
 
-/// A count against a quorum: dots, and whether it is enough.
+/// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`.
 pub(crate) fn count(have: u32, need: u32, of: u32) -> Vec<Sign> {
     let verdict = match need {
         _ if have < need => "too few",

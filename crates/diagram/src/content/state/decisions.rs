@@ -11,14 +11,14 @@ use lightcone_sim::trace::EventKind;
 use crate::content::focus::Marks;
 use crate::content::state::after;
 
-/// A focus with more events shows no counts, since each event costs a replay.
+/// The maximum number of events in focus for which counts are shown. Each event costs a replay.
 const EVENTS: usize = 400;
 
-/// More counts than this would hide the arrows.
+/// The maximum number of counts to show. More would hide the arrows.
 const MOST: usize = 9;
 
-/// The counts that reach their quorum at an event in focus, followed by the latest value of each count that is still
-/// short at `end`.
+/// Returns the counts that reach their quorum at an event in focus, then the latest value of each count that is still
+/// below its quorum at `end`.
 pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(EventId, Picture)> {
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
     for &event in focus.events.iter().filter(|_| focus.events.len() <= EVENTS) {

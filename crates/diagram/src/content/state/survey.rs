@@ -57,7 +57,7 @@ pub(crate) fn samples(trace: &Trace, (from, to): (Ns, Ns), budget: usize) -> Vec
             |low: u64, high: u64, steps: u64| (0..=steps).map(move |step| low + (high - low) * step / steps);
         let within = spread(first, last, each.min(last - first).max(1));
         let beyond = spread(0, lane.events.len() as u64, each / 4 + 1);
-        // Some pictures belong to a role that a node has only for a moment.
+        // Also sample at role changes, since some pictures exist only in a role that a node holds briefly.
         let roles = lane.statuses.iter().take(each as usize / 4).map(|&(index, _)| u64::from(index));
         let counts: Set<u64> = within.chain(beyond).chain(roles).collect();
         all.extend(counts.iter().map(|&count| (node, count as u32, (first..=last).contains(&count))));

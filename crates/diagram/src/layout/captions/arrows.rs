@@ -1,4 +1,4 @@
-//! Labels for messages. A label touches its own arrow, and a broadcast has one.
+//! Places the labels of messages. Each label touches its own arrow, and the messages of a broadcast share one label.
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Set;
@@ -18,11 +18,11 @@ use crate::layout::shaft::Shaft;
 /// The strictness of a label's placement.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effort {
-    /// A repeated label: only well away from the same text.
+    /// The label is a repeat, so place it only far from other labels with the same text.
     Again,
-    /// Only where no other arrow is near.
+    /// Place the label only where no other arrow is near.
     Clear,
-    /// On its arrow if need be, over lanes and other arrows.
+    /// The label may cover its own arrow, lanes and other arrows.
     Anywhere,
 }
 

@@ -96,13 +96,13 @@ impl Writer<'_> {
         place: usize,
         event: &EventRecord,
     ) -> Option<EventCaption> {
-        // The end of the bar already shows that a client is back in its plain role.
+        // Do not label a client's return to a role without an epoch: the end of its bar already shows that.
         let after = line.statuses[place].1.filter(|after| !id.node.is_client() || after.epoch.is_some())?;
         let whole = self.session.role_words(after);
         let epoch = &whole[after.role.len()..];
         let short = abbreviation(after.role);
         let is_same = line.statuses[place - 1].1.is_some_and(|before| before.role == after.role);
-        // With a focus, label a follower's epoch change only if a subject names it.
+        // With a focus, label a follower's epoch change only if the focus explicitly names that change.
         let follows = is_same && after.weight == Weight::Thin && event.kind != EventKind::Timer;
         if follows && self.layout.folds.focus.as_ref().is_some_and(|focus| !focus.roles.contains(&id)) {
             return None;
@@ -147,8 +147,8 @@ impl Writer<'_> {
         let flow = self.flow();
         let count = word.contents.len();
         for step in 0..count * 2 {
-            // Left to right, prefer a farther position to a shorter text. Top to bottom, prefer a shorter text to a
-            // rotated one.
+            // If time runs left to right, move the label farther away before shortening it. If time runs down, shorten
+            // the label before rotating it.
             let (content, place) = match flow {
                 Flow::LeftToRight => (step / 2, step % 2),
                 Flow::TopToBottom => (step % count, step / count),

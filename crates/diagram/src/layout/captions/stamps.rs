@@ -29,7 +29,8 @@ impl Writer<'_> {
         });
     }
 
-    /// Labels events with their log text, truncated at the event after next or, failing that, at the next event.
+    /// Labels events with their log text. The text is truncated to end before the second following event or, if there
+    /// is no room for that, before the next event.
     pub(crate) fn log_words(&mut self) {
         let (layout, session, text) = (self.layout, self.session, self.text);
         if !is_recorded(session.scenario()) || layout.view.labels == Labels::None {
@@ -53,7 +54,7 @@ impl Writer<'_> {
         });
     }
 
-    /// Whether a sketch shows both a name and a clock at an event, on a lane that runs across the screen.
+    /// Whether the event belongs to a sketch with horizontal lanes, and shows both a name and a timestamp.
     fn is_paired(&self, event: EventId) -> bool {
         self.session.trace().is_sketch()
             && self.flow() == Flow::LeftToRight
@@ -101,8 +102,8 @@ impl Writer<'_> {
     }
 }
 
-/// Candidate positions for a timestamp below its event, or for a name above it. Side by side, a name could be mistaken
-/// for that of the neighbouring timestamp.
+/// Candidate positions for a timestamp below its event, or for a name above it. In one row, it would be unclear which
+/// name goes with which timestamp.
 fn above_or_below((x, y): (f64, f64), words: &PlacedText, is_clock: bool) -> Vec<PlacedText> {
     let places: &[_] = match is_clock {
         true => &[(0.0, 1.5, Anchor::Middle), (0.0, 2.75, Anchor::Middle)],

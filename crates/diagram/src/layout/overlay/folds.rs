@@ -1,4 +1,5 @@
-//! Folding for two runs: their common part folds alike, and no fold crosses the divergence.
+//! Aligns the folds of two runs, so that their common part is folded identically and no fold spans the point where they
+//! diverge.
 
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::{EventId, MsgId};

@@ -118,8 +118,8 @@ impl Overlay {
         Some(layout.view.flow.xy(at(layout.event_layout.event(lane, id.index)?, across)))
     }
 
-    /// The nearest event, or else message, at most `within` px from a point of the body, with the run that it belongs
-    /// to.
+    /// The nearest event at most `within` px from a point of the body, and the run that it belongs to. Falls back to
+    /// the nearest message in that range.
     pub fn nearest(&self, two: RunPair<'_>, x: f64, y: f64, within: f64) -> Option<(Side, Target)> {
         let events = [Side::First, Side::Second].into_iter().flat_map(|side| {
             let layout = self.layout(side);

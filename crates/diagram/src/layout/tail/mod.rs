@@ -1,6 +1,7 @@
-//! The tail: the room at the lanes' ends for pictures of state, a column for each name and a row for each node.
+//! Lays out the tail: the area at the lanes' ends that shows state pictures, with a column per picture and a row per
+//! node.
 //!
-//! Its size follows from a survey of the run, and so does not depend on the playhead.
+//! The tail's size is computed from samples of the run, and so does not depend on the playhead.
 
 pub(crate) mod cells;
 mod spans;

@@ -12,7 +12,8 @@ use crate::base::text::bold_width;
 use crate::content::state::after;
 use crate::layout::Layout;
 
-/// A window with more events has no spans: each event is a replay, and the bars would be too short to see.
+/// The maximum number of events in a window for which spans are shown. Each event costs a replay, and with more events
+/// the bars would be too short to see.
 const EVENTS: usize = 6_000;
 
 /// The number of events before the window to search for a span's start.

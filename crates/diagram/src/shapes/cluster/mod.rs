@@ -28,7 +28,7 @@ use crate::shapes::arrows::head;
 use crate::shapes::describe;
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
-/// The viewport size in em above which text is enlarged, and the maximum enlargement.
+/// A pair of (the viewport size in em above which text is enlarged, the maximum enlargement factor).
 const LARGER: (f64, f64) = (36.0, 1.35);
 
 /// A picture of the cluster at one moment. Its shapes use the same classes and targets as those of a `Scene`.
@@ -149,7 +149,8 @@ impl Painter<'_> {
         }
     }
 
-    /// Draws a bar across a cut link: on the side of the cut direction, or one centred bar if both directions are cut.
+    /// Draws a bar across a cut link. A one-way cut gets a bar across that direction's path only, and a two-way cut
+    /// gets one centred bar.
     fn cut_link(
         &mut self,
         pen: &mut Pen,

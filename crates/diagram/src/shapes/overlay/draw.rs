@@ -455,8 +455,8 @@ impl Stack<'_> {
     }
 }
 
-/// Replaces the epoch hue with the side's class. If only one run has the shapes, also names it in tooltips and turns
-/// event dots into triangles.
+/// Replaces the shapes' epoch hue with the CSS class of `side`. For shapes that only one run has, also adds that run's
+/// name to the tooltips and turns event dots into triangles.
 fn style_for_side(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
     for shape in shapes {
         shape.epoch = None;

@@ -21,7 +21,7 @@ const HIGH: (f64, f64) = (0.46, 0.3);
 /// The minimum height of a non-empty bar, in px.
 const LEAST: f64 = 1.5;
 
-/// Messages are drawn only if the window has this many px per message.
+/// Individual messages are drawn only if the window has at least this many px per message.
 const ROOM: f64 = 1.5;
 
 #[derive(Clone, Debug)]

@@ -1,4 +1,4 @@
-//! The pictures of state among the arrows: spans beside the lanes, and counts at the events that they explain.
+//! Draws the state pictures inside the diagram's body: spans beside the lanes, and quorum counts beside events.
 
 use lightcone_sim::pictures::Form;
 

@@ -23,7 +23,8 @@ use crate::layout::tail::cells::{LINE, arrange, flow, height_of};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
 
-/// The number of lanes that get state pictures in a windowed scene. No screen shows more at once.
+/// The maximum number of lanes that get state pictures when only the visible window is drawn. No screen shows more
+/// lanes at once.
 const LANES: f64 = 64.0;
 
 /// A row, with its cell for each subject and the status of its call.

@@ -35,7 +35,8 @@ impl Imported {
             let span = session.span(id).unwrap_or_default();
             let inherited = span.parent.and_then(|parent| all.get(&parent)).map(|(trace, _)| trace.clone());
             let trace = inherited.or_else(|| root_trace(session, id, ids)).unwrap_or_else(|| ids.trace(id));
-            // In Zipkin a client and its servers share an id. In OTLP the first of them keeps it.
+            // In Zipkin, a client span and its server spans share an id. OTLP needs unique ids, so only the first span
+            // keeps it.
             let own = noted(&span, "span_id", 16).filter(|own| taken.insert((trace.clone(), own.clone())));
             all.insert(id, (trace, own.unwrap_or_else(|| ids.span(id))));
         }
@@ -70,7 +71,8 @@ impl Imported {
     }
 }
 
-/// Returns the trace id of a span's root. Clock skew can put the root after the span.
+/// Returns a span's trace id by following its parents to the root. With clock skew, the root may come later in the run
+/// and have no id assigned yet.
 fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<String> {
     /// A damaged trace may have a cycle of parents.
     const MAX_DEPTH: usize = 1_000;
@@ -84,7 +86,8 @@ fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<Strin
     None
 }
 
-/// Sorts a span's attributes into its kind, its status, its events and the rest.
+/// Moves the attributes in `view` into the OTLP `span`: as its kind, status and events where they apply, and otherwise
+/// as plain attributes.
 fn describe(span: &mut Value, view: &SpanView<'_>) {
     let (mut kind, mut message, mut events, mut rest) = (None, None, Vec::<Value>::new(), Vec::new());
     for (key, value) in pairs(view) {

@@ -28,7 +28,8 @@ const SMALL: [&str; 25] = [
     "psi",
     "omega",
 ];
-/// From `Α` to `Ω`. Unicode leaves the place of the final sigma empty.
+/// From `Α` to `Ω`, in Unicode order. There is no capital final sigma, so an extra `Sigma` fills the unassigned code
+/// point.
 const CAPITAL: [&str; 25] = [
     "A", "B", "Gamma", "Delta", "E", "Z", "H", "Theta", "I", "K", "Lambda", "M", "N", "Xi", "O", "Pi", "P",
     "Sigma", "Sigma", "T", "Upsilon", "Phi", "X", "Psi", "Omega",

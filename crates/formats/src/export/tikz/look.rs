@@ -131,7 +131,7 @@ impl Look {
     }
 }
 
-/// `9 4` as `dash pattern=on 6.75pt off 3pt`.
+/// Converts a CSS dash array to a TikZ option: `9 4` becomes `dash pattern=on 6.75pt off 3pt`.
 fn dashes(list: &str) -> Option<String> {
     let lengths = list.split(' ').map(|length| length.parse::<f64>().ok()).collect::<Option<Vec<f64>>>()?;
     let words = lengths.iter().zip(["on", "off"].iter().cycle());

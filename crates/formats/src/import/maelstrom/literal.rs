@@ -37,7 +37,7 @@ fn nested(rest: &mut &str, depth: usize) -> Option<Value> {
 }
 
 fn atom(rest: &mut &str) -> Option<Value> {
-    // Ruby's symbols.
+    // Skip the leading colon of a Ruby symbol.
     eat(rest, ":");
     *rest = rest.trim_start();
     if let Some(quote) = rest.chars().next().filter(|c| matches!(c, '"' | '\'')) {

@@ -66,7 +66,8 @@ fn message(text: &str) -> Option<(LoggedMessage, &str)> {
         }
     };
     let (Value::String(src), Value::String(dest), true) = (src, dest, body.is_object()) else { return None };
-    // Node.js abbreviates nested values, so ids are compared where there are any.
+    // Node.js abbreviates nested values in its log, so match messages by their ids if they have any, and by the whole
+    // body otherwise.
     let ids = ["msg_id", "in_reply_to"].map(|name| body[name].as_u64().unwrap_or(0));
     let content = if ids == [0, 0] { body.to_string() } else { format!("{} {ids:?}", body["type"]) };
     let identity = format!("{src} {dest} {content}");
@@ -98,7 +99,8 @@ async fn lines<'a>(text: &'a str, pause: &impl AsyncFn()) -> Vec<(u32, Line<'a>)
     lines
 }
 
-/// Maelstrom's Raft forwards a request to the leader with the client as its `src`. Gives such messages their true sender.
+/// Corrects the sender of forwarded requests. When Maelstrom's Raft forwards a request to the leader, `src` still names
+/// the client rather than the forwarding node.
 fn find_forwarders(lines: &mut [(u32, Line<'_>)]) {
     let is_client = |name: &str| name.strip_prefix('c').is_some_and(|number| number.parse::<u64>().is_ok());
     let (mut node, mut forwarders) = (None, BTreeMap::new());

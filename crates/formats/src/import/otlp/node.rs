@@ -114,7 +114,7 @@ impl Reader<'_> {
         }
     }
 
-    /// The items up to a closing bracket: those without a key, and those with one.
+    /// Parses items up to the closing bracket `end`. Returns the plain values and the `key: value` fields separately.
     fn items(&mut self, end: char, depth: u32) -> Option<(Vec<Value>, Map<String, Value>)> {
         let (mut values, mut fields) = (Vec::new(), Map::new());
         while !self.takes(end) {

@@ -99,7 +99,8 @@ impl<'a> Sorter<'a> {
             lane = cause.map_or(lane, |cause| self.spans[cause as usize].lane);
         }
         let mut start = self.head(lane);
-        // Of two spans that link to each other, the later one keeps its link.
+        // If two spans name each other as causes, place the earlier one first, so that the later one's link is
+        // honoured.
         if let Some((span, cause)) = start.and_then(|span| Some((span, self.waits_for(span)?))) {
             let is_later = self.spans[cause as usize].at > self.spans[span as usize].at;
             if is_later && self.waits_for(cause) == Some(span) {

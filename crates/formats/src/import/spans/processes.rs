@@ -30,7 +30,7 @@ const KEYS: [(&str, &str); 12] = [
 pub(in crate::import) struct Processes {
     all: Vec<Vec<String>>,
     places: BTreeMap<Vec<String>, u32>,
-    /// Whether a span may leave out a part, as Zipkin's may leave out the address.
+    /// Whether spans may identify their process incompletely. A Zipkin span, for example, may omit the address.
     has_gaps: bool,
 }
 

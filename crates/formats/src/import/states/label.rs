@@ -9,7 +9,8 @@ use crate::text::excerpt;
 const SHOWN: usize = 60;
 const NAMED: usize = 5;
 
-/// `Timeout(n1): state = candidate, term = 2`, from the names of variables with their old and new values.
+/// Builds a label such as `Timeout(n1): state = candidate, term = 2`. `changes` yields each changed variable as `(name,
+/// old, new)`.
 pub(super) fn label<'a>(
     action: &str,
     changes: impl Iterator<Item = (&'a str, Option<&'a Value>, &'a Value)>,
@@ -60,7 +61,7 @@ fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String
     }
 }
 
-/// `votes + n3`, `votes − n1`
+/// Appends the elements added to or removed from a set, as `votes + n3` or `votes − n1`.
 fn difference(name: &str, [old, new]: [BTreeSet<String>; 2], parts: &mut Vec<String>) {
     let added = new.difference(&old).map(|element| ('+', element));
     let all = added.chain(old.difference(&new).map(|element| ('−', element))).take(NAMED + 1);

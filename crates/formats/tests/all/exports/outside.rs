@@ -32,8 +32,8 @@ fn clocks(text: &str) -> BTreeMap<u32, BTreeMap<String, u64>> {
     found.collect()
 }
 
-/// Asserts that `a` happens before `b` exactly if `V(a)[a] ≤ V(b)[a]`, for all pairs of events, in both the trace and
-/// its run.
+/// Asserts that `a` happens before `b` exactly if `V(a)[lane of a] ≤ V(b)[lane of a]`, where `V` is the vector clock.
+/// Checks all pairs of events, in both the trace and its run.
 fn as_clocks_say(trace: &ExternalTrace, clock: impl Fn(u32) -> BTreeMap<String, u64>, name: &str) {
     let clocks: Vec<BTreeMap<String, u64>> = trace.events().iter().map(|event| clock(event.line)).collect();
     let run = open(trace);
@@ -201,7 +201,7 @@ fn a_flow_into_the_middle_of_a_slice_or_of_a_used_number_makes_no_message() {
         )
     };
     let enclosing = |thread: u32, at: u32| point("f", thread, at).replace("\"id\"", "\"bp\": \"e\", \"id\"");
-    // The loop had begun before anything was posted to it.
+    // The receiving slice `loop` began before the flow did, so the flow cannot have caused it and is dropped.
     assert!(messages(&[point("s", 2, 25), enclosing(1, 50)].join(",")).is_empty());
     // Without `bp`, a flow binds to the next slice. A flow id may be reused.
     let twice = [point("s", 1, 5), point("f", 2, 10), point("s", 3, 15), enclosing(2, 22)].join(",");

@@ -26,7 +26,7 @@ fn the_first_state_of_tlc_may_have_any_name_and_a_placeholder() {
         "Host = nil\nClock = nil",
     ] {
         let send = ("Send", "Host = a\nClock = (a :> 1 @@ b :> 0)");
-        // With `-difftrace`, a host that takes two steps is named once.
+        // With `-difftrace`, TLC omits `Host` when the same host takes two steps in a row.
         let again = ("Again", "Clock = (a :> 2 @@ b :> 0)");
         let trace =
             trace(&tlc(&[("_start", first), send, again, ("Get", "Host = b\nClock = (a :> 2 @@ b :> 1)")]));

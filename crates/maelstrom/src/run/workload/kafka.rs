@@ -46,7 +46,7 @@ struct Consumer {
 
 pub(super) struct Kafka {
     keys: Keys,
-    /// The send or poll whose key was used for an `assign`. As in Jepsen, it runs after the `assign`.
+    /// A send or poll that was deferred so that its key could be assigned first, as in Jepsen.
     postponed: Option<(u64, Option<u32>)>,
     consumers: Vec<Consumer>,
     /// The highest offset that a successful send or poll showed.

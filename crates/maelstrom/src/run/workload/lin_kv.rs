@@ -5,7 +5,8 @@ use serde_json::json;
 
 use super::{Body, Field, Nanos, Operation, Options, Random, Script, Step, take};
 
-/// A key retires when more processes than this have used it: each `info` makes its history harder to check.
+/// A key is replaced once more than this many processes have used it. Each unknown outcome (`:info`) adds a process,
+/// and makes the key's history harder to check.
 const PROCESS_LIMIT: usize = 20;
 
 struct Group {

@@ -81,7 +81,8 @@ impl Script for Set {
 }
 
 pub(super) struct Counter {
-    /// Smaller deltas are filtered out, so g-counter has twice as many reads as adds.
+    /// The smallest delta to add. Adds with smaller deltas are discarded, which leaves g-counter with twice as many
+    /// reads as adds.
     pub least_delta: i64,
 }
 

@@ -1,7 +1,7 @@
 //! Iterators over a map.
 //!
-//! Each search is a plain loop here. The default searches go through `try_fold`, which compiles to several times as much
-//! for every closure.
+//! The search methods are overridden with plain loops. The default implementations use `try_fold`, which generates
+//! several times as much code for each closure.
 
 /// Defines an iterator that yields one part of each entry.
 macro_rules! iterator {

@@ -134,7 +134,8 @@ impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
         self.discard(context);
         for (by, count) in context.iter() {
             let column = self.column(by);
-            // If the context is ahead, `discard` has emptied the column, so raising the count shifts no dot.
+            // A value's dot is derived from `count`. Raising `count` is safe here: if the context is ahead, `discard`
+            // has already removed all of the column's values.
             column.count = column.count.max(count);
         }
         let column = self.column(by);

@@ -118,7 +118,7 @@ impl Events {
         Events::Raised(base + least, Arc::new((left.sink(least), right.sink(least))))
     }
 
-    /// The lowest count; in normal form it stands at the root.
+    /// The root's count, which in normal form is the minimum over the whole interval.
     fn base(&self) -> u32 {
         match self {
             Events::Flat(base) | Events::Raised(base, _) => *base,
@@ -154,7 +154,7 @@ impl Events {
         }
     }
 
-    /// Whether the count is nowhere higher than the other's (§5.3.1).
+    /// Whether this count is at most `other`'s at every point of the interval (§5.3.1).
     pub fn leq(&self, other: &Events) -> bool {
         self.leq_above(0, other, 0)
     }
@@ -343,7 +343,8 @@ impl Stamp {
     }
 }
 
-// As the paper writes them: `0`, `1` and `(left,right)`; `n` and `(n,left,right)`; `(id,events)`. Debug is the same.
+// `Display` and `Debug` use the paper's notation. An ID is `0`, `1` or `(left,right)`, an event tree is `n` or
+// `(n,left,right)`, and a stamp is `(id,events)`.
 
 impl fmt::Display for Id {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -52,7 +52,7 @@ pub(crate) struct Untraced {
 struct Node {
     is_up: bool,
     is_paused: bool,
-    /// Timers that are set: number and slot.
+    /// The active timers, as (timer number, payload slot).
     timers: Vec<(u32, u32)>,
     events: u32,
     activations: u32,

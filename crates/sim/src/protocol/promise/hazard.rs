@@ -129,7 +129,7 @@ impl FromIterator<Hazard> for Hazards {
 }
 
 impl fmt::Display for Hazards {
-    /// `crashes, restarts and pauses`
+    /// Formats the hazards as an English list: `crashes, restarts and pauses`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.iter().map(Hazard::name).collect();
         match names.split_last() {

@@ -17,13 +17,16 @@ pub enum Guarantee {
     Invariants,
     /// The invariant with this name.
     Invariant(&'static str),
-    /// The clients' history fits this consistency model, named as in `lightcone check --models`. With ` by key` after the
-    /// name, only the transactions that touch a single key are judged, key by key. `convergence of FIELD` names no model: it
-    /// says that the servers come to agree on this field.
+    /// The clients' history satisfies this consistency model, named as in `lightcone check --models`. Two special forms
+    /// exist:
+    ///
+    /// - `MODEL by key` checks each key separately, using only single-key transactions.
+    /// - `convergence of FIELD` checks that the servers eventually agree on that field.
     Model(&'static str),
     /// Once all faults are over, each client that calls is served.
     Service,
-    /// While the other servers stay down or cut off, a [quorum](Promises::quorum) serves each client that can reach it.
+    /// A [quorum](Promises::quorum) serves every client that can reach it, even while the remaining servers are down or
+    /// cut off.
     ServiceDuringFaults,
 }
 
@@ -45,7 +48,8 @@ pub struct Promise {
     pub under: Option<Hazards>,
 }
 
-/// All promises of a protocol with its present parameters, and the systems on which a hunt should try them.
+/// All promises of a protocol with its current parameters, and the configurations in which `lightcone hunt` should test
+/// them.
 ///
 /// A variant that leaves out a rule declares the same promises as the correct protocol, so that a hunt shows why the
 /// rule is needed.
@@ -63,7 +67,7 @@ pub struct Promises {
     pub latency: Ns,
     /// Whether the protocol needs each link to keep its messages in order. Then a latency that varies is a [`Hazard::Delay`].
     pub is_in_order: bool,
-    /// The node whose clock the others take for true. Any error of that clock is a [`Hazard::Skew`].
+    /// The node whose clock the others use as their reference. The tolerance `skew` does not apply to this clock.
     pub time_server: Option<NodeId>,
     /// The wall clock error tolerated. An error beyond both this and the clock's own uncertainty is a [`Hazard::Skew`].
     pub skew: Ns,
@@ -85,7 +89,7 @@ impl Default for Promises {
 }
 
 impl Promises {
-    /// The invariants hold under these faults. `None`: they are watched, but not promised with these parameters.
+    /// Promises that the invariants hold under the given faults. With `None`, they are monitored but not promised.
     pub fn invariants(under: impl Into<Option<Hazards>>) -> Promises {
         Promises {
             list: vec![Promise { guarantee: Guarantee::Invariants, under: under.into() }],
@@ -112,17 +116,19 @@ impl Promises {
         self.and(Guarantee::Invariant(name), under.into())
     }
 
-    /// The clients' history fits this consistency model under these faults. `None`: not with these parameters.
+    /// Promises that the clients' history satisfies the consistency model `name` under the given faults. With `None`,
+    /// the model is not promised.
     pub fn model(self, name: &'static str, under: impl Into<Option<Hazards>>) -> Promises {
         self.and(Guarantee::Model(name), under.into())
     }
 
-    /// Clients are served once these faults are over. `None`: not with these parameters.
+    /// Promises that clients are served again once the given faults have ended. With `None`, this is not promised.
     pub fn service(self, under: impl Into<Option<Hazards>>) -> Promises {
         self.and(Guarantee::Service, under.into())
     }
 
-    /// A quorum serves the clients that can reach it, in runs with these faults. `None`: not with these parameters.
+    /// Promises that a quorum serves the clients that can reach it, even during the given faults. With `None`, this is
+    /// not promised.
     pub fn service_during_faults(self, under: impl Into<Option<Hazards>>) -> Promises {
         self.and(Guarantee::ServiceDuringFaults, under.into())
     }

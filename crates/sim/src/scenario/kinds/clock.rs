@@ -1,4 +1,4 @@
-//! Clocks that are set, drift, stop, or are believed to be more exact than they are.
+//! Script entries that change a clock's offset, drift, rate or assumed error bound.
 
 use serde_json::{Value, json};
 

@@ -33,7 +33,8 @@ macro_rules! kinds {
     };
 }
 
-/// Takes the modules that are left, the declarations of earlier modules, and those of the latest one.
+/// Accumulates declarations, one module at a time. The arguments are the remaining modules, the declarations collected
+/// so far, and those of the module just visited.
 macro_rules! collect {
     ([$next:ident $($rest:ident)*] { $($earlier:tt)* } { $($latest:tt)* }) => {
         $next::hand_on! { [$($rest)*] { $($earlier)* $($latest)* } }

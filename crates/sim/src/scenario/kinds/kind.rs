@@ -47,7 +47,7 @@ pub(crate) trait Kind {
 pub enum Target {
     Node(NodeId),
     NodeUntil(NodeId, Option<Ns>),
-    /// A node and, if its machine is suspended, its clock, which the entry restarts.
+    /// A node, and also its clock if the machine is suspended, because the entry then restarts that clock.
     Machine(NodeId),
     /// A node's clock, and with it the node's timers.
     Clock(NodeId),
@@ -70,7 +70,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// Whether a node is the target, or the target is a message, timer, event or link of this node.
+    /// Whether the target is the node `whom`, or one of that node's messages, timers, events or links.
     pub fn concerns(&self, whom: NodeId) -> bool {
         match self {
             Target::Node(node) | Target::NodeUntil(node, _) | Target::Machine(node) | Target::Clock(node) => {

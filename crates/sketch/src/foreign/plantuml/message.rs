@@ -40,7 +40,7 @@ fn take_signs<'a>(text: &mut &'a str, signs: &str) -> &'a str {
 #[derive(Clone, Copy)]
 pub(super) struct Participant<'a> {
     pub id: &'a str,
-    /// Empty if the id is shown.
+    /// The display name, or empty if `id` is displayed.
     pub alias: &'a str,
 }
 

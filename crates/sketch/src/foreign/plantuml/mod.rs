@@ -66,7 +66,8 @@ pub(super) fn read(sequence: &mut Sequence, source: &[Line], bytes_left: &mut us
     Ok(())
 }
 
-/// Takes the lines up to `end`, which may be spelled without its spaces.
+/// Consumes and returns the lines up to the terminator `end`. Spaces are ignored in matching it, so `endnote` equals
+/// `end note`.
 fn block(sequence: &mut Sequence, lines: Lines<'_, '_>, end: &str) -> Vec<String> {
     let (mark, mut body) = (end.replace(' ', ""), Vec::new());
     for (_, line) in lines {

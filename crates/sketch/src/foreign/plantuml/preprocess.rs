@@ -13,7 +13,7 @@ const MAX_DEPTH: usize = 16;
 
 /// A macro or a procedure.
 struct Macro {
-    /// Names, each with the expression of its default.
+    /// Each parameter's name, and the expression for its default value, if any.
     parameters: Vec<(String, Option<String>)>,
     body: Vec<String>,
     /// Whether arguments are plain text, not expressions.

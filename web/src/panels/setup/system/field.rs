@@ -1,4 +1,4 @@
-//! One field of a description, as the control that suits its kind.
+//! Renders one field of a system's description, with the control that suits the field's type.
 
 use std::rc::Rc;
 

@@ -82,7 +82,8 @@ fn name(tier: &Value) -> &str {
     tier["name"].as_str().unwrap_or("server")
 }
 
-/// Draws the parts of a description. A part is named by its JSON pointer: `/tiers/1/calls/0`.
+/// Renders the form for a system's JSON description. Each part is identified by its JSON pointer, such as
+/// `/tiers/1/calls/0`.
 struct Editor<'a> {
     form: &'a Form<'a>,
     system: Value,
@@ -238,7 +239,7 @@ fn remove_tier(system: &mut Value, place: usize) {
     redirect(system, &gone, None);
 }
 
-/// Moves a tier's lanes up. The clients keep calling the same tier.
+/// Swaps a tier with the one before it, which moves its lanes up. The clients keep calling the same tier.
 fn raise_tier(system: &mut Value, place: usize) {
     let first = Value::from(name(&system["tiers"][0]));
     if let Some(clients) = system["clients"].as_object_mut().filter(|_| place == 1) {

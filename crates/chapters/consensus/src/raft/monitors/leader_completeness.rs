@@ -32,7 +32,7 @@ struct Committed {
 
 #[derive(Clone, Debug)]
 struct Elected {
-    /// A copy that shares its entries with the leader's own.
+    /// The leader's log when it was elected. The copy is cheap, since clones share their entries.
     log: Log,
     event: EventId,
 }

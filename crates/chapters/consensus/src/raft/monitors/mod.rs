@@ -65,8 +65,8 @@ impl<T> Default for PerServer<T> {
 }
 
 impl<T: Default> PerServer<T> {
-    /// Returns the value for `node`, creating it if needed. Client and server numbers overlap, so one instance must not
-    /// hold both.
+    /// Returns the value for `node`, creating it if needed. Values are indexed by node number, and client and server
+    /// numbers overlap, so use separate instances for clients and servers.
     fn of(&mut self, node: NodeId) -> &mut T {
         let place = usize::from(node.number());
         if place >= self.0.len() {

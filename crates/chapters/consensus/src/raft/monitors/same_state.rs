@@ -12,7 +12,8 @@ use crate::raft::Raft;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct SameState {
-    /// Keyed by the last applied index and the log digest. Clones of a `Machine` share structure.
+    /// The first state machine seen for each last applied index and log digest, with its server and event. Clones of a
+    /// `Machine` are cheap, since they share structure.
     first: Map<(Index, Digest), (Machine, NodeId, EventId)>,
     last_applied: PerServer<Index>,
     told: Set<NodeId>,

@@ -6,7 +6,8 @@ fn chain() -> Script {
     script("chain", 4).set("lease", Ns::ms(200).0).set("fail_after", Ns::ms(300).0)
 }
 
-/// The master's answer to A's last heartbeat arrives after A has lost its disk, and before the master knows that.
+/// The master's reply to A's last heartbeat arrives after A has lost its disk, but before the master has learned of the
+/// loss.
 #[test]
 fn a_head_that_has_lost_its_disk_is_removed_and_joins_as_the_tail() {
     let mut script = chain();
@@ -33,7 +34,8 @@ fn a_server_that_restarts_goes_on_copying_to_a_new_tail() {
     assert_eq!(answers(&script.play(3_000)), ["ok", "1"]);
 }
 
-/// A asks the tail about x and is removed. Update 2 is y = 9 at A, and x = 3 in the chain without A.
+/// Server A asks the tail for the committed version of x, and is then removed from the chain. Version numbers have
+/// diverged: update 2 is y = 9 at A, but x = 3 in the remaining chain.
 #[test]
 fn the_tail_names_no_version_to_a_server_that_was_removed() {
     let mut script = chain().set("reads", "any");

@@ -2,7 +2,8 @@
 
 use super::*;
 
-/// D's "projection 1 is in force" arrives when the client is about to replace projection 2.
+/// A delayed reply from D, which names projection 1 as current, arrives just as the client is about to replace
+/// projection 2.
 #[test]
 fn a_client_builds_on_no_projection_that_is_older_than_its_own() {
     let mut script = script("corfu", 4);

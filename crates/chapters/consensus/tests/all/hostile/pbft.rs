@@ -15,7 +15,8 @@ fn a_primary_that_lacks_a_commit_joins_the_view_change() {
     assert_eq!(answers(&story), ["ok"]);
 }
 
-/// Only B hears the first request, and the client restarts. Once its second request is executed, the first one never will be.
+/// The client's first request reaches only B, and the client then restarts. Once its second request is executed, the
+/// first never will be, so B must stop waiting for it.
 #[test]
 fn a_backup_does_not_wait_for_a_request_that_its_client_has_replaced() {
     let mut script = script("pbft", 4);

@@ -79,8 +79,8 @@ fn a_leader_that_restarts_during_its_removal_is_elected_again() {
     assert_eq!(story.field(A, Ns::s(8), "servers"), ["A"]);
 }
 
-/// C, D and E fall behind, and catch up by one entry a round trip. Four clients repeat their requests at the same rate, and no
-/// leader stays for long.
+/// C, D and E fall behind, and catch up by one entry per round trip. Four clients retry often enough to grow the log
+/// just as fast, and leadership changes frequently.
 #[test]
 fn repeated_requests_do_not_outgrow_the_followers() {
     let mut script = script("raft", 5).set("max_entries", 1).set("transfer_after", Ns::ms(700).0);

@@ -93,7 +93,7 @@ fn a_joint_configuration_needs_both_majorities() {
     let mut scenario = three_of_five(|params| params.client_timeout = Ns::s(9));
     scenario.push(Ns::s(1), op("joint add-server D add-server E", C));
     scenario.push(Ns::ms(1_300), op("put x 1", C));
-    // C, D and E are a majority of the five, and not of the three.
+    // C, D and E are a majority of the five new voters, but not of the three old ones.
     for node in [A, B] {
         scenario.push(Ns::ms(1_500), Action::Crash { node });
     }

@@ -42,8 +42,8 @@ fn downtime(seed: u64, (min, max): (u64, u64)) -> Option<f64> {
         let elected = events.find(|(node, event)| {
             trace.status(*node, event.key).is_some_and(|status| status.role == "leader")
         });
-        // The crash time in ns: a random point in the interval after the heartbeat was sent, which was `WAY` before
-        // time 0.
+        // The crash time in ns: a random point within one heartbeat interval after the last heartbeat was sent. That
+        // heartbeat arrives at time 0, so it was sent at `-WAY`.
         let crash = Dice::new(seed).roll(min * 500_000) as f64 - WAY.0 as f64;
         return elected.map(|(_, event)| (event.at().0 as f64 - crash) / 1e6);
     }

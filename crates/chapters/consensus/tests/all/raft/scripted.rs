@@ -214,8 +214,8 @@ struct Follower {
     /// The index after which etcd's logs start. Subtracted to get our indexes.
     offset: u64,
     compared: usize,
-    /// Expected entries that our servers did not have yet, checked again at the end. We use a joint configuration
-    /// earlier than etcd, so a commit may need more replies.
+    /// Expected entries that our servers did not have yet, to be checked again at the end. Our servers can lag, because
+    /// they switch to a joint configuration earlier than etcd, and so may need more replies to commit.
     later: Vec<(NodeId, u64, u64, String)>,
 }
 
@@ -288,8 +288,8 @@ impl Follower {
     }
 }
 
-/// Replays script `name`, stopping before the last command `end` if that is not empty. Returns the number of facts
-/// compared, or `None` if the test data is missing.
+/// Replays the script `name`. If `end` is not empty, stops before the last occurrence of that command. Returns the
+/// number of facts compared, or `None` if the test data is missing.
 fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
     let file = lightcone_test_data::find(&format!("etcd-raft/testdata/{name}.txt"))?;
     let script = fs::read_to_string(file).expect("a script is text");

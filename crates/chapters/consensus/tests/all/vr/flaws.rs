@@ -27,7 +27,8 @@ fn loses_a_write_without_the_rule(variant: &str, tell: fn(&mut Stage)) {
     }
 }
 
-/// A is cut off with two writes that nobody else has. B leads, and x is written there. Then B crashes.
+/// Server A is cut off with two writes that no other replica has. B becomes the primary, commits a write of x, and
+/// crashes.
 #[test]
 fn a_long_log_may_be_an_old_one() {
     loses_a_write_without_the_rule("longest-log", |stage| {

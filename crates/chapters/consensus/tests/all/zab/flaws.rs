@@ -28,7 +28,7 @@ fn only_a_has_x(stage: &mut Stage) {
         .at(Ns::ms(1_065), Action::Crash { node: C });
 }
 
-/// C is cut off with two writes that nobody else has. Meanwhile x is written.
+/// C is cut off with two writes that no other server has. Meanwhile a client writes x through A.
 fn c_has_an_old_tail(stage: &mut Stage) {
     stage.cut_off(C, span(800, 1_220)).ask(Ns::ms(810), 1, "put y 1", C).ask(Ns::ms(811), 2, "put z 1", C);
     stage.ask(Ns::ms(1_150), 0, "put x 1", A);
@@ -88,7 +88,7 @@ fn a_leader_must_ask_whether_it_still_leads() {
     assert_eq!(last_answer(&stage.play("correct")).as_deref(), Some("1"));
 }
 
-/// A client has written x at A, and reads from B, which has not heard of it.
+/// A client writes x through A, then reads from B, which has not received the write.
 #[test]
 fn a_client_never_goes_back_in_time() {
     let mut stage = Stage::new("correct", 1);

@@ -36,7 +36,7 @@ fn a_read_from_a_follower_is_old_until_the_client_says_sync() {
 #[test]
 fn a_new_leader_begins_with_the_latest_history_of_a_quorum() {
     let (leader, others) = servers(&play::<Zab>(quiet::<Zab>()), Ns::ms(800));
-    // Only one follower has the write when the leader is gone. The client hears nothing, and asks again.
+    // When the leader crashes, only one follower has the write. The client gets no reply, and retries.
     let cut = Action::Cut { from: leader, to: others[1], until: Some(Ns::s(2)) };
     let script = [
         (Ns::ms(990), cut),

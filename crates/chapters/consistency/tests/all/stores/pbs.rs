@@ -66,7 +66,8 @@ fn store((n, r, w): Quorum, wars: &Wars) -> (Scenario, NodeId, NodeId) {
     (scenario, writer, reader)
 }
 
-/// Returns the percentage of stale reads, when each read starts `after` its write's acknowledgement.
+/// Returns the percentage of stale reads. `after` is the delay between a write's acknowledgement and the start of the
+/// read.
 fn stale(quorum: Quorum, wars: &Wars, after: Ns) -> f64 {
     let mut behind = 0;
     for seed in 1..=TRIALS / IN_ONE_RUN {
@@ -179,8 +180,8 @@ fn choose(n: u16, k: u16) -> f64 {
     (0..k).map(|i| f64::from(n.saturating_sub(i)) / f64::from(k - i)).product()
 }
 
-/// Returns the numbers of reads that are at least 1, 2 and 3 versions behind, and the total. Each write reaches only W
-/// random replicas.
+/// Returns how many reads were at least 1, 2 and 3 versions behind, and the total number of reads. Each write reaches
+/// only W random replicas.
 fn versions_behind((n, r, w): Quorum, seed: u64) -> ([usize; 3], usize) {
     let wars = Wars { write: Latency::Constant(Ns::ms(1)), ..Wars::exponential(1, 1_000) };
     let (mut scenario, writer, reader) = store((n, r, w), &wars);
