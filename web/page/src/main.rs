@@ -1,5 +1,5 @@
 //! The page's WebAssembly entry point. Depending on the URL, it starts the sandbox, an embedded diagram, the presenter
-//! window or the labs. This is the crate's only source file: continue with `web/src/lib.rs`.
+//! window or the labs. Continue with `web/src/lib.rs`.
 
 mod golden;
 

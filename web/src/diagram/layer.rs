@@ -3,7 +3,7 @@
 //! Patches the DOM directly: a step changes only a few of hundreds of shapes, but Yew would format and compare the
 //! attributes of all of them.
 
-use std::cell::RefCell;
+use std::cell::{LazyCell, RefCell};
 use std::rc::Rc;
 
 use gloo::utils::document;
@@ -49,8 +49,17 @@ impl Group {
         let before = std::mem::replace(&mut self.shapes, shapes.clone());
         let mut elements = std::mem::take(&mut self.children).into_iter();
         let mut rest = before.as_slice();
+        // Without this index, each added shape would be compared with all old ones.
+        let old_keys = LazyCell::new(|| {
+            let mut keys: Vec<&str> = before.iter().map(|old| old.key.as_str()).collect();
+            keys.sort();
+            keys
+        });
         for shape in shapes.iter() {
-            let place = rest.iter().position(|old| old.key == shape.key && tag(old) == tag(shape));
+            let is_match = |old: &Shape| old.key == shape.key && tag(old) == tag(shape);
+            let is_known =
+                rest.first().is_some_and(is_match) || old_keys.binary_search(&shape.key.as_str()).is_ok();
+            let place = if is_known { rest.iter().position(is_match) } else { None };
             let kept = place.and_then(|place| {
                 elements.by_ref().take(place).for_each(|skipped| skipped.remove());
                 let old = &rest[place];
@@ -103,7 +112,7 @@ fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
             let _ = element.append_child(&title);
         }
     }
-    if old.is_some() && texts(new).0.is_some() {
+    if old.is_some_and(|old| old.geometry != new.geometry) && texts(new).0.is_some() {
         cut::forget(element);
     }
 }

@@ -46,7 +46,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
             let _ = anchor.set_attribute("href", &whole.emit(()));
         }
     });
-    // A run can have a step for every event, and such a total is not useful.
+    // Hide the total when it is large, as when every event is a step.
     let place = if steps > MANY { step.to_string() } else { format!("{step} of {steps}") };
     html! {
         <footer class="embed-row">

@@ -258,8 +258,7 @@ impl Actions {
         self.show(document);
     }
 
-    /// Shows a document without recording its scenario as the scene's, so `is_scene_edited` still compares against the
-    /// original.
+    /// Shows a document, but keeps the scenario that `is_scene_edited` compares against.
     pub fn show(&self, document: &Document) {
         let mut document = document.clone();
         document.view.insert("bare".to_owned(), self.lecture.get().on.into());

@@ -24,7 +24,7 @@ pub struct TextProps {
     pub field: NodeRef,
     pub text: String,
     pub ontext: Callback<String>,
-    /// The line of the last stroke or of the selection, or the first line of the chosen diagram.
+    /// The line to highlight: the selection's, else the last stroke's, else the first of the chosen diagram.
     pub lit: Option<usize>,
     /// The line with an error.
     pub wrong: Option<usize>,
