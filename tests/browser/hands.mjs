@@ -395,7 +395,7 @@ export async function drop(page, name, text, times = 1) {
     for (const [name, text, times = 1] of files) data.items.add(new File(Array(times).fill(text), name));
     return data;
   }, files);
-  await page.locator(".page").dispatchEvent("drop", { dataTransfer: data });
+  await page.locator(".labs, .page").first().dispatchEvent("drop", { dataTransfer: data });
 }
 
 /** How many invariants hold, and which are violated. */

@@ -5,6 +5,7 @@ use gloo::utils::window;
 use lightcone_formats::link::Document;
 use lightcone_web::actions::Actions;
 use lightcone_web::hooks::latest::use_latest;
+use lightcone_web::store::pick::Pick;
 use lightcone_web::{keep, link};
 use yew::prelude::*;
 
@@ -29,7 +30,14 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
     let save = use_callback((sandbox.clone(), known.id.clone()), move |(), (sandbox, id)| {
         // Another scene may have opened since the last render, and `own` does not describe that one.
         let own = latest.borrow().filter(|&(_, scene)| scene == sandbox.scenes.get().count);
-        if let Some((((step, helped), _), made)) = own.zip(sandbox.document()) {
+        if let Some((((step, helped), _), mut made)) = own.zip(sandbox.document()) {
+            // A document has no selection, but the step's text may speak of the one that the step made.
+            let selection = sandbox.pick.get().filter(|&pick| Some(pick) == sandbox.look.get().opens.pick);
+            let name = selection.map(|pick| match pick {
+                Pick::Event(id) => id.to_string(),
+                Pick::Message(id) => id.to_string(),
+            });
+            made.view.extend(name.map(|name| ("pick".to_owned(), name.into())));
             remember(id, step, &made, helped);
         }
     });
