@@ -176,8 +176,8 @@ extern "C" {
     #[wasm_bindgen(method, js_name = setAttribute)]
     fn set_attribute(this: &RawNode, name: &JsValue, value: &JsValue);
 
-    #[wasm_bindgen(method, js_name = createElementNS)]
-    fn create_element(this: &RawNode, namespace: &JsValue, tag: &JsValue) -> Element;
+    #[wasm_bindgen(method, catch, js_name = createElementNS)]
+    fn create_element(this: &RawNode, namespace: &JsValue, tag: &JsValue) -> Result<Element, JsValue>;
 }
 
 thread_local! {
@@ -186,7 +186,9 @@ thread_local! {
 }
 
 fn create(tag: &str) -> Element {
-    DOCUMENT.with(|document| document.create_element(&interned(SVG), &interned(tag)))
+    DOCUMENT
+        .with(|document| document.create_element(&interned(SVG), &interned(tag)))
+        .expect("the browser creates SVG elements")
 }
 
 fn set(element: &Element, name: &str, value: &JsValue) {
