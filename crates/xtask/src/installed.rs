@@ -7,7 +7,7 @@ use std::{env, fs};
 
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::{command, package};
+use crate::{command, disk, package};
 
 /// Pushes the checkout, including uncommitted edits, to a local repository and returns its URL. Untracked files are
 /// left out.
@@ -30,7 +30,7 @@ pub fn repository(project: &Project) -> Result<String, Failure> {
     let edited = command::output(git(project.root()).args(named)).filter(|commit| !commit.trim().is_empty());
     let commit = edited.or_else(|| command::output(git(project.root()).args(["rev-parse", "HEAD"])));
     let commit = commit.as_deref().map_or("HEAD", str::trim);
-    // Each commit gets its own URL. Otherwise cargo may reuse crates that it compiled from an earlier commit.
+    // Each commit gets its own URL. Otherwise an installer may take an earlier commit from its cache.
     let folder = folder.join(format!("{commit}.git"));
     command::run(
         Command::new("git").args(["init", "--quiet", "--bare", "--initial-branch=main"]).arg(&folder),
@@ -55,6 +55,9 @@ fn file_url(path: &str) -> String {
 /// the `quick` profile and this checkout's target folder.
 pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> {
     let root = project.target().join("installed");
+    if root.exists() {
+        forget_own_crates(project);
+    }
     let mut install = command::cargo();
     install.args([
         "install",
@@ -70,6 +73,15 @@ pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> 
     install.env("LIGHTCONE_PAGE", package::packed_page(project)?);
     command::run(install.current_dir(env::temp_dir()))?;
     Ok(root.join("bin/lightcone").with_extension(env::consts::EXE_EXTENSION))
+}
+
+/// Makes cargo compile the workspace's crates again. Cargo assumes that the files of its git checkouts never change, so it
+/// would reuse the crates of an earlier install, even one of another commit.
+fn forget_own_crates(project: &Project) {
+    let fingerprints =
+        fs::read_dir(project.target().join("quick/.fingerprint")).into_iter().flatten().flatten();
+    let own = fingerprints.filter(|entry| entry.file_name().to_string_lossy().starts_with("lightcone-"));
+    own.for_each(|entry| disk::remove([entry.path()]));
 }
 
 #[cfg(test)]
