@@ -281,7 +281,7 @@ export async function openProtocol(page, name) {
 
 /** Opens an example of the protocol at hand. */
 export async function openExample(page, title) {
-  await choose(page, "Examples", title);
+  await choose(page, "Scenarios", title);
   await page.waitForFunction(
     (title) => document.querySelector("select[name=examples]").selectedOptions[0].textContent === title,
     title,

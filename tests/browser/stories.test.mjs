@@ -77,7 +77,7 @@ const LIST = undrivable("a list that has dropped down is Firefox's own, where no
 
 test("keys work after an example was chosen with the mouse", LIST, async (t) => {
   const { page } = await raft(t);
-  const list = page.getByRole("combobox", { name: "Examples" });
+  const list = page.getByRole("combobox", { name: "Scenarios" });
   await list.click();
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");

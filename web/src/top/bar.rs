@@ -1,4 +1,4 @@
-//! The top bar: the site's links, protocol and example choosers, lessons, undo and menus.
+//! The top bar: the site's links, protocol and scenario choosers, lessons, undo and menus.
 
 use std::rc::Rc;
 
@@ -142,7 +142,7 @@ fn title(scenario: &Scenario) -> AttrValue {
 fn list_of(actions: &Actions, examples: Vec<(&'static str, Scenario)>, origin: &Scenario) -> Html {
     let open = examples.iter().position(|(_, scenario)| scenario == origin).map(|place| place.to_string());
     let open = open.unwrap_or_default();
-    let first: (AttrValue, AttrValue) = ("".into(), "Examples".into());
+    let first: (AttrValue, AttrValue) = ("".into(), "Scenarios".into());
     let rest =
         examples.iter().enumerate().map(|(place, (title, _))| (place.to_string().into(), (*title).into()));
     let choices: Vec<(AttrValue, AttrValue)> = std::iter::once(first).chain(rest).collect();
@@ -155,7 +155,7 @@ fn list_of(actions: &Actions, examples: Vec<(&'static str, Scenario)>, origin: &
         })
     };
     html! {
-        <PickList label="Examples" labelled={false} {choices} value={open} {onpick} name="examples" />
+        <PickList label="Scenarios" labelled={false} {choices} value={open} {onpick} name="examples" />
     }
 }
 
