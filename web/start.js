@@ -32,6 +32,9 @@
   // The labs show their text first (web/labs/first.js).
   await globalThis.LIGHTCONE_TEXT;
 
+  // Asked for before the chunks, which cannot start without it.
+  const program = one || Promise.all([import(script.href), fetch(document.getElementById("page-wasm").href)]);
+
   // The labs, the welcome and each protocol but the first are chunks. The one that the address needs is fetched along with
   // the rest.
   const isLabs = "labs" in document.documentElement.dataset;
@@ -45,8 +48,8 @@
 
   try {
     if (one) return await one();
-    const { default: init } = await import(script.href);
-    await init({ module_or_path: document.getElementById("page-wasm").href });
+    const [{ default: init }, wasm] = await program;
+    await init({ module_or_path: wasm });
     // A run that plays may leave a slow machine no moment without work.
     if (!embedded) (globalThis.requestIdleCallback ?? setTimeout)(keep, { timeout: 5_000 });
   } catch (problem) {

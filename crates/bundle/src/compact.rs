@@ -1,4 +1,4 @@
-//! Makes the main module 5 % smaller to download: merges identical functions, and puts similar ones next to each other.
+//! Makes a module smaller to download: merges identical functions, and puts similar ones next to each other.
 //!
 //! Generic code leaves many identical functions, and the WebAssembly linker does not merge them.
 

@@ -6,10 +6,12 @@
 //! - `program.js`, the JavaScript bindings: a classic script that defines `wasm_bindgen`, or a Node.js module
 //! - `program_bg.wasm`, the main module
 //! - if the program has split points: `NAME.wasm` for each chunk, `shared.wasm` with code that several chunks use, and
-//!   `chunks.json`, which lists the pieces of each chunk
+//!   `chunks.json`, which lists the files of each chunk
 
 #[cfg(feature = "split")]
 mod compact;
+#[cfg(feature = "split")]
+mod merge;
 #[cfg(feature = "split")]
 mod split;
 

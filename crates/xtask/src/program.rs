@@ -1,11 +1,11 @@
 //! A page's program: the output of `lightcone-bundle`, and the scripts that load it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::command;
 use crate::failure::Failure;
@@ -58,17 +58,15 @@ pub fn is_bundled(compiled: &Path, folder: &Path) -> bool {
         .is_some_and(|(compiled, bundled)| compiled < bundled)
 }
 
-/// The location of a chunk's piece, as `[file, start, end]`. Without a range, the piece is the whole file.
-type Piece = Vec<Value>;
-
 #[derive(Debug, Default)]
 pub struct Program {
     /// The JavaScript side of the main module: a classic script that defines `wasm_bindgen`.
     script: String,
     main: Vec<u8>,
-    /// The files with the pieces of chunks, by name.
+    /// The modules that chunks consist of, by name.
     parts: BTreeMap<String, Vec<u8>>,
-    chunks: BTreeMap<String, Vec<Piece>>,
+    /// The names of each chunk's parts.
+    chunks: BTreeMap<String, Vec<String>>,
 }
 
 impl Program {
@@ -109,21 +107,7 @@ impl Program {
         if self.chunks.is_empty() {
             return self.script.clone();
         }
-        let key = |piece: &Piece| (piece[0].to_string(), piece.get(1).and_then(Value::as_u64).unwrap_or(0));
-        let pieces: BTreeMap<_, _> =
-            self.chunks.values().flatten().map(|piece| (key(piece), piece)).collect();
-        let numbers: BTreeMap<_, i64> = pieces.keys().zip(0..).collect();
-        let lengths = pieces.iter().map(|((_, from), piece)| {
-            json!([piece[0], piece.get(2).and_then(Value::as_u64).map(|to| to - from)])
-        });
-        let steps = |pieces: &Vec<Piece>| {
-            let mut own: Vec<i64> = pieces.iter().map(|piece| numbers[&key(piece)]).collect();
-            own[..pieces.len().saturating_sub(1)].sort_unstable();
-            own.iter().zip([0].iter().chain(&own)).map(|(number, before)| number - before).collect::<Value>()
-        };
-        let lengths: Value = lengths.collect();
-        let chunks: Value = self.chunks.iter().map(|(name, pieces)| (name.clone(), steps(pieces))).collect();
-        format!("const PIECES = {lengths};\nconst CHUNKS = {chunks};\n{CHUNKS}{}", self.script)
+        format!("const CHUNKS = {};\n{CHUNKS}{}", json!(self.chunks), self.script)
     }
 
     /// Returns the WebAssembly files by name: `main`, then the parts.
@@ -134,12 +118,11 @@ impl Program {
 
     /// Lists the chunks, separated by spaces, each with the other files that it needs: `paxos+shared`.
     pub fn chunks(&self) -> String {
-        let files = |name: &String, pieces: &[Piece]| {
-            let files: BTreeSet<&str> = pieces.iter().filter_map(|piece| piece.first()?.as_str()).collect();
-            let others = files.into_iter().filter(|file| file != name);
+        let files = |name: &String, parts: &[String]| {
+            let others = parts.iter().map(String::as_str).filter(|part| part != name);
             std::iter::once(name.as_str()).chain(others).collect::<Vec<_>>().join("+")
         };
-        self.chunks.iter().map(|(name, pieces)| files(name, pieces)).collect::<Vec<_>>().join(" ")
+        self.chunks.iter().map(|(name, parts)| files(name, parts)).collect::<Vec<_>>().join(" ")
     }
 }
 
@@ -156,7 +139,7 @@ mod tests {
             ("program_bg.wasm", "main"),
             ("shared.wasm", "both"),
             ("table.wasm", "table"),
-            ("chunks.json", r#"{"help":[["help"]],"table":[["shared",0,4],["table"]]}"#),
+            ("chunks.json", r#"{"help":["help"],"table":["shared","table"]}"#),
         ] {
             fs::write(folder.join(name), text).unwrap();
         }
@@ -164,8 +147,7 @@ mod tests {
         assert_eq!(program.chunks(), "help table+shared");
         assert_eq!(program.files().map(|(name, _)| name).collect::<Vec<_>>(), ["main", "shared", "table"]);
         let module = program.module();
-        assert!(module.contains(r#"const PIECES = [["help",null],["shared",4],["table",null]];"#));
-        assert!(module.contains(r#"const CHUNKS = {"help":[0],"table":[1,1]};"#));
+        assert!(module.contains(r#"const CHUNKS = {"help":["help"],"table":["shared","table"]};"#));
         assert!(module.ends_with("let wasm_bindgen;\nexport default wasm_bindgen;\n"), "{module}");
         let whole = Program { script: "let wasm_bindgen;\n".to_owned(), ..Program::default() };
         assert_eq!(whole.module(), "let wasm_bindgen;\nexport default wasm_bindgen;\n");
