@@ -220,6 +220,8 @@ impl EventLayout {
     }
 
     fn add_arrows(&mut self, trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds, gaps: Gaps) {
+        self.arrows
+            .reserve_exact(trace.lanes().map(|(_, lane)| lane.messages.len() + lane.copies.len()).sum());
         for (from, (node, lane)) in trace.lanes().enumerate() {
             self.first.push(self.arrows.len() as u32);
             for (message, seq) in lane.messages.iter().zip(1..) {

@@ -164,7 +164,8 @@ pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, p
         way = way.line(place);
     }
     way = way.line(at(end, last)).close();
-    pen.path("veil", "veil", way);
+    // A challenge opens before the events that it is about, and those must stay legible.
+    pen.path("veil", if moment.focus.is_some() { "veil sheer" } else { "veil" }, way);
 }
 
 pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
@@ -231,7 +232,8 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
 /// Formats the playhead's time: in seconds with three decimals, or more precisely below 100 ms.
 fn pill_time(at: Ns) -> String {
     if at >= Ns::ms(100) || at == Ns::ZERO {
-        format!("{:.3} s", (at.as_secs_f64() * 1e3).floor() / 1e3)
+        let ms = at.0 / 1_000_000;
+        format!("{}.{:03} s", ms / 1_000, ms % 1_000)
     } else {
         at.to_string()
     }

@@ -299,3 +299,44 @@ fn words_of_the_future_lie_over_the_veil_and_keep_their_contrast() {
         }
     }
 }
+
+fn texts(scene: &Scene, class: &str) -> Vec<String> {
+    let text = |shape: &Shape| match &shape.geometry {
+        Geometry::Text { content, .. } if is(shape, class) => Some(content.clone()),
+        _ => None,
+    };
+    shapes(scene).filter_map(text).collect()
+}
+
+#[test]
+fn a_scene_labels_a_slowdown_and_only_the_timers_that_it_names() {
+    let mut scenario = raft(1);
+    scenario.push(Ns::ms(100), Action::Slow { node: "A".parse().expect("a node"), step: Ns::ms(1) });
+    let session = run(scenario);
+    let words = |on: &[&str]| {
+        let asked = focus(on, (0, 212));
+        let layout = Layout::framed(&*session, &view(asked.clone()), DESK);
+        texts(&layout.scene(&*session, &at_end(&asked)), "back-word")
+    };
+    assert_eq!(words(&["slow", "RequestVote"]), ["slows down"]);
+    let named = words(&["slow", "timer"]);
+    assert!(named.iter().any(|text| text.contains("election")), "{named:?}");
+}
+
+#[test]
+fn a_scene_fades_its_future_less_than_a_whole_run_does() {
+    let (session, early) = (run(raft(1)), Frame::at(Key::end_of(Ns::ms(100))));
+    let sheer = |layout: Layout| count(&layout.scene(&*session, &early), "sheer");
+    assert_eq!(sheer(Layout::framed(&*session, &view(election()), DESK)), 1);
+    assert_eq!(sheer(Layout::new(&*session, &View::default(), DESK)), 0);
+}
+
+#[test]
+fn the_playhead_shows_each_whole_millisecond_exactly() {
+    let session = run(raft(1));
+    let layout = Layout::new(&*session, &View::default(), DESK);
+    for ms in 0..20 {
+        let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(1_000 + ms))));
+        assert_eq!(texts(&scene, "now-time"), [format!("1.{ms:03} s")]);
+    }
+}

@@ -39,6 +39,8 @@ pub struct Marks {
     pub(crate) phases: Vec<Phase>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
+    /// The fired timers that a subject names.
+    pub(crate) timers: Set<EventId>,
     /// The violations that a subject names, as indices into the trace's violations.
     pub(crate) violations: Set<usize>,
     /// The time that the calls spent at each server.

@@ -66,6 +66,7 @@ impl<'a> Search<'a> {
             Subject::Violations(name) => self.add_violations(name),
             Subject::Timers(node) => {
                 let fired = self.events(|id, event| of(node, id) && event.kind == EventKind::Timer);
+                self.marks.timers.extend(fired.iter().copied());
                 self.add_events(&fired, "no such timer fires")
             }
             Subject::Roles(node) => {

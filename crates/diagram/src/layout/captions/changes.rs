@@ -1,10 +1,10 @@
 //! Labels for changes on a lane: roles and epochs, crashes and recoveries.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::{EventId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{EventKind, EventRecord, Instant, Lane};
+use lightcone_sim::trace::{Cause, EventKind, EventRecord, Instant, Lane};
 
 use crate::base::palette::hue;
 use crate::base::place::{PlacedText, at};
@@ -97,6 +97,38 @@ impl Writer<'_> {
         words.sort_by_key(|word| (word.rank, word.from));
         for word in words {
             self.word(word);
+        }
+    }
+
+    /// Labels a scene's clock changes and slowdowns, and the timers that its focus names. A lane has each label once.
+    pub fn causes(&mut self) {
+        let (layout, session) = (self.layout, self.session);
+        let Some(focus) = &layout.folds.focus else { return };
+        for (lane, (node, line)) in session.trace().lanes().enumerate() {
+            let mut written = Vec::new();
+            for index in events_between(&layout.event_layout, lane, self.span) {
+                let (id, event) = (EventId { node, index }, &line.events[index as usize - 1]);
+                let text = match (event.kind, event.cause) {
+                    (EventKind::Clock, _) => Some("clock changed".to_owned()),
+                    (EventKind::Slow, _) => Some("slows down".to_owned()),
+                    (_, Cause::Timer(seq)) if focus.timers.contains(&id) => {
+                        session.timer(TimerId { node, seq })
+                    }
+                    _ => None,
+                };
+                let Some(text) = text.filter(|text| !written.contains(text)) else { continue };
+                written.push(text.clone());
+                self.word(EventCaption {
+                    lane,
+                    id,
+                    rank: 0,
+                    contents: vec![text],
+                    until: f64::INFINITY,
+                    from: event.key.instant(),
+                    hue: None,
+                    class: "back-word",
+                });
+            }
         }
     }
 

@@ -133,6 +133,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     late::steps().inspect(|steps| (steps.reasons)(&mut writer));
     writer.calls();
     writer.clocks();
+    writer.causes();
     writer.captions
 }
 

@@ -235,10 +235,15 @@ impl<'a> Writer<'a> {
             }
         }
         for entry in &self.session.scenario().script {
-            let Action::Note { event, .. } = &entry.action else { continue };
-            let (Some((x, y)), half) = (self.layout.event_at(*event), self.text * 0.4) else { continue };
-            self.occupancy.take(Area::upright(x + half, y - 2.0 * half, half, half));
+            if let Action::Note { event, .. } = entry.action {
+                self.take_flag(event);
+            }
         }
+    }
+
+    fn take_flag(&mut self, event: EventId) {
+        let (Some((x, y)), half) = (self.layout.event_at(event), self.text * 0.4) else { return };
+        self.occupancy.take(Area::upright(x + half, y - 2.0 * half, half, half));
     }
 
     pub fn notes(&mut self) {
@@ -248,6 +253,7 @@ impl<'a> Writer<'a> {
             let from =
                 self.session.trace().event(*event).map(|event| event.key.instant()).unwrap_or_default();
             let target = Some(Target::Entry(entry.id));
+            self.take_flag(*event);
             self.block(&format!("note-{}", entry.id), "note-text", (lane, x, *event), text, from, target);
         }
     }

@@ -201,10 +201,14 @@ fn station(canvas: &mut Canvas<'_>, station: &Station<'_>, tier: &Tier) {
         node.filter(|node| !node.is_client()).map_or_else(|| group_name(tier), |node| canvas.name(node));
     canvas.tile(centre, box_width, &name, if tier.is_wasted { Tone::Alarm } else { Tone::Plain }, node);
     canvas.text("name halo alarm", at(centre.along, centre.across - 1.55 * em), Anchor::Middle, &note);
-    let working = members.iter().flat_map(|member| &member.working).take((box_width / em / DOT) as usize);
-    for (place, &patience) in working.enumerate() {
-        let x = entry.along + queue_width + (place as f64 + 0.7) * DOT * em;
-        request(canvas, at(x, centre.across + 1.45 * em), patience);
+    let working: Vec<Patience> = members.iter().flat_map(|member| &member.working).copied().collect();
+    let room = (box_width / em / DOT) as usize;
+    for (place, &patience) in working.iter().take(room).enumerate() {
+        let dot = at(entry.along + queue_width + (place as f64 + 0.7) * DOT * em, centre.across + 1.45 * em);
+        request(canvas, dot, patience);
+        if place + 1 == room && working.len() > room {
+            canvas.text("muted", at(dot.along + 0.5 * em, dot.across), Anchor::Start, "+");
+        }
     }
     if tier.has_queue {
         queue(canvas, members, entry, queue_width - 0.3 * em);
