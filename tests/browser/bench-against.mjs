@@ -100,6 +100,7 @@ async function gestures(targets) {
   });
   for (const { page } of targets) await page.mouse.up();
   print("drag of the playhead, 10^5: main thread, ms", dragged, "thread", FRAME);
+  print("  90th percentile", dragged, "thread", FRAME, 0.9);
   print("playing, 10^5: main thread for a frame, ms", await inTurn(5, targets.map((target) => () => play(target))), "thread", FRAME);
   const panned = await repeat(targets, 30, wheel);
   print("pan, 10^5: main thread, ms", panned, "thread", FRAME);

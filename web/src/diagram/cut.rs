@@ -5,6 +5,8 @@ use lightcone_diagram::{Flow, Layout};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
+use crate::diagram::layer::set;
+
 /// The maximum number of labels to measure. Measuring more would slow scrolling.
 const MOST_WORDS: u32 = 400;
 /// The tolerated overhang in px, since a label's box is wider than its letters.
@@ -22,11 +24,9 @@ pub(super) fn forget(word: &Element) {
 /// Marks the labels in a scroll container that are only partly visible along the time axis. Unless `edges_moved`,
 /// measures only added and changed labels.
 pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
-    let mut words = element.query_selector_all(WORDS).ok().filter(|words| words.length() <= MOST_WORDS);
-    if words.is_some() && !edges_moved {
-        words = element.query_selector_all(&format!("{WORDS}:not([{CUT}])")).ok();
-    }
-    let Some(words) = words.filter(|words| words.length() > 0) else { return };
+    let selector = if edges_moved { WORDS.to_owned() } else { format!("{WORDS}:not([{CUT}])") };
+    let words = element.query_selector_all(&selector).ok();
+    let Some(words) = words.filter(|words| (1..=MOST_WORDS).contains(&words.length())) else { return };
     let along = |element: &Element| {
         let bounds = element.get_bounding_client_rect();
         match layout.view().flow {
@@ -46,6 +46,6 @@ pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
     // Measure all labels before changing any, to avoid repeated reflows.
     let words = (0..words.length()).filter_map(|place| words.item(place)?.dyn_into().ok());
     for (word, is_cut) in words.map(measured).collect::<Vec<_>>() {
-        let _ = word.set_attribute(CUT, if is_cut { "true" } else { "false" });
+        set(&word, CUT, &is_cut.into());
     }
 }

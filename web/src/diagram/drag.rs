@@ -20,7 +20,7 @@ use crate::diagram::grasp::{Ghost, Handle, Outcome, Place, Proposal, Pull, handl
 use crate::diagram::plan::Plan;
 use crate::diagram::target;
 use crate::store::run::Run;
-use crate::store::work::Work;
+use crate::store::work::{Work, WorkAction};
 
 /// The pointer movement in px that still counts as a click.
 const SLACK: f64 = 4.0;
@@ -125,7 +125,8 @@ impl DragContext {
         match self.propose(pull).map(|proposal| proposal.outcome) {
             Some(Outcome::Do(intervention)) => self.actions.act(intervention),
             Some(Outcome::Ask(node, from, to)) => self.actions.pop.set(Some(Pop::Span(node, from, to, at))),
-            Some(Outcome::Go(_)) | None => {}
+            Some(Outcome::Go(_)) => self.actions.work.dispatch(WorkAction::Pause),
+            None => {}
         }
     }
 }
@@ -175,7 +176,7 @@ pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
                 if held.handle == Handle::Now
                     && let Some(Outcome::Go(now)) = ground.propose(&held).map(|proposal| proposal.outcome)
                 {
-                    ground.actions.go(now);
+                    ground.actions.work.dispatch(WorkAction::Drag(now));
                 }
             }
         })

@@ -104,23 +104,37 @@ fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
             Value::Text(text) => set(element, name, &text.into()),
         }
     }
-    if old.map_or((None, None), texts) != texts(new) {
-        element.set_text_content(texts(new).0);
-        if let Some(text) = &new.title {
-            let title = create("title");
-            title.set_text_content(Some(text));
-            let _ = element.append_child(&title);
-        }
-    }
+    patch_texts(element, old.map_or((None, None), texts), texts(new));
     if old.is_some_and(|old| old.geometry != new.geometry) && texts(new).0.is_some() {
         cut::forget(element);
     }
 }
 
 /// The visible text and the tooltip.
-fn texts(shape: &Shape) -> (Option<&str>, Option<&str>) {
+type Texts<'a> = (Option<&'a str>, Option<&'a str>);
+
+/// Rewrites text nodes in place where it can, because replacing a node costs the browser more.
+fn patch_texts(element: &Element, old: Texts<'_>, new: Texts<'_>) {
+    if (old.0.is_some(), old.1.is_some()) != (new.0.is_some(), new.1.is_some()) {
+        element.set_text_content(new.0);
+        if new.1.is_some() {
+            let title = create("title");
+            title.set_text_content(new.1);
+            let _ = element.append_child(&title);
+        }
+        return;
+    }
+    if old.0 != new.0 {
+        element.first_child().inspect(|text| text.set_node_value(new.0));
+    }
+    if old.1 != new.1 {
+        element.last_child().inspect(|title| title.set_text_content(new.1));
+    }
+}
+
+fn texts(shape: &Shape) -> Texts<'_> {
     match &shape.geometry {
-        Geometry::Text { content, .. } => (Some(content), shape.title.as_deref()),
+        Geometry::Text { content, .. } if !content.is_empty() => (Some(content), shape.title.as_deref()),
         _ => (None, shape.title.as_deref()),
     }
 }
@@ -191,7 +205,7 @@ fn create(tag: &str) -> Element {
         .expect("the browser creates SVG elements")
 }
 
-fn set(element: &Element, name: &str, value: &JsValue) {
+pub(super) fn set(element: &Element, name: &str, value: &JsValue) {
     element.unchecked_ref::<RawNode>().set_attribute(&interned(name), value);
 }
 

@@ -29,6 +29,7 @@ use crate::diagram::tail::{Tail, TailProps};
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::dom;
 use crate::find::{FIND, Find, field};
+use crate::hooks::html::use_html;
 use crate::hooks::store::Handle;
 use crate::lazy::{Lazy, Wanted};
 use crate::pointing::use_pointing;
@@ -209,18 +210,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         }
         _ => html! { <span /> },
     };
-    let search = (!props.steady).then(|| field(&actions, work, &props.look.search, props.pick));
-    let tools = Toolbar {
-        search: search.unwrap_or_default(),
-        sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
-        scale: props.look.view.scale,
-        labels: props.look.view.labels,
-        options_open: props.options_open,
-        changed: work.changed(),
-        fits,
-        cramped: fits && props.look.cramped && !overview,
-        overview,
-    };
+    let tools = use_toolbar(props, overview);
     let found = plan.clone().filter(|_| !props.fixed);
     let found = found.and_then(|plan| Find::marks(plan, work.run.clone(), &props.look.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
@@ -260,9 +250,9 @@ pub fn Pane(props: &PaneProps) -> Html {
     });
     html! {
         <section class={classes!("pane", view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
-            if !props.fixed { { toolbar(&actions, tools) } }
+            if !props.fixed { { tools } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
-            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
+            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", work.playing.then_some("moving"), drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
@@ -274,6 +264,30 @@ pub fn Pane(props: &PaneProps) -> Html {
             <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
     }
+}
+
+#[hook]
+fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
+    let actions = use_actions();
+    let &PaneProps { ref work, ref look, pick, options_open, steady, .. } = props;
+    // Only the results of a search depend on the playhead.
+    let searched = (!look.search.text.is_empty()).then(|| work.clone());
+    let key = (actions.clone(), work.run.clone(), work.changed(), searched, look.clone());
+    use_html((key, pick, [options_open, overview, steady]), || {
+        let fits = look.fitted.is_some();
+        let tools = Toolbar {
+            search: if steady { Html::default() } else { field(&actions, work, &look.search, pick) },
+            sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
+            scale: look.view.scale,
+            labels: look.view.labels,
+            options_open,
+            changed: work.changed(),
+            fits,
+            cramped: fits && look.cramped && !overview,
+            overview,
+        };
+        toolbar(&actions, tools)
+    })
 }
 
 /// Renders a spacer as long as the overview, so that the pane can scroll before the overview's chunk has loaded.

@@ -1,7 +1,10 @@
 //! Tracks the diagram's viewport, and scrolls to keep the playhead in it.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use gloo::events::EventListener;
-use gloo::render::request_animation_frame;
+use gloo::render::{AnimationFrame, request_animation_frame};
 use lightcone_diagram::{Flow, Layout};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -107,7 +110,7 @@ pub fn use_scroll(
         let to = followed(least_past(plan, playing), x, (to, room), reach(plan, playing, room))
             .filter(|_| !pointed)
             .unwrap_or(to);
-        Some(about(to.clamp(0.0, last), whole))
+        Some(about(to.clamp(0.0, last), room))
     });
     use_layout_effect((plan.clone(), playing), {
         let (node, anchor) = (node.clone(), anchor.clone());
@@ -121,43 +124,27 @@ pub fn use_scroll(
     // Must run after the effect above, to measure the new scroll position.
     use_layout_effect((plan, flow, size), {
         let (node, set) = (node.clone(), seen.setter());
-        move |(_, flow, _)| {
+        move |(plan, flow, _)| {
             if let Some(element) = node.cast::<Element>() {
-                set.set(Some(in_sight(&element, *flow)));
+                set.set(Some(in_sight(&element, *flow, plan.as_ref())));
             }
         }
     });
-    let edges = use_mut_ref(|| None);
-    let tidy = {
-        let (node, latest, anchor) = (node.clone(), latest.clone(), anchor.clone());
-        move || {
-            if let (Some(element), Some(plan)) = (node.cast(), latest.borrow().clone()) {
-                let flow = plan.0.view().flow;
-                let now = Some((plan.clone(), offset(&element, flow), room(&element, flow, 0.0)));
-                let is_away = plan.0.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &plan.0);
-                hide_cut_words(&element, &plan.0, edges.replace(now.clone()) != now);
-                let _ = element.toggle_attribute_with_force("data-away", is_away);
-            }
-        }
-    };
-    // Layers are drawn after the pane, so their words are measured just before the next frame.
-    use_effect_with((latest.borrow().clone(), playing.now, *seen, size), {
+    let tidy = use_tidy(node, &latest, &anchor, playing.playing);
+    use_effect_with((latest.borrow().clone(), playing.now, playing.playing, *seen, size), {
         let tidy = tidy.clone();
-        move |_| {
-            let frame = request_animation_frame(move |_| tidy());
-            move || drop(frame)
-        }
+        move |_| tidy.emit(())
     });
     // The listener needs the latest flow: changing the flow fires a scroll event, which can arrive before any effect
     // has run.
     let latest_flow = use_latest(flow);
     use_effect_with((), {
-        let (node, set) = (node.clone(), seen.setter());
+        let (node, set, latest) = (node.clone(), seen.setter(), latest.clone());
         move |()| {
             let listener = node.cast::<Element>().map(|element| {
                 EventListener::new(&element.clone(), "scroll", move |_| {
-                    set.set(Some(in_sight(&element, *latest_flow.borrow())));
-                    tidy();
+                    set.set(Some(in_sight(&element, *latest_flow.borrow(), latest.borrow().as_ref())));
+                    tidy.emit(());
                 })
             });
             move || drop(listener)
@@ -165,6 +152,35 @@ pub fn use_scroll(
     });
     use_zoom(node, flow, latest, anchor, look);
     ahead.or(*seen)
+}
+
+/// Returns a callback that hides cut labels, and marks whether the playhead is out of sight. Layers are drawn after the
+/// pane, so it does this just before the next frame, and only once.
+#[hook]
+fn use_tidy(
+    node: &NodeRef,
+    plan: &Rc<RefCell<Option<Plan>>>,
+    anchor: &Rc<RefCell<Anchor>>,
+    is_playing: bool,
+) -> Callback<()> {
+    let (edges, frame, is_playing) =
+        (use_mut_ref(|| None), use_mut_ref(|| None::<AnimationFrame>), use_latest(is_playing));
+    let (node, plan, anchor, due) = (node.clone(), plan.clone(), anchor.clone(), Rc::clone(&frame));
+    let tidy = move |_| {
+        due.take();
+        let (Some(element), Some(plan)) = (node.cast(), plan.borrow().clone()) else { return };
+        let flow = plan.0.view().flow;
+        let is_away = plan.0.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &plan.0);
+        // During playback, labels slide past the edges.
+        if !*is_playing.borrow() {
+            let now = Some((plan.clone(), offset(&element, flow), room(&element, flow, 0.0)));
+            hide_cut_words(&element, &plan.0, edges.replace(now.clone()) != now);
+        }
+        let _ = element.toggle_attribute_with_force("data-away", is_away);
+    };
+    Callback::from(move |()| {
+        frame.borrow_mut().get_or_insert_with(|| request_animation_frame(tidy.clone()));
+    })
 }
 
 /// Scrolls in response to a new layout or a moved playhead, and updates the anchor.
@@ -313,8 +329,8 @@ pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
     (layout.time_at(from), layout.time_at(to.min(layout.length())))
 }
 
-fn in_sight(element: &Element, flow: Flow) -> (f64, f64) {
-    about(offset(element, flow), room(element, flow, 0.0))
+fn in_sight(element: &Element, flow: Flow, plan: Option<&Plan>) -> (f64, f64) {
+    about(offset(element, flow), room(element, flow, plan.map_or(0.0, |plan| plan.0.pinned())))
 }
 
 fn about(from: f64, room: f64) -> (f64, f64) {

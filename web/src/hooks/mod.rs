@@ -1,6 +1,7 @@
 //! Shared hooks: stores, keys, playback and sizes.
 
 pub mod computing;
+pub mod html;
 pub mod keys;
 pub mod latest;
 pub mod layout;
@@ -10,3 +11,4 @@ pub mod pausing;
 pub mod playback;
 pub mod reveal;
 pub mod store;
+pub mod throttle;

@@ -15,6 +15,10 @@ pub struct Handle<T> {
 }
 
 impl<T> Handle<T> {
+    pub(super) fn of(store: &Store<T>) -> Handle<T> {
+        Handle { value: store.get(), store: store.clone() }
+    }
+
     pub fn store(&self) -> Store<T> {
         self.store.clone()
     }
@@ -50,7 +54,7 @@ impl<T: PartialEq> PartialEq for Handle<T> {
 pub fn use_store<T: 'static>(store: &Store<T>) -> Handle<T> {
     let update = use_force_update();
     use_latest(store.subscribe(move || update.force_update()));
-    Handle { value: store.get(), store: store.clone() }
+    Handle::of(store)
 }
 
 /// Like `use_store`, but re-renders only when `key(value)` changes. The key must include everything that the component

@@ -35,6 +35,8 @@ pub struct NextProps {
     pub pick: Option<Pick>,
     /// Whether to hide when each item is due.
     pub quiz: bool,
+    /// On a phone, the list is as high as its rows and does not scroll.
+    pub narrow: bool,
 }
 
 #[component]
@@ -42,6 +44,8 @@ pub fn Next(props: &NextProps) -> Html {
     let actions = use_actions();
     let open = use_state_eq(|| None::<PendingWhat>);
     let conditions = use_memo(props.run.clone(), |_| Conditions::default());
+    let is_scrolled = use_state_eq(|| false);
+    let onscroll = use_callback(is_scrolled.setter(), |_: Event, is_scrolled| is_scrolled.set(true));
     let session = props.run.session();
     let mut pending = gesture::pending(&*session, props.now);
     if props.quiz {
@@ -84,6 +88,9 @@ pub fn Next(props: &NextProps) -> Html {
     };
     let count = pending.len();
     let waits = gesture::holds_all(&*session, props.now);
+    // Every row changes at every step, so a long list gets the rows below its edge when it is first scrolled.
+    let is_whole = *is_scrolled || waits || props.narrow || count <= 3 * IN_SIGHT;
+    let rows = if is_whole { SHOWN } else { IN_SIGHT + 2 };
     let counted = if count <= if waits { 2 * IN_SIGHT } else { IN_SIGHT } {
         String::new()
     } else if count <= SHOWN {
@@ -102,7 +109,7 @@ pub fn Next(props: &NextProps) -> Html {
         <div class={classes!("next", waits.then_some("waits"))}>
             <p class="next-ask" hidden={!waits || pending.is_empty()}>{ "Everything waits. Choose what happens next." }</p>
             <p class="small" hidden={!pending.is_empty()}>{ nothing }</p>
-            <ul class="next-list" aria-label="What may happen next">{ for pending.iter().take(SHOWN).map(row) }</ul>
+            <ul class="next-list" aria-label="What may happen next" {onscroll}>{ for pending.iter().take(rows).map(row) }</ul>
             <p class="small next-count">{ counted }</p>
         </div>
     }

@@ -231,7 +231,7 @@ fn write(actions: &Actions, props: &SideProps) -> Html {
 fn next(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
     fold(actions, "next", "Next", Html::default(), folded(props, "next"), &|| {
-        html! { <Next run={work.run.clone()} scenario={work.scenario.clone()} now={work.now} pick={props.pick} quiz={work.hides()} /> }
+        html! { <Next run={work.run.clone()} scenario={work.scenario.clone()} now={work.now} pick={props.pick} quiz={work.hides()} narrow={props.narrow} /> }
     })
 }
 

@@ -4,7 +4,8 @@ use lightcone_sim::rules::{Card, Line, Section};
 use yew::prelude::*;
 
 use super::use_explained_event;
-use crate::actions::use_actions;
+use crate::actions::{Actions, use_actions};
+use crate::hooks::html::use_html;
 use crate::hooks::store::use_store_by;
 use crate::icons::Sign;
 use crate::parts::button::Button;
@@ -19,9 +20,12 @@ pub fn RuleCard() -> Html {
     style::adopt(CSS);
     let actions = use_actions();
     let (work, event) = (use_store_by(&actions.work, |work| work.run.clone()), use_explained_event(&actions));
-    let card = use_memo((work.run.clone(), event), |(run, event)| Card::at(&*run.session(), *event));
-    let Some(card) = &*card else { return Html::default() };
+    use_html((work.run.clone(), event), || {
+        Card::at(&*work.run.session(), event).map(|card| self::card(&actions, &card)).unwrap_or_default()
+    })
+}
 
+fn card(actions: &Actions, card: &Card) -> Html {
     let mut shown = card.excerpt();
     if shown.is_empty() {
         let variant = card.sections.iter().find(|section| section.lines().any(|line| line.is_struck));

@@ -4,7 +4,8 @@ use lightcone_sim::ids::EventId;
 use yew::prelude::*;
 
 use crate::actions::Actions;
-use crate::hooks::store::{use_store, use_store_by};
+use crate::hooks::store::use_store;
+use crate::hooks::throttle::use_throttled;
 use crate::store::pick::Pick;
 use crate::store::work::Work;
 
@@ -29,7 +30,7 @@ fn picked_event(work: &Work, pick: Pick) -> Option<EventId> {
 
 #[hook]
 pub fn use_explained_event(actions: &Actions) -> Option<EventId> {
-    let work = use_store_by(&actions.work, |work| (work.run.clone(), resting_event(work), work.hides()));
+    let work = use_throttled(&actions.work);
     let pick = *use_store(&actions.pick);
     // A step after a selection shows the step's own rule.
     let last = resting_event(&work);

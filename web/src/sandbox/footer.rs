@@ -2,8 +2,10 @@
 
 use yew::prelude::*;
 
+use super::holds_all;
 use crate::actions::use_actions;
 use crate::hooks::computing::use_computing;
+use crate::hooks::html::use_html;
 use crate::hooks::playback::use_playback;
 use crate::hooks::store::use_store;
 use crate::lab::place::is_labs;
@@ -15,7 +17,7 @@ use crate::top::chrome::Chrome;
 use crate::top::teach::use_scenes;
 use crate::transport::caption::use_caption;
 use crate::transport::verbs::verbs;
-use crate::transport::{HealthData, Transport, transport};
+use crate::transport::{HealthData, Transport, keys, speeds, transport};
 use crate::words;
 
 #[derive(Properties, PartialEq)]
@@ -40,6 +42,17 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
     } else {
         html! { <div key="stage" hidden=true /> }
     };
+    let keys = use_html(work.playing, || keys(&actions, work.playing));
+    let speeds = use_html(speed, || speeds(&actions, speed));
+    let buttons =
+        use_html((chrome.clone(), work.run.clone(), work.can_undo(), holds_all(&work), pop.clone()), || {
+            html! {
+                <>
+                    if chrome.has_verbs { { verbs(&actions, &work, &pop) } }
+                    if chrome.is_slim { { slim_buttons(&actions, chrome, &work, &pop) } }
+                </>
+            }
+        });
     let shown = Transport {
         caption,
         now: work.now,
@@ -48,16 +61,11 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
         place: work.place(),
         is_done: work.run.is_done(),
         computing: work.computing(),
-        playing: work.playing,
+        keys,
         quiz: work.hides(),
-        speed,
+        speeds,
         health: HealthData::at(&*work.run.session(), work.now),
-        buttons: html! {
-            <>
-                if chrome.has_verbs { { verbs(&actions, &work, &pop) } }
-                if chrome.is_slim { { slim_buttons(&actions, chrome, &work, &pop) } }
-            </>
-        },
+        buttons,
     };
     html! {
         <>

@@ -19,6 +19,7 @@ use crate::diagram::other::Elsewhere;
 use crate::hooks::measure::use_size;
 use crate::hooks::media::{NARROW_PX, hall_px, use_dark};
 use crate::hooks::store::{use_store, use_store_by};
+use crate::hooks::throttle::use_throttled;
 use crate::lab::place::is_labs;
 use crate::panels::explore::use_written;
 use crate::panels::side::{SideProps, panels};
@@ -182,7 +183,8 @@ struct AsideProps {
 #[component]
 fn Aside(props: &AsideProps) -> Html {
     let actions = use_actions();
-    let (work, look, pick) = (use_store(&actions.work), use_store(&actions.look), use_store(&actions.pick));
+    let (work, look, pick) =
+        (use_throttled(&actions.work), use_store(&actions.look), use_store(&actions.pick));
     let preferences = use_store(&actions.preferences);
     let side = panels(SideProps {
         work: work.clone(),

@@ -39,18 +39,16 @@ pub struct Transport {
     pub is_done: bool,
     /// The progress of a slow computation.
     pub computing: Option<Computing>,
-    pub playing: bool,
+    pub keys: Html,
     /// Whether the future is hidden.
     pub quiz: bool,
-    /// Simulated seconds per real second.
-    pub speed: f64,
+    pub speeds: Html,
     pub health: HealthData,
     /// Extra buttons at the end of the row.
     pub buttons: Html,
 }
 
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
-    let (play, label) = if shown.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     html! {
         <section class="transport" aria-label="Transport">
             <div class={classes!("transport-words", shown.health.first.is_some().then_some("has-violation"))}>
@@ -60,17 +58,24 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
             </div>
             <div class="transport-row">
                 { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
-                <div class="transport-keys" role="group" aria-label="Playhead">
-                    { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("strong main-key").html() }
-                    { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
-                    { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").html() }
-                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("d").html() }
-                </div>
+                { shown.keys.clone() }
                 <output class="clock" aria-label="True time" data-now={shown.now.to_string()}>{ shown.when.clone() }</output>
-                <span class="speed">{ speeds(actions, shown.speed) }</span>
+                <span class="speed">{ shown.speeds.clone() }</span>
                 { shown.buttons.clone() }
             </div>
         </section>
+    }
+}
+
+pub fn keys(actions: &Actions, playing: bool) -> Html {
+    let (play, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    html! {
+        <div class="transport-keys" role="group" aria-label="Playhead">
+            { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("strong main-key").html() }
+            { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
+            { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").html() }
+            { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("d").html() }
+        </div>
     }
 }
 
@@ -107,17 +112,19 @@ pub fn speeds(actions: &Actions, speed: f64) -> Html {
 }
 
 fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html {
-    let actions = actions.clone();
+    let work = actions.work.clone();
+    let onchange = Callback::from(move |_: Event| work.dispatch(WorkAction::Pause));
+    let work = actions.work.clone();
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let oninput = Callback::from(move |event: InputEvent| {
         let field = event.target_dyn_into::<HtmlInputElement>();
         if let Some(ms) = field.and_then(|field| field.value().parse::<u64>().ok()) {
-            actions.go(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) });
+            work.dispatch(WorkAction::Drag(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) }));
         }
     });
     let share = now.at.as_secs_f64() / until.as_secs_f64().max(1e-9) * 100.0;
     html! {
-        <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput}
+        <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput} {onchange}
             ~style={format!("--share: {share:.2}%")} aria-label="Moment of the run" aria-valuetext={value_text} />
     }
 }

@@ -36,6 +36,8 @@ pub struct Work {
     /// Counts playhead jumps, so that even a jump to the current position scrolls it into view.
     pub gone: u32,
     pub playing: bool,
+    /// Whether the last action dragged the playhead.
+    pub is_dragged: bool,
     /// The moment at which playback stops, such as the answer to a question.
     pub stop: Option<Key>,
     /// Hides events after the playhead. Unlike `is_veiled`, this is saved in links.
@@ -166,6 +168,8 @@ pub enum WorkAction {
     ToStart,
     ToEnd,
     Go(Key),
+    /// Pauses, and moves the playhead with the pointer. Any other action ends the drag.
+    Drag(Key),
     TogglePlay,
     Pause,
     /// Advances playback by this much simulated time.
@@ -241,6 +245,7 @@ impl Work {
             now: now.unwrap_or(Key::START),
             gone: 0,
             playing: false,
+            is_dragged: false,
             stop: None,
             quiz,
             is_veiled: false,
@@ -324,6 +329,7 @@ impl Reducible for Work {
             (None, _) => self,
         };
         let mut work = (*base).clone();
+        work.is_dragged = matches!(action, WorkAction::Drag(_));
         match action {
             WorkAction::Continue | WorkAction::Cancel => {}
             WorkAction::GoOn => work.resume(),
@@ -347,7 +353,8 @@ impl Reducible for Work {
                 work.gone += 1;
                 work.say("At the end.");
             }
-            WorkAction::Go(now) => {
+            WorkAction::Go(now) | WorkAction::Drag(now) => {
+                work.playing &= !work.is_dragged;
                 let now = if work.reach(now.at) { now } else { Key::end_of(work.scenario.until) };
                 work.now = now;
                 work.gone += 1;

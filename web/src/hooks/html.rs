@@ -1,0 +1,32 @@
+//! Spares a component the rendering of markup that has not changed.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+/// Calls `render`, and compares its result with the page, only when `key` changes.
+#[hook]
+pub fn use_html<K, F>(key: K, render: F) -> Html
+where
+    K: PartialEq + 'static,
+    F: FnOnce() -> Html,
+{
+    let html = use_memo(key, |_| render());
+    html! { <Memo {html} /> }
+}
+
+#[derive(Properties)]
+struct MemoProps {
+    html: Rc<Html>,
+}
+
+impl PartialEq for MemoProps {
+    fn eq(&self, other: &MemoProps) -> bool {
+        Rc::ptr_eq(&self.html, &other.html)
+    }
+}
+
+#[component]
+fn Memo(props: &MemoProps) -> Html {
+    (*props.html).clone()
+}
