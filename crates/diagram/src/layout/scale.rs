@@ -234,7 +234,11 @@ pub(crate) fn warp(
         }
         let claims = marks[place..place + count].iter().filter(|mark| mark.lane == usize::MAX);
         claimed = x + claims.map(|mark| mark.room).sum::<f64>();
-        curve.add(at, x);
+        // Time stands still from the first of the simultaneous marks to the last.
+        curve.add(at, column);
+        if x > column {
+            curve.points.push((at, x));
+        }
         place += count;
     }
     (curve, breaks, xs)

@@ -228,6 +228,12 @@ pub(super) fn place_quiet(trace: &Trace, axis: &Axis, events: &mut [Vec<f64>]) {
                 };
             }
         }
+        // An instant's position is that of its last mark, which may come after this event.
+        let mut next = f64::INFINITY;
+        for x in events[index].iter_mut().rev() {
+            next = next.min(*x);
+            *x = next;
+        }
     }
 }
 

@@ -4,9 +4,9 @@ use lightcone_diagram::{
     Flaw, Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Target, Theme, TimeScale, View, flaws,
     rules, shapes, variables,
 };
-use lightcone_sim::ids::MsgId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::scenario::{Action, Latency};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -339,4 +339,22 @@ fn the_playhead_shows_each_whole_millisecond_exactly() {
         let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(1_000 + ms))));
         assert_eq!(texts(&scene, "now-time"), [format!("1.{ms:03} s")]);
     }
+}
+
+#[test]
+fn a_dim_event_stays_before_the_simultaneous_events_that_follow_it() {
+    let mut scenario = raft(1);
+    scenario.network.latency = Latency::Constant(Ns::ms(10));
+    let session = run(scenario);
+    let trace = session.trace();
+    let lanes =
+        trace.lanes().flat_map(|(node, lane)| (1..).zip(lane.events.windows(3)).map(move |it| (node, it)));
+    let mut tied = lanes.filter(|(_, (_, three))| three[0].key.instant() == three[2].key.instant());
+    let (node, (first, three)) = tied.next().expect("votes arrive together");
+    let ids = [0, 1, 2].map(|later| EventId { node, index: first + later });
+    let asked = focus(&[&ids[1].to_string(), &ids[2].to_string()], (0, 400));
+    let layout = Layout::framed(&*session, &view(asked), DESK);
+    let xs = ids.map(|id| layout.event_at(id).expect("a place").0);
+    assert!(xs[0] <= xs[1] && xs[1] < xs[2], "{xs:?}");
+    assert_eq!(layout.time_at(xs[1]), three[1].at(), "the axis tells the time of each");
 }

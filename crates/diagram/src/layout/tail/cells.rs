@@ -23,6 +23,8 @@ const MORE: f64 = 2.6;
 const LONG: f64 = 15.0;
 /// The preferred maximum width of a log. Longer logs show only their end.
 const LOG: f64 = 19.0;
+/// A log of single digits may be wider, so that the twelve terms of Figure 7 in the Raft paper fit.
+const DIGITS_LOG: f64 = 27.0;
 /// The maximum number of pieces in a cell.
 const MOST: usize = 48;
 
@@ -82,9 +84,10 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
         }
     };
     let entry = widest(subject.within.iter().flat_map(|cell| &cell.pieces).map(wide)) + GAP;
+    let longest = if entry <= BOX + GAP { DIGITS_LOG } else { LOG };
     let whole = |cell: &Cell| match cell.order {
         Order::Log(_, before) => (entry * cell.pieces.len() as f64 + if before > 0 { MORE } else { 0.0 })
-            .min(LOG.max(entry * 2.0 + MORE)),
+            .min(longest.max(entry * 2.0 + MORE)),
         Order::Table(_) => 0.0,
         // Reserve a fixed width, since a countdown's text can be longer between the sampled events.
         Order::Figure(_) if matches!(cell.pieces[0].sign, Sign::Ring(_)) => BOX + GAP + width("88.8 ms", 1.0),
