@@ -65,7 +65,7 @@ export async function wholeStep(page) {
   if (await skip.count()) await skip.click();
   await page.locator(".asks-all").waitFor({ state: "attached" });
   // A slow page renders the question later than the text around it.
-  await page.waitForFunction(() => document.querySelector(".follows").hidden || document.querySelector(".asks-all :is(.choices, .task)"));
+  await page.waitForFunction(() => !document.querySelector('.dot[aria-current][aria-label$="still to do"]') || document.querySelector(".asks-all :is(.choices, .task)"));
 }
 
 export const next = (page) => page.locator(".steps").getByRole("button", { name: "Next" }).click();

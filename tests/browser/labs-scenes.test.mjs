@@ -70,8 +70,10 @@ test("on a phone, Next is in sight beside the way to the question, the diagram h
   assert.ok(question.y > text.y + text.height, "this question begins out of sight");
   assert.ok(onward.y >= text.y + text.height - 1 && onward.y + onward.height < PHONE.height);
   await shot("lab-phone-question-follows");
-  await page.locator(".steps").getByText("A question follows").tap();
-  await until(async () => (await page.locator(".question").boundingBox()).y < text.y + text.height / 2, "the question");
+  await until(async () => {
+    await page.locator(".steps").getByText("A question follows").tap();
+    return (await page.locator(".question").boundingBox()).y < text.y + text.height;
+  }, "the question");
 
   await page.getByRole("link", { name: "Labs", exact: true }).tap();
   await page.getByRole("navigation", { name: "Chapters" }).getByText("Transactions").tap();

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
+import { painted, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { at, atStep, lab, LAPTOP, names, sandboxOf, wholeStep } from "./in-labs.mjs";
+import { at, atStep, lab, LAPTOP, names, next, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
 
 const OPTIONS = { viewport: LAPTOP, context: { reducedMotion: "reduce" } };
 
@@ -43,4 +44,43 @@ test("a typed slip is no answer, and the first real answer is the one that count
     await page.getByText(said).waitFor();
   }
   assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]).labs["clocks/wall"].answers[0]), ["960", "−960 ms"]);
+});
+
+const arrow = (page, id) => page.locator(`svg.body line.arrow[data-target="message ${id}"]`).first();
+
+test("a task counts as the reader's own after an answer has shown its what-if run", async (t) => {
+  const { page } = await lab(t, "net/two-generals", OPTIONS);
+  await wholeStep(page);
+  await page.locator(".answer-row select").selectOption("A#2");
+  await page.getByRole("button", { name: "Check" }).click();
+  await page.locator(".choices .right").waitFor();
+  await next(page);
+  await verdict(page, "not-yet");
+  await page.locator('[data-pending="A#2"]').getByRole("button", { name: "Drop" }).click();
+  await verdict(page, "done");
+  assert.equal(await page.locator(".verdict").innerText(), "Done!");
+});
+
+test("the panel of a clicked arrow does not hide that arrow", async (t) => {
+  const { page } = await lab(t, "net/two-generals/3", { ...OPTIONS, viewport: { width: 1280, height: 720 } });
+  await arrow(page, "A#3").click({ force: true });
+  await page.locator(".look-message").waitFor();
+  await until(async () => {
+    const [mark, tail] = await Promise.all([arrow(page, "A#3"), page.locator("svg.tail")].map((one) => one.boundingBox()));
+    return mark.x + mark.width < tail.x;
+  }, "the arrow in sight");
+});
+
+test("Next lights up only when the text has been read to its end", async (t) => {
+  const { page } = await lab(t, "nodes/reading/8", { ...OPTIONS, viewport: { width: 390, height: 844 } });
+  await wholeStep(page);
+  const [cue, lit] = [page.getByText("Read on", { exact: true }), page.locator(".steps .strong")];
+  await cue.waitFor();
+  assert.equal(await lit.count(), 0);
+  await until(async () => {
+    await cue.dispatchEvent("click");
+    await painted(page);
+    return !(await cue.isVisible());
+  }, "the end of the text");
+  await lit.waitFor();
 });

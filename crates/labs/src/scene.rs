@@ -193,6 +193,21 @@ impl<'a> Scenes<'a> {
         self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())
     }
 
+    /// The scene in which a reader's own script entries reach the goal of a step's task. It adds the subjects of the
+    /// author's solution that this run has, too.
+    pub fn solved(&self, step: usize, entries: &[Entry]) -> Result<Scene, String> {
+        let task = self.step(step)?.task.as_ref().ok_or("this step has no task")?;
+        let mut scene = self.outcome(step, entries, &task.when, &AnswerView::default())?;
+        // No single event decides a goal such as a rate, so go where the author shows it.
+        if scene.select.is_none() && task.outcome.from > Some(scene.playhead.at) {
+            return self.outcome(step, entries, &task.when, &task.outcome);
+        }
+        if let Some(focus) = &mut scene.view.focus {
+            focus.on.extend(all_found(&*scene.run, &task.outcome.focus, scene.span));
+        }
+        Ok(scene)
+    }
+
     /// Resolves the subjects of a `focus:` link in a step's text, expanding `shows` and `request`.
     pub fn phrase(&self, step: usize, subjects: &[String]) -> Vec<String> {
         let look = self.step(self.aimed(step)).map(|of| (of.look.from, of.look.to)).unwrap_or_default();

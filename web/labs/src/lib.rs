@@ -18,6 +18,7 @@ pub mod progress;
 pub mod progress_file;
 pub mod slide;
 pub mod source;
+mod viewport;
 pub mod way;
 
 use gloo::utils::document;

@@ -49,11 +49,14 @@ pub struct SpokenProps {
     /// The DOM id of the description, which the container references in `aria-activedescendant`.
     pub id: AttrValue,
     pub flow: Flow,
-    /// The size of the lane heads along the time axis, in px.
+    /// The size of the lane heads and the state pictures along the time axis, in px.
     pub gutter: f64,
     pub words: AttrValue,
     /// The selection's position in the diagram's body.
     pub at: Option<(f64, f64)>,
+    /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer.
+    #[prop_or_default]
+    pub is_clicked: bool,
     pub onstep: Callback<Step>,
 }
 
@@ -87,10 +90,11 @@ pub fn Spoken(props: &SpokenProps) -> Html {
     });
     let is_focused = props.node.cast::<Element>().is_some_and(|own| document().active_element() == Some(own));
     use_effect_with((props.words.clone(), props.at), {
-        let (node, flow, gutter) = (props.node.clone(), props.flow, props.gutter);
+        let (node, flow, gutter, is_clicked) =
+            (props.node.clone(), props.flow, props.gutter, props.is_clicked);
         move |(_, at)| {
             if let (Some(element), Some(at)) = (node.cast::<Element>(), *at) {
-                bring(&element, flow, gutter, at);
+                bring(&element, flow, gutter, at, is_clicked);
             }
         }
     });
@@ -112,12 +116,12 @@ pub fn Spoken(props: &SpokenProps) -> Html {
 const AIR: f64 = 48.0;
 
 /// Scrolls the minimum distance that makes a point of the body visible.
-fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64)) {
+fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), is_clicked: bool) {
     let (wide, high) = (f64::from(element.client_width()), f64::from(element.client_height()));
     let (wide, high) = if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) };
     let nearer = |from: i32, room: f64, place: f64| {
         let from = f64::from(from);
-        let air = AIR.min(room / 4.0);
+        let air = if is_clicked && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
         let to = if place < from + air { place - air } else { (place + air - room).max(from) };
         to.round() as i32
     };
@@ -134,8 +138,7 @@ pub struct MarksProps {
     pub plan: Plan,
     pub work: Handle<Work>,
     pub pick: Option<Pick>,
-    /// Whether the mark was selected by a click. If so, the diagram does not scroll, to keep the mark under the
-    /// pointer.
+    /// Whether the mark was selected by a click.
     pub is_clicked: bool,
 }
 
@@ -166,7 +169,12 @@ fn Marks(props: &MarksProps) -> Html {
         let session = props.work.run.session();
         let mark = props.pick.map(selected);
         let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
-        (words, mark.filter(|_| !props.is_clicked).and_then(|mark| layout.mark_at(session.trace(), mark)))
+        // A scene fills the pane, so the selection's panel may cover the clicked mark.
+        (
+            words,
+            mark.filter(|_| !props.is_clicked || layout.window().is_some())
+                .and_then(|mark| layout.mark_at(session.trace(), mark)),
+        )
     };
     let onstep = {
         let (actions, plan, work, pick) =
@@ -193,8 +201,8 @@ fn Marks(props: &MarksProps) -> Html {
         })
     };
     let (node, id, flow, gutter) =
-        (props.node.clone(), props.id.clone(), layout.view().flow, layout.gutter());
-    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {onstep} /> }
+        (props.node.clone(), props.id.clone(), layout.view().flow, layout.pinned());
+    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} is_clicked={props.is_clicked} {onstep} /> }
 }
 
 pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<Pop> {

@@ -61,6 +61,18 @@ pub fn solution(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Solution)
 }
 
+/// Builds a document that plays the reader's solution up to the goal.
+pub fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
+    let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
+    // A scene can only add script entries, so there is none if the reader changed or removed one of the step's.
+    if !given.iter().all(|entry| script.contains(entry)) {
+        return mended(lab, step, made);
+    }
+    let added: Vec<Entry> = script.iter().filter(|entry| !given.contains(entry)).cloned().collect();
+    let scene = staged(lab, step, &made.scenario, |scenes| scenes.solved(step, &added));
+    Document { scenario: made.scenario.clone(), ..scene }
+}
+
 /// Converts the subjects named by a phrase in a step's text into the form that the sandbox's `Focus` uses.
 pub fn phrase(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
     Scenes::new(lab, &code::loaded()).phrase(step, subjects)
@@ -144,7 +156,7 @@ pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document
 }
 
 /// Returns a copy of the document that plays from the reader's earliest script entry.
-pub fn mended(lab: &Lab, step: usize, document: &Document) -> Document {
+fn mended(lab: &Lab, step: usize, document: &Document) -> Document {
     let given = &lab.scenario_of(step).script;
     let own = document.scenario.script.iter().filter(|entry| !given.contains(entry));
     let first = own.map(|entry| entry.at).min().unwrap_or_default();

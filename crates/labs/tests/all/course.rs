@@ -1,5 +1,6 @@
 use lightcone_labs::{
-    CHAPTERS, Judge, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read, summed_up,
+    CHAPTERS, Judge, Scenes, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read,
+    summed_up,
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
@@ -196,4 +197,17 @@ fn no_two_labs_of_a_chapter_have_the_same_place() {
         let is_same = pair[0].chapter == pair[1].chapter && pair[0].place == pair[1].place;
         assert!(!is_same, "{} and {}", pair[0].id, pair[1].id);
     }
+}
+
+#[test]
+fn a_readers_own_solution_shows_the_subject_of_its_task() {
+    let solved = |id: &str, step: usize| {
+        let lab = read(id, find(id).expect("a lab"), all()).expect("it reads");
+        let task = lab.steps[step].task.clone().expect("a task");
+        Scenes::new(&lab, all()).solved(step, &task.solution).expect("a scene")
+    };
+    let scene = solved("net/two-generals", 1);
+    assert!(scene.view.focus.expect("a focus").on.contains(&"plan".to_owned()));
+    let scene = solved("prod/retries", 3);
+    assert!(scene.playhead.at >= Ns::s(35), "the run plays on until the service has recovered");
 }

@@ -6,7 +6,6 @@ mod onward;
 mod remembered;
 pub mod short;
 mod thumbnail;
-mod viewport;
 
 use lightcone_labs::{Summary, find_labs, find_protocols};
 use lightcone_protocols::all;

@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 use crate::appearance::use_preferences;
 use crate::course::{Fetched, LoadedLab, use_lab};
-use crate::home::viewport::use_in_sight;
+use crate::viewport::use_in_sight;
 
 /// The minimum layout size in px. The image is scaled down for display.
 const ROOM: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
@@ -69,7 +69,7 @@ impl Drawn {
 #[component]
 pub fn Thumbnail(props: &Props) -> Html {
     let node = use_node_ref();
-    let in_sight = use_in_sight(&node);
+    let in_sight = use_in_sight(&node) == Some(true);
     let (lab, _) = use_lab(props.id, in_sight);
     let drawn = use_state(|| None::<Rc<Drawn>>);
     let count = use_state_eq(|| None::<u64>);

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_formats::link::Document;
-use lightcone_labs::{Choice, Lab};
+use lightcone_labs::Choice;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::actions::Actions;
@@ -59,7 +58,7 @@ pub fn use_acts(
             let Some(made) = sandbox.document() else { return };
             let shown = helped.then(|| stage::solution(&lab, step));
             let shown = shown.filter(|shown| shown.scenario == made.scenario);
-            sandbox.show(&shown.unwrap_or_else(|| own_solution(&lab, step, &made)));
+            sandbox.show(&shown.unwrap_or_else(|| stage::own_solution(&lab, step, &made)));
         })
     };
     let onsolution = {
@@ -126,19 +125,4 @@ fn going_to(sandbox: &Actions, known: &LoadedLab, step: usize) -> Callback<Spot>
             Spot::Search(question) => stage::searching(&document, &question),
         });
     })
-}
-
-/// Builds a document that plays the reader's solution up to the goal. The script entries that the reader added are
-/// played as a what-if.
-fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
-    let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
-    let task = lab.steps.get(step).and_then(|step| step.task.as_ref());
-    // A what-if can only add script entries, so it cannot be used if the reader changed or removed one of the step's
-    // entries.
-    let Some(task) = task.filter(|_| given.iter().all(|entry| script.contains(entry))) else {
-        return stage::mended(lab, step, made);
-    };
-    let given = script.iter().filter(|entry| !given.contains(entry)).cloned().collect();
-    let choice = Choice { text: String::new(), given, when: task.when.clone(), because: String::new() };
-    Document { scenario: made.scenario.clone(), ..stage::what_if(lab, step, &choice) }
 }

@@ -9,6 +9,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
+use crate::lab::unread::page_down;
 
 /// The height in px of the button and the padding below the last paragraph.
 const FOOT_PX: i32 = 64;
@@ -61,7 +62,8 @@ impl BuildUp {
     /// Moves by one part. Returns `false` if the step has none in that direction.
     pub fn advance(&self, is_forward: bool) -> bool {
         let part = if is_forward { self.pause().map(|pause| pause + 1) } else { self.previous() };
-        if part.is_some() && !(is_forward && scroll_to_unread()) {
+        // Scroll first, so that the picture does not run ahead of the reader.
+        if part.is_some() && !(is_forward && page_down(FOOT_PX)) {
             self.show(part);
         }
         part.is_some()
@@ -89,14 +91,4 @@ impl BuildUp {
         let onclick = move |_: MouseEvent| build_up.show(part);
         (parts > 1).then(|| html! { <p class="small build-up">{ count }<button type="button" class="spot" {onclick}>{ label }</button></p> })
     }
-}
-
-/// Scrolls down if text is out of sight, so that the picture does not run ahead of the reader. Returns whether it did.
-fn scroll_to_unread() -> bool {
-    let Some(text) = crate::text() else { return false };
-    let (top, height) = (text.scroll_top(), text.client_height());
-    if text.scroll_height() - top - height > FOOT_PX {
-        text.set_scroll_top(top + height * 5 / 6);
-    }
-    text.scroll_top() > top
 }

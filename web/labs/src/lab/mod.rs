@@ -21,4 +21,5 @@ pub mod staging;
 mod steps;
 pub mod table;
 mod task;
+mod unread;
 pub mod verdict;

@@ -10,7 +10,7 @@ use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::Place;
 use lightcone_web::lab::stage;
 use lightcone_web::player::Order;
-use web_sys::{Element, HtmlElement};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::course::{LoadedLab, summary_of};
@@ -32,9 +32,10 @@ use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
+use crate::lab::unread::End;
 use crate::lab::verdict::Verdict;
 use crate::origin;
-use crate::progress::{Ask, Progress, today};
+use crate::progress::{Progress, today};
 use crate::slide::{self, Slide};
 use crate::way;
 
@@ -52,7 +53,7 @@ pub struct Props {
 pub fn Page(props: &Props) -> Html {
     let Props { known, progress, .. } = props;
     let (lab, done) = (&known.lab, progress.of(&known.id));
-    let (asks_node, parts) = (use_node_ref(), use_state_eq(|| Parts::Both));
+    let (has_unread, parts) = (use_state_eq(|| false), use_state_eq(|| Parts::Both));
     let player = use_player(|| Beat::of_lab(&known.id, lab, 0..lab.steps.len()));
     let sandbox = &player.actions;
     let shown = player.beat().in_lab().filter(|_| sandbox.lecture.get().on);
@@ -81,7 +82,6 @@ pub fn Page(props: &Props) -> Html {
     use_edits(known, step, made.as_ref().filter(|_| !*helped), &verdict, progress);
     use_mended(&acts, (step, acts.again), is_solved, made.is_some() && verdict != Verdict::Waiting);
     let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
-    let follows = below(done.open_at(step).filter(|_| is_whole), &asks_node);
     let is_first_visit = step == 0 && progress.labs().all(|id| *id == *known.id);
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     // The text after a question gives its answer away, and the text after a task describes its result.
@@ -128,18 +128,19 @@ pub fn Page(props: &Props) -> Html {
                         <div>{ build_up.switch() }</div>
                         if is_whole {
                             <div class="tables">{ tables(known, step, &acts.onrun) }</div>
-                            { follows.clone() }
-                            <div ref={asks_node.clone()} class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</div>
+                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</div>
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                             <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
-                            <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
-                            <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
-                            <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
-                            <div>{ is_first_visit.then(keys_line) }</div>
+                            <End has_unread={has_unread.setter()}>
+                                <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
+                                <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
+                                <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
+                                <div>{ is_first_visit.then(keys_line) }</div>
+                            </End>
                         }
                     </div>
                 </ContextProvider<Phrases>>
-                { steps(known, &build_up, &done, follows) }
+                { steps(known, &build_up, &done, *has_unread && is_whole && *parts != Parts::Run) }
             </section>
             { mounted(sandbox, of.exercise.map(|practice| (practice, step, shown.map(|beat| beat.part)))) }
             <section class="stage-charts" aria-label="Charts" hidden={staged.is_none()}>{ staged }</section>
@@ -187,15 +188,6 @@ fn asks(
             </div>
         </>
     }
-}
-
-/// Renders the hint "A question follows" or "A task follows" at the bottom of the text. The question or task covers the
-/// hint when it scrolls into view. A phone has the hint between Back and Next instead.
-fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
-    let asks = asks.clone();
-    let onclick = move |_: MouseEvent| asks.cast::<Element>().iter().for_each(Element::scroll_into_view);
-    let word = if ask == Some(Ask::Task) { "A task follows" } else { "A question follows" };
-    html! { <p class="follows" aria-hidden="true" hidden={ask.is_none()} {onclick}>{ word }{ icon(Sign::Down) }</p> }
 }
 
 fn present(obey: &Callback<Order>) -> Html {
@@ -273,7 +265,7 @@ fn source(source: &str) -> Html {
 fn changed(known: &LoadedLab, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
-    (of.task.is_none() && differs(known, step, made)).then(|| {
+    (of.task.is_none() && of.exercise.is_none() && differs(known, step, made)).then(|| {
         html! {
             <div class="note">
                 <p>{ match stage::cell_of(of, &made.scenario) {

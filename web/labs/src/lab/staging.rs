@@ -76,11 +76,11 @@ pub fn use_stage(
             !is_controlled && before.is_some_and(|before| lab.scenario_of(before) == lab.scenario_of(*step));
         let mine =
             sandbox.document().filter(|mine| goes_on && mine.scenario.is_same_world(lab.scenario_of(*step)));
-        if mine.is_none() {
-            helped.set(false);
-        }
         let hides = question.is_some() && !knows;
         let opening = stage::document(lab, *step, mine.as_ref(), hides);
+        if mine.is_none() || !differs(known, *step, &opening) {
+            helped.set(false);
+        }
         // An answered question opens on its answer, unless the step has a task or the reader has edited the run.
         if question.is_some() && knows && task.is_none() && !differs(known, *step, &opening) {
             let answer = stage::answered(lab, *step);

@@ -7,11 +7,12 @@ use yew::prelude::*;
 use crate::course::LoadedLab;
 use crate::home::short;
 use crate::lab::build_up::BuildUp;
+use crate::lab::unread::cue;
 use crate::progress::{Ask, Done};
 use crate::way;
 
-/// On a phone, `follows` stands in place of the dots.
-pub fn steps(known: &LoadedLab, build_up: &BuildUp, done: &Done, follows: Html) -> Html {
+/// On a phone, the cue to read on stands in place of the dots.
+pub fn steps(known: &LoadedLab, build_up: &BuildUp, done: &Done, has_unread: bool) -> Html {
     let (lab, step) = (&known.lab, build_up.step);
     let last = lab.steps.len().saturating_sub(1);
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
@@ -24,12 +25,12 @@ pub fn steps(known: &LoadedLab, build_up: &BuildUp, done: &Done, follows: Html) 
             }
         })
     };
-    // Do not highlight Next while the step has an open question or task.
-    let onward = classes!("button", done.open_at(step).is_none().then_some("strong"));
+    // Do not highlight Next while the step has unread text, or an open question or task.
+    let onward = classes!("button", (!has_unread && done.open_at(step).is_none()).then_some("strong"));
     html! {
         <nav class="steps" aria-label="Steps">
             <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={moving(false, step.saturating_sub(1))}>{ "Back" }</button>
-            { follows }
+            { cue(has_unread, done.open_at(step)) }
             <ol class="dots">
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;
@@ -74,7 +75,7 @@ pub fn tick(known: &LoadedLab, done: &Done) -> Html {
         <section class="tick blocks" aria-label="Still to do">
             <h3>{ "To finish this lab" }</h3>
             <ul>{ for done.unfinished(steps.len()).map(one) }</ul>
-            <p class="small">{ "A wrong answer counts, and so does a look at a task's solution." }</p>
+            <p class="small">{ "You finish even if you answer wrongly or look at a task's solution." }</p>
         </section>
     }
 }

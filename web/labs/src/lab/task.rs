@@ -47,7 +47,7 @@ pub fn Task(props: &Props) -> Html {
             <div ref={feedback} class="feedback">
                 <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
                 { missing(&props.verdict) }
-                <button type="button" class="button strong try-again" hidden={!has_missed} onclick={onagain.clone()}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
+                <button type="button" class="button try-again" hidden={!has_missed} onclick={onagain.clone()}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
             </div>
             <div class="row">
                 if task.hint.is_some() {

@@ -427,6 +427,7 @@ impl Reducible for Work {
             WorkAction::Dismiss => (work.trouble, work.missed) = (None, None),
             WorkAction::Forget => work.left = None,
         }
+        work.trouble.take_if(|trouble| work.now < base.now && trouble.text == steps::LAST_HIGHLIGHT);
         work.stop = work.stop.filter(|_| work.playing);
         work.settled(&base)
     }

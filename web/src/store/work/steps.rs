@@ -24,6 +24,8 @@ fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
     moments.into_iter().find(|&moment| moment > now)
 }
 
+pub(super) const LAST_HIGHLIGHT: &str = "This was the last highlight: nothing notable happens after it.";
+
 impl Work {
     /// Extends the run to at least `until`. Returns `false` if it is a recording, or would become invalid.
     pub(super) fn reach(&mut self, until: Ns) -> bool {
@@ -87,7 +89,7 @@ impl Work {
                 self.arrive(next);
             }
             None if !self.run.is_done() => self.resume(),
-            None => self.complain("This was the last highlight: nothing notable happens after it."),
+            None => self.complain(LAST_HIGHLIGHT),
         }
     }
 

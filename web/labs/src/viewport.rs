@@ -6,9 +6,10 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
+/// `None` until the browser has looked.
 #[hook]
-pub fn use_in_sight(node: &NodeRef) -> bool {
-    let in_sight = use_state_eq(|| false);
+pub fn use_in_sight(node: &NodeRef) -> Option<bool> {
+    let in_sight = use_state_eq(|| None);
     use_effect_with(node.clone(), {
         let set = in_sight.setter();
         move |node| {
@@ -16,7 +17,7 @@ pub fn use_in_sight(node: &NodeRef) -> bool {
                 let last =
                     changes.iter().last().and_then(|last| last.dyn_into::<IntersectionObserverEntry>().ok());
                 if let Some(last) = last {
-                    set.set(last.is_intersecting());
+                    set.set(Some(last.is_intersecting()));
                 }
             });
             let observer = IntersectionObserver::new(seen.as_ref().unchecked_ref()).ok();

@@ -1,0 +1,46 @@
+//! Tells the reader that a step's text goes on below the edge, and scrolls there.
+
+use lightcone_web::icons::{Sign, icon};
+use yew::prelude::*;
+
+use crate::progress::Ask;
+use crate::viewport::use_in_sight;
+
+#[derive(Properties, PartialEq)]
+pub struct EndProps {
+    pub has_unread: UseStateSetter<bool>,
+    pub children: Html,
+}
+
+/// The small print after a step's text. Until it is in sight, some of the text is unread.
+#[component]
+pub fn End(props: &EndProps) -> Html {
+    let node = use_node_ref();
+    let has_unread = props.has_unread.clone();
+    let in_sight = use_in_sight(&node);
+    use_effect_with(in_sight, move |&in_sight| has_unread.set(in_sight == Some(false)));
+    html! { <div ref={node}>{ props.children.clone() }</div> }
+}
+
+/// Screen readers and keyboards reach the text without this cue, so it is hidden from them.
+pub fn cue(has_unread: bool, ask: Option<Ask>) -> Html {
+    let word = match ask {
+        Some(Ask::Question) => "A question follows",
+        Some(Ask::Task) => "A task follows",
+        None => "Read on",
+    };
+    let onclick = |_: MouseEvent| {
+        page_down(0);
+    };
+    html! { <p class="follows" aria-hidden="true" hidden={!has_unread} {onclick}>{ word }{ icon(Sign::Down) }</p> }
+}
+
+/// Scrolls the text by most of its height, unless only `foot_px` are left below. Returns whether it did.
+pub fn page_down(foot_px: i32) -> bool {
+    let Some(text) = crate::text() else { return false };
+    let (top, height) = (text.scroll_top(), text.client_height());
+    if text.scroll_height() - top - height > foot_px {
+        text.set_scroll_top(top + height * 5 / 6);
+    }
+    text.scroll_top() > top
+}
