@@ -4,7 +4,7 @@
 use std::fmt;
 use std::rc::Rc;
 
-use lightcone_diagram::focus::{MOST_GROUPS, find};
+use lightcone_diagram::focus::{MOST_GROUPS, find, split_remark};
 use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, Space, View, illustrate};
 use lightcone_measure::Example;
 use lightcone_sim::order::Key;
@@ -177,6 +177,9 @@ impl<'a> Scenes<'a> {
             Some(select) => all_found(&*run, &highlighted(&*run, select, from), span),
             None => Vec::new(),
         };
+        if is_changed {
+            on = without_remarks(&on);
+        }
         // In an edited run, drop subjects that are gone or that use event or message ids, which may have shifted.
         on.retain(|subject| !is_changed || (!subject.contains([':', '#']) && is_found(&*run, subject, span)));
         let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
@@ -200,10 +203,11 @@ impl<'a> Scenes<'a> {
         let mut scene = self.outcome(step, entries, &task.when, &AnswerView::default())?;
         // No single event decides a goal such as a rate, so go where the author shows it.
         if scene.select.is_none() && task.outcome.from > Some(scene.playhead.at) {
-            return self.outcome(step, entries, &task.when, &task.outcome);
+            let authors = AnswerView { focus: without_remarks(&task.outcome.focus), ..task.outcome.clone() };
+            return self.outcome(step, entries, &task.when, &authors);
         }
         if let Some(focus) = &mut scene.view.focus {
-            focus.on.extend(all_found(&*scene.run, &task.outcome.focus, scene.span));
+            focus.on.extend(all_found(&*scene.run, &without_remarks(&task.outcome.focus), scene.span));
         }
         Ok(scene)
     }
@@ -370,6 +374,11 @@ fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> F
         focus.to = if has_end { focus.to } else { Some(marks.span.1.max(playhead)) };
     }
     focus
+}
+
+/// A remark is about the author's run, and may be false of the reader's.
+fn without_remarks(subjects: &[String]) -> Vec<String> {
+    subjects.iter().map(|subject| split_remark(subject).0.to_owned()).collect()
 }
 
 fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {

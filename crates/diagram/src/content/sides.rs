@@ -79,15 +79,19 @@ fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
         let span = Some(in_focus(*spans.get(&entry)?, focus)).filter(|(from, to)| from <= to)?;
         // If the partition does not list a node that talks to only one side, put the node on that side. Do this only
         // with a focus: in other views, every edit could then move the node's lane.
-        let mut joins: Map<NodeId, Option<usize>> = Map::new();
-        for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {
-            if let (None, Some(&side)) = (sides.get(&node), sides.get(&other)) {
-                let known = joins.get_or_insert(node, Some(side));
-                *known = known.filter(|&known| known == side);
+        // Messages outside the focus count too, so that a story's scenes keep one order. Those inside it overrule them.
+        let listed = sides.clone();
+        for span in [*spans.get(&entry)?, span] {
+            let mut joins: Map<NodeId, Option<usize>> = Map::new();
+            for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {
+                if let (None, Some(&side)) = (listed.get(&node), listed.get(&other)) {
+                    let known = joins.get_or_insert(node, Some(side));
+                    *known = known.filter(|&known| known == side);
+                }
             }
-        }
-        for (&node, side) in joins.iter().filter_map(|(node, side)| Some((node, (*side)?))) {
-            sides.insert(node, side);
+            for (&node, side) in joins.iter().filter_map(|(node, side)| Some((node, (*side)?))) {
+                sides.insert(node, side);
+            }
         }
         Some(sides)
     };

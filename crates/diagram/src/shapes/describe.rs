@@ -75,6 +75,8 @@ fn focus(moment: &Moment<'_>) -> Option<String> {
             shown.filter_map(|&id| Some(title_of_event(moment.session, trace, id, trace.event(id)?))),
         );
     }
+    let remarks = focus.remarks.iter().filter(|(id, _)| moment.shows_event(*id));
+    parts.extend(remarks.map(|(id, text)| format!("at {}: {text}", id.node)));
     let (from, what) = (trace.when(focus.span.0), parts.join("; "));
     (!what.is_empty()).then(|| format!("In focus, from {from} on: {}", what.trim_end_matches('.')))
 }

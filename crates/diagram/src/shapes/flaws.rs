@@ -107,7 +107,11 @@ fn shortened(layout: &Layout, session: &dyn Session) -> Vec<Flaw> {
     let calls = calls.iter().map(|bar| bars::words(session.op(bar.id).as_ref(), false));
     let cut = captions.iter().filter(|caption| caption.words.content.ends_with('…'));
     let blocks = cut.filter_map(|caption| Some(caption.block.as_ref()?.1.to_string()));
-    calls.chain(blocks.filter(|whole| !whole.contains('…'))).map(Flaw::Shortened).collect()
+    let is_written =
+        |text: &str| captions.iter().flat_map(|caption| &caption.block).any(|block| *block.1 == *text);
+    let remarks = layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
+    let left_out = remarks.map(|(_, text)| text.clone()).filter(|text| !is_written(text));
+    calls.chain(blocks.filter(|whole| !whole.contains('…'))).chain(left_out).map(Flaw::Shortened).collect()
 }
 
 fn misplaced(layout: &Layout, session: &dyn Session, focus: &Marks, window: (f64, f64)) -> Vec<Flaw> {

@@ -1,5 +1,5 @@
 use crate::common::{count, is, raft, run, troubled};
-use lightcone_diagram::focus::{MOST_GROUPS, Marks, find};
+use lightcone_diagram::focus::{MOST_GROUPS, Marks, find, split_remark};
 use lightcone_diagram::{
     Flaw, Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Target, Theme, TimeScale, View, flaws,
     rules, shapes, variables,
@@ -357,4 +357,22 @@ fn a_dim_event_stays_before_the_simultaneous_events_that_follow_it() {
     let xs = ids.map(|id| layout.event_at(id).expect("a place").0);
     assert!(xs[0] <= xs[1] && xs[1] < xs[2], "{xs:?}");
     assert_eq!(layout.time_at(xs[1]), three[1].at(), "the axis tells the time of each");
+}
+
+#[test]
+fn a_remark_stands_at_the_first_event_of_its_subject_once_that_has_happened() {
+    let session = run(raft(1));
+    let asked = focus(&["RequestVote // needs 3 of 5"], (0, 212));
+    let (trace, marks) = (session.trace(), find(&*session, &asked).expect("an election"));
+    let first = trace.order().iter().find(|id| marks.events.contains(id)).map(|&id| Target::Event(id));
+    let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK);
+    let scene = layout.scene(&*session, &at_end(&asked));
+    assert_eq!(texts(&scene, "note-text").join(" "), "needs 3 of 5");
+    assert!(shapes(&scene).filter(|shape| is(shape, "note-text")).all(|shape| shape.target == first));
+    assert!(scene.desc.contains("needs 3 of 5"), "{}", scene.desc);
+    assert_eq!(count(&layout.scene(&*session, &Frame::at(Key::START)), "note-text"), 0);
+
+    let refused = find(&*session, &focus(&["at 5ms // early"], (0, 212))).expect_err("a time is no event");
+    assert!(refused.reason.starts_with("a remark stands at an event"), "{refused}");
+    assert_eq!(split_remark(r#""a // b" // c"#), (r#""a // b""#, Some("c")));
 }

@@ -39,6 +39,8 @@ pub struct Marks {
     pub(crate) phases: Vec<Phase>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
+    /// The author's remarks, each with the event at which it stands.
+    pub(crate) remarks: Vec<(EventId, String)>,
     /// The fired timers that a subject names.
     pub(crate) timers: Set<EventId>,
     /// The violations that a subject names, as indices into the trace's violations.
@@ -89,13 +91,32 @@ pub fn find(session: &dyn Session, focus: &Focus) -> Result<Marks, NotFound> {
     missing.map_or(Ok(marks), Err)
 }
 
+/// Splits `SUBJECT // remark`. Slashes inside a quoted label belong to the subject.
+pub fn split_remark(text: &str) -> (&str, Option<&str>) {
+    let is_unquoted = |&(at, _): &(usize, &str)| text[..at].matches('"').count().is_multiple_of(2);
+    match text.match_indices(" // ").find(is_unquoted) {
+        Some((at, slashes)) => {
+            (&text[..at], Some(text[at + slashes.len()..].trim()).filter(|it| !it.is_empty()))
+        }
+        None => (text, None),
+    }
+}
+
 /// Like `find`, but skips subjects that match nothing, since an edit may have removed their target. Also returns the
 /// first such error.
 pub(crate) fn gather(session: &dyn Session, focus: &Focus) -> (Marks, Option<NotFound>) {
     let mut search = Search::new(session, focus);
     let mut missing = Vec::new();
     for text in &focus.on {
-        let found = subject::read(text, session.scenario()).and_then(|subject| search.add(&subject));
+        let (subject, remark) = split_remark(text);
+        let found = subject::read(subject, session.scenario()).and_then(|subject| {
+            search.add(&subject)?;
+            if let Some(remark) = remark {
+                let event = Search::new(session, focus).first_event(&subject)?;
+                search.marks.remarks.push((event, remark.to_owned()));
+            }
+            Ok(())
+        });
         missing.extend(found.err().map(|reason| NotFound { subject: text.clone(), reason }));
     }
     if missing.len() == focus.on.len() {

@@ -86,6 +86,13 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// The earliest event of a subject within the span.
+    pub fn first_event(mut self, subject: &Subject<'_>) -> Result<EventId, String> {
+        self.add(subject)?;
+        let first = self.events(|id, _| self.marks.events.contains(&id)).first().copied();
+        first.ok_or_else(|| format!("a remark stands at an event, and this subject has none {}", self.when()))
+    }
+
     pub fn when(&self) -> String {
         format!("from {} to {}", self.from, self.to)
     }

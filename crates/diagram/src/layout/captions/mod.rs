@@ -115,6 +115,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
         writer.arrows();
         writer.notes();
         writer.calls();
+        writer.remarks();
         writer.bands();
         return writer.captions;
     }
@@ -132,6 +133,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     }
     late::steps().inspect(|steps| (steps.reasons)(&mut writer));
     writer.calls();
+    writer.remarks();
     writer.clocks();
     writer.causes();
     writer.captions

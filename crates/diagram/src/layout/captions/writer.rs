@@ -258,6 +258,17 @@ impl<'a> Writer<'a> {
         }
     }
 
+    pub fn remarks(&mut self) {
+        let remarks = self.layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
+        for (number, &(id, ref text)) in remarks.enumerate() {
+            let Some(((lane, x), event)) = self.event_here(id).zip(self.session.trace().event(id)) else {
+                continue;
+            };
+            let (from, target) = (event.key.instant(), Some(Target::Event(id)));
+            self.block(&format!("remark-{number}"), "note-text", (lane, x, id), text, from, target);
+        }
+    }
+
     /// An event's lane index and position along the axis, if this writer should label it.
     pub fn event_here(&self, event: EventId) -> Option<(usize, f64)> {
         if self.has_caption.is_some_and(|has_caption| has_caption(event)) {
