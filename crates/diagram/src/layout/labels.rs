@@ -283,6 +283,9 @@ impl Occupancy {
     }
 }
 
+/// The class of a remark's caption.
+pub(crate) const REMARK: &str = "remark";
+
 #[derive(Clone, Debug)]
 pub(crate) struct Caption {
     pub key: String,

@@ -11,7 +11,7 @@ use lightcone_sim::trace::Instant;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
-use crate::layout::labels::{Area, Caption, CaptionTarget};
+use crate::layout::labels::{Area, Caption, CaptionTarget, REMARK};
 use crate::layout::measures::CHUNK;
 use crate::shapes::arrows::refusal;
 use crate::shapes::axis::present;
@@ -87,6 +87,7 @@ impl<'a> PresentLine<'a> {
         match (caption.from <= now, is_crossed) {
             (true, true) => Depth::Above,
             (true, false) if is_beyond => Depth::Above,
+            (false, true) if caption.class == REMARK => Depth::Above,
             (false, true) => Depth::Gone,
             _ => Depth::Below,
         }

@@ -11,7 +11,7 @@ use crate::base::scene::{Geometry, Layer, Shape, Target};
 use crate::base::view::{Flow, Frame, Labels};
 use crate::content::focus::{Marks, Phase};
 use crate::layout::captions::writer::Writer;
-use crate::layout::labels::Area;
+use crate::layout::labels::{Area, REMARK};
 use crate::layout::{Layout, bars};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -107,10 +107,9 @@ fn shortened(layout: &Layout, session: &dyn Session) -> Vec<Flaw> {
     let calls = calls.iter().map(|bar| bars::words(session.op(bar.id).as_ref(), false));
     let cut = captions.iter().filter(|caption| caption.words.content.ends_with('…'));
     let blocks = cut.filter_map(|caption| Some(caption.block.as_ref()?.1.to_string()));
-    let is_written =
-        |text: &str| captions.iter().flat_map(|caption| &caption.block).any(|block| *block.1 == *text);
-    let remarks = layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
-    let left_out = remarks.map(|(_, text)| text.clone()).filter(|text| !is_written(text));
+    let is_written = |number| captions.iter().any(|caption| caption.key == format!("{REMARK}-{number}"));
+    let remarks = layout.folds.focus.iter().flat_map(|focus| focus.remarks.iter().enumerate());
+    let left_out = remarks.filter(|&(number, _)| !is_written(number)).map(|(_, (_, text))| text.clone());
     calls.chain(blocks.filter(|whole| !whole.contains('…'))).chain(left_out).map(Flaw::Shortened).collect()
 }
 

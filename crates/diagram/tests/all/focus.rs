@@ -367,10 +367,12 @@ fn a_remark_stands_at_the_first_event_of_its_subject_once_that_has_happened() {
     let first = trace.order().iter().find(|id| marks.events.contains(id)).map(|&id| Target::Event(id));
     let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK);
     let scene = layout.scene(&*session, &at_end(&asked));
-    assert_eq!(texts(&scene, "note-text").join(" "), "needs 3 of 5");
-    assert!(shapes(&scene).filter(|shape| is(shape, "note-text")).all(|shape| shape.target == first));
+    assert_eq!(texts(&scene, "remark").join(" "), "needs 3 of 5");
+    assert!(shapes(&scene).filter(|shape| is(shape, "remark")).all(|shape| shape.target == first));
     assert!(scene.desc.contains("needs 3 of 5"), "{}", scene.desc);
-    assert_eq!(count(&layout.scene(&*session, &Frame::at(Key::START)), "note-text"), 0);
+    assert_eq!(count(&layout.scene(&*session, &Frame::at(Key::START)), "remark"), 0);
+    let phone = Layout::framed(&*session, &View { flow: Flow::TopToBottom, ..view(asked.clone()) }, PHONE);
+    assert_eq!(texts(&phone.scene(&*session, &at_end(&asked)), "remark").join(" "), "needs 3 of 5");
 
     let refused = find(&*session, &focus(&["at 5ms // early"], (0, 212))).expect_err("a time is no event");
     assert!(refused.reason.starts_with("a remark stands at an event"), "{refused}");

@@ -18,7 +18,7 @@ use crate::content::names::name_of;
 use crate::content::status::tells_clocks;
 use crate::layout::captions::whole::Owner;
 use crate::layout::event_layout::{Arrow, events_between};
-use crate::layout::labels::{Area, Caption, CaptionTarget, Line, OVER_LANE, OVER_MARK, Occupancy};
+use crate::layout::labels::{Area, Caption, CaptionTarget, Line, OVER_LANE, OVER_MARK, Occupancy, REMARK};
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::{digits_of, seconds_text};
 use crate::layout::proposals::{blocks, by_pulse, by_tick, leader};
@@ -259,13 +259,29 @@ impl<'a> Writer<'a> {
     }
 
     pub fn remarks(&mut self) {
-        let remarks = self.layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
-        for (number, &(id, ref text)) in remarks.enumerate() {
-            let Some(((lane, x), event)) = self.event_here(id).zip(self.session.trace().event(id)) else {
-                continue;
+        let layout = self.layout;
+        let Some(focus) = layout.folds.focus.as_ref().filter(|focus| !focus.remarks.is_empty()) else {
+            return;
+        };
+        // The playhead usually rests at the end of the focus.
+        if let Some(end) = layout.view.focus.as_ref().and_then(|focus| focus.to) {
+            let line = self.area(layout.x_of((end, u32::MAX)), 0.0, 1.0, layout.lanes.size);
+            self.occupancy.take_softly(line, OVER_LANE);
+        }
+        for (number, &(id, ref text)) in focus.remarks.iter().enumerate() {
+            let Some(((lane, _), dot)) = self.event_here(id).zip(layout.event_at(id)) else { continue };
+            let caption = Caption {
+                key: format!("{REMARK}-{number}"),
+                class: REMARK,
+                hue: None,
+                target: Some(Target::Event(id)),
+                words: PlacedText::unplaced(text, self.text, false),
+                block: None,
+                leader: None,
+                from: self.session.trace().event(id).map(|event| event.key.instant()).unwrap_or_default(),
+                about: CaptionTarget::Event(lane, id),
             };
-            let (from, target) = (event.key.instant(), Some(Target::Event(id)));
-            self.block(&format!("remark-{number}"), "note-text", (lane, x, id), text, from, target);
+            self.place_whole(&caption, Owner::Event(dot));
         }
     }
 
