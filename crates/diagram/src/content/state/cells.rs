@@ -144,7 +144,8 @@ pub(crate) fn count(have: u32, need: u32, of: u32) -> Vec<Sign> {
     let verdict = match need {
         _ if have < need => "too few",
         _ if have >= of => "all",
-        _ if need == of / 2 + 1 => "a majority",
+        // Three of four is also the Byzantine quorum of 2f + 1, for which "majority" names the wrong rule.
+        _ if need == of / 2 + 1 && of != 4 => "a majority",
         _ => "a quorum",
     };
     let figure = if of.max(have).max(need) <= DOTS {
