@@ -19,7 +19,7 @@ pub fn End(props: &EndProps) -> Html {
     let has_unread = props.has_unread.clone();
     let in_sight = use_in_sight(&node);
     use_effect_with(in_sight, move |&in_sight| has_unread.set(in_sight == Some(false)));
-    html! { <div ref={node}>{ props.children.clone() }</div> }
+    html! { <div ref={node} class="text-end">{ props.children.clone() }</div> }
 }
 
 /// Screen readers and keyboards reach the text without this cue, so it is hidden from them.
