@@ -46,6 +46,7 @@ fn always_taking_the_same_place_is_no_better_than_guessing() {
             let right = recorded["answers"][format!("{id}/{number} question")][0].as_str();
             let listed = step.prediction.filter(|question| question.instruction().is_none());
             let Some((question, right)) = listed.zip(right) else { continue };
+            let right = question.choices[question.choice_of(right).unwrap()].text.as_str();
             let place = question.for_audience().iter().position(|(_, choice)| choice.text == right).unwrap();
             let counts = if orders(&question).len() == 1 { &mut scales } else { &mut shuffled };
             counts[place] += 1;
