@@ -55,9 +55,7 @@ fn file_url(path: &str) -> String {
 /// the `quick` profile and this checkout's target folder.
 pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> {
     let root = project.target().join("installed");
-    if root.exists() {
-        forget_own_crates(project);
-    }
+    forget_own_crates(project);
     let mut install = command::cargo();
     install.args([
         "install",
@@ -76,7 +74,7 @@ pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> 
 }
 
 /// Makes cargo compile the workspace's crates again. Cargo assumes that the files of its git checkouts never change, so it
-/// would reuse the crates of an earlier install, even one of another commit.
+/// would reuse the crates of an earlier install or build, even one of another commit.
 fn forget_own_crates(project: &Project) {
     let fingerprints =
         fs::read_dir(project.target().join("quick/.fingerprint")).into_iter().flatten().flatten();
