@@ -84,3 +84,17 @@ test("Next lights up only when the text has been read to its end", async (t) => 
   }, "the end of the text");
   await lit.waitFor();
 });
+
+test("an edit removes the author's remarks, and a reload does not bring them back", async (t) => {
+  const { page } = await lab(t, "paxos/single/4", OPTIONS);
+  const remark = page.locator("text.remark").first();
+  await remark.waitFor();
+  await arrow(page, "C#2").click({ force: true });
+  await page.getByRole("button", { name: /^Drop/ }).first().click();
+  await page.locator(".missing code", { hasText: "prepare" }).waitFor();
+  await remark.waitFor({ state: "detached" });
+  await page.reload();
+  await sandboxOf(page);
+  await page.locator("svg.body .cross").first().waitFor();
+  assert.equal(await remark.count(), 0);
+});

@@ -25,7 +25,7 @@ fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
     Document {
         scenario: (*work.scenario).clone(),
         playhead: Some(work.now),
-        view: look.to_map(),
+        view: look.for_run(work).to_map(),
         sealed: Some(seal),
         quiz: work.quiz,
     }

@@ -24,9 +24,11 @@ pub(super) fn forget(word: &Element) {
 /// Marks the labels in a scroll container that are only partly visible along the time axis. Unless `edges_moved`,
 /// measures only added and changed labels.
 pub fn hide_cut_words(element: &Element, layout: &Layout, edges_moved: bool) {
-    let selector = if edges_moved { WORDS.to_owned() } else { format!("{WORDS}:not([{CUT}])") };
-    let words = element.query_selector_all(&selector).ok();
-    let Some(words) = words.filter(|words| (1..=MOST_WORDS).contains(&words.length())) else { return };
+    let mut words = element.query_selector_all(WORDS).ok().filter(|words| words.length() <= MOST_WORDS);
+    if words.is_some() && !edges_moved {
+        words = element.query_selector_all(&format!("{WORDS}:not([{CUT}])")).ok();
+    }
+    let Some(words) = words.filter(|words| words.length() > 0) else { return };
     let along = |element: &Element| {
         let bounds = element.get_bounding_client_rect();
         match layout.view().flow {

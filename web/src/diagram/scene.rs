@@ -21,6 +21,7 @@ use crate::hooks::layout::use_layout_effect;
 use crate::hooks::media::{STILL, matches};
 use crate::lazy;
 use crate::store::look::Look;
+use crate::store::run::is_same_run;
 use crate::store::work::{Work, WorkAction};
 
 /// Below this zoom, the whole run is shown instead of the scene.
@@ -118,7 +119,7 @@ pub fn use_scene(work: &Work, look: &Look) -> Staged {
             { if is_left { "Back to the scene" } else { "Show all" } }
         </button>
     };
-    let is_edited = scenario.script != work.scenario.script;
+    let is_edited = focus.is_some() && !is_same_run(scenario, &work.scenario);
     let widened = |focus| if is_edited { Focus { on: vec!["all".to_owned()], ..focus } } else { focus };
     Staged { focus: focus.filter(|_| !is_left).map(widened), state, button, is_awaited }
 }

@@ -19,7 +19,7 @@ use crate::store::look::{Look, LookAction};
 use crate::store::opening::{Opening, Scenes};
 use crate::store::pick::Pick;
 use crate::store::preferences::Preferences;
-use crate::store::run::{fitted, protocol};
+use crate::store::run::{fitted, is_same_run, protocol};
 use crate::store::work::{Work, WorkAction};
 use crate::store::{Store, Subscription};
 use crate::{embed, link, words};
@@ -85,11 +85,6 @@ pub(crate) fn not_opened(what: &str, why: &str) -> String {
         why.push_str("it cannot be read");
     }
     format!("{what} could not be opened: {why}. Nothing else has changed.")
-}
-
-/// Whether two scenarios describe the same run, regardless of `until`.
-pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
-    one.script == other.script && one.is_same_world(other)
 }
 
 impl Actions {
@@ -287,7 +282,8 @@ impl Actions {
 
     /// Returns the document on the screen without a checksum, or `None` while it is loading.
     pub fn document(&self) -> Option<Document> {
-        let (work, view) = (self.work.get(), self.look.get().to_map());
+        let work = self.work.get();
+        let view = self.look.get().for_run(&work).to_map();
         let scenario = self.is_ready().then(|| (*work.scenario).clone())?;
         Some(Document { scenario, playhead: Some(work.now), view, sealed: None, quiz: work.quiz })
     }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_diagram::focus::split_remark;
 use lightcone_diagram::{Flow, Focus, IllustrationView, Labels, Stamps, TimeScale, View};
 use lightcone_formats::link::Document;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -13,7 +14,9 @@ use serde_json::{Map, Value};
 use yew::Reducible;
 
 use crate::store::pick::Pick;
+use crate::store::run::is_same_run;
 use crate::store::search::{Search, SearchAction};
+use crate::store::work::Work;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewKind {
@@ -204,6 +207,15 @@ impl Look {
             ViewKind::Illustration(kind) => self.illustration_view(kind).to_string(),
             sight => sight.name().to_owned(),
         }
+    }
+
+    /// Returns this look without the focus's remarks if the reader has changed the run, of which they may be false.
+    pub fn for_run(&self, work: &Work) -> Look {
+        let mut look = self.clone();
+        if let Some(focus) = look.view.focus.as_mut().filter(|_| !is_same_run(&work.origin, &work.scenario)) {
+            focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
+        }
+        look
     }
 
     /// Returns the non-default options, for a link or a file.

@@ -42,6 +42,11 @@ pub fn fitted(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
+/// Whether two scenarios describe the same run, regardless of `until`.
+pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
+    std::ptr::eq(one, other) || one.script == other.script && one.is_same_world(other)
+}
+
 /// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past.
 /// Handles to one session are equal until `drawn` requests a redraw.
 #[derive(Clone)]

@@ -5,7 +5,7 @@ use lightcone_web::actions::Actions;
 use lightcone_web::hooks::store::use_own_store;
 use lightcone_web::lab::place::take_attached;
 use lightcone_web::lab::stage;
-use lightcone_web::sandbox::open::is_same_run;
+use lightcone_web::store::run::is_same_run;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -73,7 +73,7 @@ fn missing(verdict: &Verdict) -> Html {
     let Verdict::NotYet(missing) = verdict else { return html! { <ul hidden=true /> } };
     html! {
         <ul class="missing" hidden={missing.is_empty()}>
-            { for missing.iter().map(|clause| html! { <li key={clause.clone()}>{ clause }</li> }) }
+            { for missing.iter().map(|clause| html! { <li key={clause.clone()}>{ marked(clause) }</li> }) }
         </ul>
     }
 }

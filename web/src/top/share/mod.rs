@@ -40,7 +40,7 @@ impl PartialEq for ShareProps {
 impl ShareProps {
     /// The view options, with those that the page has chosen by itself and that a link leaves out.
     fn on_screen(&self) -> Map<String, Value> {
-        let mut options = self.look.to_map();
+        let mut options = self.look.for_run(&self.work).to_map();
         let state = self.shown.plan().and_then(|plan| plan.0.view().state.clone());
         options.extend(state.map(|names| ("state".to_owned(), Value::from(names))));
         options.insert("rule".to_owned(), crate::rule::is_shown().into());
