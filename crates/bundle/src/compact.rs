@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-use wasm_encoder::reencode::{Error, Reencode};
-use wasm_encoder::{CodeSection, FunctionSection, Module};
+use wasm_encoder::reencode::{Error, Reencode, utils};
+use wasm_encoder::{CodeSection, ElementSection, FunctionSection, Module};
 use wasmparser::{
-    CodeSectionReader, FunctionBody, FunctionSectionReader, Operator, Parser, Payload, TypeRef,
+    CodeSectionReader, ConstExpr, Element, ElementItems, FunctionBody, FunctionSectionReader, Operator,
+    Parser, Payload, TypeRef,
 };
 
 use crate::Result;
@@ -114,6 +115,19 @@ impl Reencode for Writer<'_> {
         Ok(())
     }
 
+    /// Skips the segments that name no function. The splitter writes thousands of them, for the chunks' places in the
+    /// table, which are null anyway.
+    fn parse_element(&mut self, section: &mut ElementSection, element: Element<'_>) -> Written<()> {
+        let is_null = |item: wasmparser::Result<ConstExpr<'_>>| {
+            matches!(item.and_then(|it| it.get_operators_reader().read()), Ok(Operator::RefNull { .. }))
+        };
+        let is_empty = match element.items.clone() {
+            ElementItems::Functions(items) => items.count() == 0,
+            ElementItems::Expressions(_, items) => items.into_iter().all(is_null),
+        };
+        if is_empty { Ok(()) } else { utils::parse_element(self, section, element) }
+    }
+
     fn parse_code_section(&mut self, section: &mut CodeSection, _: CodeSectionReader<'_>) -> Written<()> {
         self.kept
             .clone()
@@ -125,6 +139,7 @@ impl Reencode for Writer<'_> {
 #[cfg(test)]
 mod tests {
     use wasm_encoder::Instruction::{self, Call, End, Nop, Unreachable};
+    use wasm_encoder::{Elements, HeapType, RefType};
 
     use super::*;
 
@@ -137,6 +152,24 @@ mod tests {
         }
         module.section(&functions).section(&code);
         module.finish()
+    }
+
+    #[test]
+    fn only_segments_that_name_a_function_stay() {
+        let with = |segments: &[Elements<'_>]| {
+            let (mut module, mut section) = (Module::new(), ElementSection::new());
+            for items in segments {
+                section.active(None, &wasm_encoder::ConstExpr::i32_const(1), items.clone());
+            }
+            module.section(FunctionSection::new().function(0)).section(&section);
+            module.section(CodeSection::new().function(wasm_encoder::Function::new([]).instruction(&End)));
+            module.finish()
+        };
+        let null = vec![wasm_encoder::ConstExpr::ref_null(HeapType::FUNC)];
+        let named = Elements::Functions(vec![0].into());
+        let empty = Elements::Functions(vec![].into());
+        let given = with(&[empty, Elements::Expressions(RefType::FUNCREF, null.into()), named.clone()]);
+        assert_eq!(compact(&given).unwrap(), with(&[named]));
     }
 
     #[test]
