@@ -1,6 +1,6 @@
 //! Playback: advances the playhead on animation frames.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -32,9 +32,9 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 #[hook]
 pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // Cached, because finding notable events in a million-event run takes longer than a frame.
-    let notable = use_memo((work.run.clone(), work.playing), |(run, playing)| {
-        if *playing { run.session().trace().notable() } else { Vec::new() }
-    });
+    let cache = use_memo(work.run.clone(), |_| OnceCell::new());
+    let find = || Rc::new(work.run.session().trace().notable());
+    let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
     let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.store();
     let from = work.now;
