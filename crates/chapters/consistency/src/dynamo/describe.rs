@@ -95,7 +95,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Taken(key, _) => view("taken", "taken".to_owned(), format!("I have {key} now.")),
         Msg::Exchange(ours) => {
-            view("exchange", "all".to_owned(), format!("This is what I have for you: {} keys.", ours.len()))
+            let count = counted(ours.len(), "key", "keys");
+            let sentence = format!("This is what I have for you: {count}.");
+            view("exchange", count, sentence)
         }
         Msg::Hashes(hashes) => {
             let count = counted(hashes.len(), "hash", "hashes");
