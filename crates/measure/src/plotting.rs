@@ -1,6 +1,7 @@
 //! Turns the readings of a chart's runs into a plot.
 
 use lightcone_diagram::chart::{Axis, Cause, Line, Panel, Plot, Point, Span, Style};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -37,6 +38,9 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
         place_of(&mut kinds, (source.variant, source.group));
         place_of(&mut units, source.unit);
     }
+    // A server's line has the colour that a ring gives that server.
+    let server = |group: &str| group.parse::<NodeId>().ok().filter(|node| !node.is_client());
+    let is_by_server = kinds.iter().all(|&(variant, group)| variant == 0 && server(group).is_some());
     for unit in units {
         let own: Vec<&Source<'_>> = sources.iter().filter(|source| source.unit == unit).collect();
         let mut queries = Vec::new();
@@ -66,7 +70,10 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
                     usize::from(plan.queries[source.query].quantity == Quantity::Load && own.len() > 1),
                 ),
                 _ => (
-                    place_of(&mut kinds, (source.variant, source.group)),
+                    match server(source.group).filter(|_| is_by_server) {
+                        Some(node) => node.number().into(),
+                        None => place_of(&mut kinds, (source.variant, source.group)),
+                    },
                     place_of(&mut queries, source.query),
                 ),
             };

@@ -87,3 +87,12 @@ fn a_crash_lasts_until_its_recovery_and_a_line_does_not_hide_its_twin() {
     assert_eq!(marks, [("crash A", 2.0, 4.0), ("crash A", 6.0, 6.0), ("put x 1", 7.0, 7.0)]);
     assert_eq!(plot.lines().map(|(_, line)| line.dash).collect::<Vec<_>>(), [0, 1, 0]);
 }
+
+#[test]
+fn a_server_keeps_its_colour_if_an_earlier_one_has_no_line() {
+    // A is the router, which stores no keys.
+    let scenario = scenario("sharding", &json!({ "until": "1s" }));
+    let plot = plot(&scenario, json!({ "plot": [{ "gauge": { "name": "keys", "by": "node" } }] }));
+    let hues: Vec<_> = plot.panels[0].lines.iter().map(|line| (&*line.name, line.hue)).collect();
+    assert_eq!(hues[..2], [("B", 1), ("C", 2)]);
+}
