@@ -33,10 +33,25 @@ pub(crate) fn ticks_of(
     let fastest = line.clock.segments().iter().map(|span| span.pace().abs()).fold(0.0, f64::max);
     let step = nice_step(30.0 * view.text_px / 12.0 / px_per_s * (fastest / 4.0).max(1.0));
     let mut ticks = Vec::new();
-    for (segment, until) in segments(line, window) {
-        tick_segment(&mut ticks, event_layout, (segment, until), window, step);
+    for (correction, span) in corrections(line, window) {
+        for (segment, until) in segments(line, span) {
+            tick_segment(&mut ticks, event_layout, (segment, until), correction, span, step);
+        }
     }
     (ticks, step)
+}
+
+/// Splits `window` where the node corrects its clock. Returns each part with its correction in ns.
+fn corrections(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (i64, (Ns, Ns))> {
+    let time = |index: u32| line.events.get(index as usize - 1).map_or(Ns::NEVER, |event| event.at());
+    let first = line.corrections.partition_point(|&(index, _)| time(index) <= window.0);
+    let parts = (first..=line.corrections.len()).map(move |next| {
+        let (from, correction) =
+            line.corrections[..next].last().map_or((Ns::ZERO, 0), |&(index, by)| (time(index), by));
+        let until = line.corrections.get(next).map_or(Ns::NEVER, |&(index, _)| time(index));
+        (correction, (from.max(window.0), until.min(window.1)))
+    });
+    parts.take_while(move |(_, span)| span.0 <= window.1)
 }
 
 /// The clock's constant-rate segments that overlap `window`, each with its end time.
@@ -52,6 +67,7 @@ fn tick_segment(
     ticks: &mut Vec<Tick>,
     event_layout: &EventLayout,
     (segment, until): (&Segment, Ns),
+    correction: i64,
     window: (Ns, Ns),
     step: f64,
 ) {
@@ -61,7 +77,7 @@ fn tick_segment(
     if rate == 0.0 {
         return;
     }
-    let origin = sign * (segment.monotonic as f64 + segment.offset as f64) / 1e9;
+    let origin = sign * (segment.monotonic as f64 + segment.offset as f64 + correction as f64) / 1e9;
     let local = |time: Ns| origin + time.since(segment.from).as_secs_f64() * rate;
     let begin = segment.from.max(window.0);
     let mut count = (local(begin) / step).ceil();

@@ -192,7 +192,7 @@ pub(crate) fn ticks(
         let (Some(across), Some(line)) = (lanes.across(node), moment.trace.lane(node)) else { continue };
         let (ticks, step) = ticks_of(line, event_layout, (view, px_per_s), chunk);
         let mut way = pen.way();
-        for tick in ticks.iter().filter(|tick| tick.x <= until) {
+        for tick in ticks.iter().filter(|tick| tick.x <= until.min(event_layout.end)) {
             let length = if tick.is_long { 6.5 } else { 4.5 };
             way = way.to(at(tick.x, across + 3.0 * unit)).line(at(tick.x, across + (3.0 + length) * unit));
         }

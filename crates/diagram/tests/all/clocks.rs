@@ -1,5 +1,5 @@
 use crate::common::{SPACE, is, layer, run};
-use lightcone_diagram::{Frame, Geometry, Layout, Selected, View, clock_words};
+use lightcone_diagram::{Frame, Geometry, Layout, Selected, TimeScale, View, clock_words};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, ClockSpec, Scenario};
@@ -90,4 +90,20 @@ fn an_event_that_is_selected_shows_the_interval_at_that_event() {
     let frame = Frame { selected: Some(Selected::Event(id)), ..Frame::at(Key::end_of(Ns::ms(20))) };
     let (from, _, _) = interval(&layout, &*session, &frame, "B");
     assert!((from - layout.x_of((when - Ns::ms(70), u32::MAX))).abs() < 0.1, "{from}");
+}
+
+#[test]
+fn a_lane_s_ticks_follow_the_corrections_of_its_clock() {
+    let session = as_it_opens("cristian");
+    let layout = Layout::new(&*session, &View { scale: TimeScale::True, ..View::default() }, SPACE);
+    let scene = layout.scene(&*session, &Frame::at(Key::end_of(session.scenario().until)));
+    // B starts 150 ms fast, and is right from 100 ms on.
+    let numbers = layer(&scene, "labels").filter_map(|shape| {
+        let Geometry::Text { content, .. } = &shape.geometry else { return None };
+        let at = layout.time_at(shape.key.strip_prefix("clock-B-")?.parse().ok()?);
+        let shown: f64 = content.trim_end_matches(" s").parse().expect(content);
+        (at > Ns::ms(100)).then(|| shown - at.as_secs_f64())
+    });
+    let errors: Vec<f64> = numbers.collect();
+    assert!(!errors.is_empty() && errors.iter().all(|error| error.abs() < 0.005), "{errors:?}");
 }
