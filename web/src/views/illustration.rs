@@ -48,7 +48,7 @@ pub fn Illustration(props: &ViewProps) -> Html {
             toggle.emit(last);
         }
     };
-    let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.view.clone() };
+    let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.for_run(work).view };
     let draw = |(width, height): (f64, f64)| {
         let scene =
             illustrate(&*session, &props.look.sight_name(), &view, work.now, (width, height.floor()))?;

@@ -1,9 +1,9 @@
 //! Illustrations follow the run, and stay within their room.
 
-use lightcone_diagram::{Geometry, View, illustrate, shapes};
+use lightcone_diagram::{Focus, Geometry, View, illustrate, shapes};
 use lightcone_sim::illustration::Kind;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Scenario, WorkloadMode};
+use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -60,4 +60,36 @@ fn a_cut_names_the_cause_that_it_lacks_unless_it_is_a_question() {
     assert!(judged(format!("cut {effect}")).ends_with(&format!("its cause {cause} is not.")));
     assert!(judged(format!("cut {effect} {cause}")).starts_with("Consistent"));
     assert!(!judged(format!("cut? {effect}")).contains("onsistent"));
+}
+
+#[test]
+fn tiers_count_the_requests_that_wait_at_a_paused_server() {
+    let run = run("services", Ns::s(2), |scenario| {
+        scenario.workload.mode = WorkloadMode::Poisson(20);
+        scenario.push(Ns::s(1), Action::Pause { node: "A".parse().unwrap(), vm: false });
+        scenario.push(Ns::ms(1_900), Action::Resume { node: "A".parse().unwrap() });
+    });
+    let said = sentence(&*run, "tiers", Ns::ms(1_800));
+    let count: usize = said.split(' ').next().unwrap().parse().expect(&said);
+    assert!(count >= 8 && said.contains("requests wait at web"), "{said}");
+}
+
+#[test]
+fn a_remark_stands_below_an_illustration_once_its_event_has_happened() {
+    let run = run("raft", Ns::s(1), |_| {});
+    let text = "needs the votes of three of the five servers, and counts its own vote among these three";
+    let focus = Focus { on: vec![format!("RequestVote // {text}")], from: None, to: None };
+    let view = View { focus: Some(focus), ..View::default() };
+    let draw = |now| illustrate(&*run, "cut", &view, now, (390.0, 400.0)).unwrap();
+    let remark = |scene| {
+        let lines = shapes(scene).filter_map(|shape| match &shape.geometry {
+            Geometry::Text { content, .. } if shape.class == "il-remark" => Some(content.as_str()),
+            _ => None,
+        });
+        lines.collect::<Vec<_>>().join(" ")
+    };
+    let (before, after) = (draw(Key::START), draw(Key::end_of(Ns::s(1))));
+    assert_eq!((remark(&before), remark(&after)), (String::new(), text.to_owned()));
+    assert!(after.desc.contains(text), "{}", after.desc);
+    assert_eq!(before.height, after.height);
 }

@@ -34,12 +34,14 @@ struct Usage {
 pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
     let (usage, seconds) = measure(system, run);
     let run = &*run;
+    let (unread, under_way): (Vec<_>, Vec<_>) =
+        run.in_flight().into_iter().partition(|&(id, _, msg)| unread_since(run, id, msg).is_some());
     let tier = |(place, (role, usage)): (usize, (&Role, &Usage))| {
         let nodes = run.trace().nodes().iter().filter(|&node| system.role_of(node) == place);
         let callees = role.routes.iter().flat_map(|route| route.servers.iter().take(1).chain(route.via));
         Tier {
             name: if role.tier.name.is_empty() { "clients".to_owned() } else { role.tier.name.clone() },
-            members: nodes.map(|node| member(system, run, node)).collect(),
+            members: nodes.map(|node| member(system, run, node, &unread)).collect(),
             calls: callees.map(|node| system.role_of(node)).collect(),
             has_queue: role.tier.workers.is_some() && role.tier.queue != Some(0),
             facts: facts(role, capacity(role, run), usage, seconds),
@@ -53,7 +55,7 @@ pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
         Msg::Packet(to, tag, _) => Some((id, patience(system, run, to, tag))),
         _ => None,
     };
-    let flights = run.in_flight().into_iter().filter_map(flight).collect();
+    let flights = under_way.into_iter().filter_map(flight).collect();
     Illustration {
         sentence: format!("{} Rates cover the last {seconds:.1} s.", sentence(&tiers, &usage)),
         form: Form::Tiers(Tiers { tiers, flights }),
@@ -122,22 +124,38 @@ fn monotonic(run: &Run<'_>, node: NodeId) -> Ns {
     run.trace().lane(node).map_or(Ns::ZERO, |lane| Ns(lane.clock.monotonic(run.now().at)))
 }
 
-fn member(system: &System, run: &Run<'_>, node: NodeId) -> Member {
+/// The arrival of a request that its server has not handled by the playhead, for example because it is paused.
+fn unread_since(run: &Run<'_>, id: MsgId, msg: &Msg) -> Option<Ns> {
+    let (arrived, _) = run.trace().message(id)?.waits_from()?;
+    (matches!(msg, Msg::Request(_)) && arrived < run.now().at).then_some(arrived)
+}
+
+fn member(system: &System, run: &Run<'_>, node: NodeId, unread: &[(MsgId, NodeId, &Msg)]) -> Member {
+    let request = |&(id, to, msg): &(MsgId, NodeId, &Msg)| match msg {
+        Msg::Request(request) if to == node => Some((id.node, request.tag, unread_since(run, id, msg)?)),
+        _ => None,
+    };
+    let mut unread: Vec<_> = unread.iter().filter_map(request).collect();
+    unread.sort_by_key(|request| request.2);
     let state = run.state(node);
     let queue = || state.into_iter().flat_map(|state| state.server.queue.iter());
     let active = state.into_iter().flat_map(|state| state.server.active.iter());
-    let waiting = state.map_or(0, |state| state.server.queue.len());
-    let samples = queue().step_by((waiting / MOST_DOTS).max(1));
+    let waiting = state.map_or(0, |state| state.server.queue.len()) + unread.len();
+    let step = (waiting / MOST_DOTS).max(1);
+    let samples = queue().step_by(step).map(|job| job_patience(system, run, job));
+    let unread_samples = unread.iter().step_by(step).map(|&(from, tag, _)| patience(system, run, from, tag));
     let note = match state.map(show::status) {
         Some(status) if !matches!(status.role, "server" | "client") => status.role.to_owned(),
         status => status.and_then(|status| status.epoch).map(|it| format!("v{it}")).unwrap_or_default(),
     };
-    let oldest = queue().map(|job| job.arrived).min();
+    let oldest = queue().map(|job| job.arrived).min().map(|arrived| monotonic(run, node).since(arrived));
     Member {
         node,
         waiting,
-        longest_wait: oldest.map_or(Ns::ZERO, |arrived| monotonic(run, node).since(arrived)),
-        queue: samples.map(|job| job_patience(system, run, job)).collect(),
+        longest_wait: oldest
+            .max(unread.first().map(|request| run.now().at.since(request.2)))
+            .unwrap_or_default(),
+        queue: samples.chain(unread_samples).collect(),
         working: active.take(MOST_DOTS).map(|(_, job)| job_patience(system, run, job)).collect(),
         note,
     }

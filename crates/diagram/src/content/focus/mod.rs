@@ -102,6 +102,16 @@ pub fn split_remark(text: &str) -> (&str, Option<&str>) {
     }
 }
 
+/// The remarks of a focus, each with the event at which it stands. Skips subjects that match nothing.
+pub(crate) fn remarks<'a>(session: &dyn Session, focus: &'a Focus) -> Vec<(EventId, &'a str)> {
+    let place = |text: &'a String| {
+        let (subject, remark) = split_remark(text);
+        let (remark, subject) = (remark?, subject::read(subject, session.scenario()).ok()?);
+        Some((Search::new(session, focus).first_event(&subject).ok()?, remark))
+    };
+    focus.on.iter().filter_map(place).collect()
+}
+
 /// Like `find`, but skips subjects that match nothing, since an edit may have removed their target. Also returns the
 /// first such error.
 pub(crate) fn gather(session: &dyn Session, focus: &Focus) -> (Marks, Option<NotFound>) {

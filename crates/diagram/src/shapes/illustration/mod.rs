@@ -4,6 +4,7 @@ mod canvas;
 mod cut;
 mod grid;
 mod intervals;
+mod remarks;
 mod ring;
 mod tiers;
 mod tree;
@@ -18,6 +19,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use self::canvas::Canvas;
+use self::remarks::Remarks;
 use crate::base::place::at;
 use crate::base::scene::{Anchor, Layer, Scene};
 use crate::base::text::wrap_evenly;
@@ -119,7 +121,8 @@ pub fn illustrate(
     let lines = wrap_evenly(&sentence, em, canvas.width - em);
     // Keep room for two lines, so that the picture stays in place while the sentence changes.
     let caption = (lines.len().max(2) as f64 * 1.3 + 0.5) * em;
-    canvas.height -= caption;
+    let remarks = Remarks::new(&canvas, view, &form);
+    canvas.height -= remarks.height(em) + caption;
     match &form {
         Form::Tiers(tiers) => tiers::draw(&mut canvas, tiers),
         Form::Ring(ring) => ring::draw(&mut canvas, ring),
@@ -129,6 +132,7 @@ pub fn illustrate(
         Form::Cut(cut) => cut::draw(&mut canvas, cut, view),
         _ => return None,
     }
+    let desc = remarks.draw(&mut canvas) + &sentence;
     for (row, line) in lines.iter().enumerate() {
         let y = canvas.height + (row as f64 * 1.3 + 0.8) * em;
         canvas.text("sentence", at(canvas.width / 2.0, y), Anchor::Middle, line);
@@ -139,7 +143,7 @@ pub fn illustrate(
         gutter: 0.0,
         flow: Flow::LeftToRight,
         title: format!("The {} at {}", wanted.kind.name(), session.trace().when(now.at)),
-        desc: sentence,
+        desc,
         heads: Vec::new(),
         layers: vec![Layer { name: "illustration", chunk: 0, shapes: Rc::new(canvas.pen.shapes) }],
     })

@@ -234,7 +234,7 @@ fn queue(canvas: &mut Canvas<'_>, members: &[Member], entry: Place, width: f64) 
         let count = format!("{} {}", grouped(waiting), if waiting == 1 { "waits" } else { "wait" });
         let oldest = members.iter().map(|member| member.longest_wait).max().unwrap_or_default();
         canvas.text("name", at(x, y - 1.3 * em), Anchor::Middle, &count);
-        canvas.text("muted", at(x, y + 1.3 * em), Anchor::Middle, &format!("up to {}", brief(oldest)));
+        canvas.text("muted", at(x, y + 1.3 * em), Anchor::Middle, &format!("oldest: {}", brief(oldest)));
     }
 }
 

@@ -9,20 +9,10 @@ use crate::base::scene::Anchor;
 pub(super) fn draw(canvas: &mut Canvas<'_>, vertices: &[Vertex]) {
     let em = canvas.em;
     let levels = vertices.iter().map(|vertex| vertex.level + 1).max().unwrap_or(0);
-    let (top, row) = canvas.rows(levels, (3.2, 10.0), (1.5, 0.0));
-    let mut counts = vec![0.0; levels];
-    let mut ranks = Vec::new();
-    for vertex in vertices {
-        ranks.push(counts[vertex.level]);
-        counts[vertex.level] += 1.0;
-    }
-    let width = canvas.width;
-    let slot = |level: usize| f64::min((width - em) / counts[level], 16.0 * em);
-    let place = |index: usize, dy: f64| {
-        let level = vertices[index].level;
-        let x = width / 2.0 + (ranks[index] + 0.5 - counts[level] / 2.0) * slot(level);
-        at(x, top + (level as f64 + 0.5) * row + dy)
-    };
+    let (top, row) = canvas.rows(levels, (3.6, 10.0), (1.0, 1.0));
+    let spots = spots(vertices, levels, canvas.width, em);
+    let place =
+        |index: usize, dy: f64| at(spots[index].0, top + (vertices[index].level as f64 + 0.5) * row + dy);
     for (index, vertex) in vertices.iter().enumerate() {
         let class = if vertex.tone == Tone::Active { "edge heavy active" } else { "edge plain" };
         for &child in vertex.children.iter().filter(|&&child| child < vertices.len()) {
@@ -31,11 +21,33 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, vertices: &[Vertex]) {
     }
     for (index, vertex) in vertices.iter().enumerate() {
         let label = vertex.node.map_or_else(|| vertex.label.clone(), |node| canvas.name(node));
-        let width = (canvas.text_width(&label) + 1.8 * em).min(0.94 * slot(vertex.level));
+        let width = (canvas.text_width(&label) + 1.8 * em).min(0.94 * spots[index].1);
         canvas.tile(place(index, 0.0), width, &label, vertex.tone, vertex.node);
         let note = if vertex.node.is_some_and(|node| canvas.is_down(node)) { "down" } else { &vertex.note };
-        let note = canvas.shortened(note, slot(vertex.level));
+        let note = canvas.shortened(note, spots[index].1);
         let class = format!("name halo {}", tone_class(vertex.tone));
-        canvas.text(&class, place(index, -1.8 * em), Anchor::Middle, &note);
+        // No edge crosses the room below a leaf.
+        let side = if vertex.children.is_empty() && vertex.level > 0 { 1.0 } else { -1.0 };
+        canvas.text(&class, place(index, side * 1.8 * em), Anchor::Middle, &note);
     }
+}
+
+/// Returns the x of each vertex, and the width that it may take. A level is centred, unless it only continues chains:
+/// then each vertex stands below its parent.
+fn spots(vertices: &[Vertex], levels: usize, width: f64, em: f64) -> Vec<(f64, f64)> {
+    let mut spots = vec![(0.0, 0.0); vertices.len()];
+    for level in 0..levels {
+        let own: Vec<usize> = (0..vertices.len()).filter(|&index| vertices[index].level == level).collect();
+        let only_parent = |&index: &usize| {
+            vertices.iter().position(|parent| parent.level + 1 == level && parent.children == [index])
+        };
+        let parents: Option<Vec<usize>> = own.iter().map(only_parent).collect();
+        let count = own.len() as f64;
+        let slot = f64::min((width - em) / count, 16.0 * em);
+        for (rank, &index) in own.iter().enumerate() {
+            let centred = (width / 2.0 + (rank as f64 + 0.5 - count / 2.0) * slot, slot);
+            spots[index] = parents.as_ref().map_or(centred, |parents| spots[parents[rank]]);
+        }
+    }
+    spots
 }
