@@ -69,9 +69,10 @@ test("on a phone, Next is in sight beside the way to the question, the diagram h
   const [question, onward, text] = await Promise.all([".choices", ".steps", ".text-scroll"].map((part) => page.locator(part).boundingBox()));
   assert.ok(question.y > text.y + text.height, "this question begins out of sight");
   assert.ok(onward.y >= text.y + text.height - 1 && onward.y + onward.height < PHONE.height);
+  await page.locator(".steps").getByText("A question follows").waitFor();
   await shot("lab-phone-question-follows");
   await until(async () => {
-    await page.locator(".steps").getByText("A question follows").tap();
+    await page.locator(".steps .follows").tap();
     return (await page.locator(".question").boundingBox()).y < text.y + text.height;
   }, "the question");
 

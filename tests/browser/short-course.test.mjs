@@ -91,10 +91,36 @@ test("an edit removes the author's remarks, and a reload does not bring them bac
   await remark.waitFor();
   await arrow(page, "C#2").click({ force: true });
   await page.getByRole("button", { name: /^Drop/ }).first().click();
-  await page.locator(".missing code", { hasText: "prepare" }).waitFor();
+  await page.locator(".missing em", { hasText: "prepare" }).waitFor();
   await remark.waitFor({ state: "detached" });
   await page.reload();
   await sandboxOf(page);
   await page.locator("svg.body .cross").first().waitFor();
   assert.equal(await remark.count(), 0);
+});
+
+test("the parts of a step scroll its text, and never the whole page", async (t) => {
+  const { page } = await lab(t, "txn/2pc", OPTIONS);
+  const onward = page.getByRole("button", { name: "Continue" });
+  while (await onward.count()) {
+    await onward.dispatchEvent("click");
+    await painted(page);
+  }
+  await page.locator(".choices").waitFor();
+  assert.equal((await page.locator(".text-top").boundingBox()).y, 0);
+});
+
+test("with reduced motion, a solved task shows its result at once", async (t) => {
+  const { page } = await lab(t, "net/two-generals/2", OPTIONS);
+  const now = async () => Number((await page.locator("[data-now]").getAttribute("data-now")).match(/\d+/)[0]);
+  const before = await now();
+  await page.locator('[data-pending="A#2"]').getByRole("button", { name: "Drop" }).click();
+  await verdict(page, "done");
+  await until(async () => (await now()) > before + 500e6, "the attack");
+});
+
+test("the cue does not announce a task that is in sight", async (t) => {
+  const { page } = await lab(t, "net/two-generals/2", { ...OPTIONS, viewport: { width: 390, height: 844 } });
+  await page.locator(".task").waitFor();
+  await page.getByText("Read on", { exact: true }).waitFor();
 });

@@ -3,7 +3,6 @@
 use lightcone_class::Edits;
 use lightcone_formats::link::Document;
 use lightcone_web::actions::Actions;
-use lightcone_web::hooks::media::{STILL, matches};
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -36,7 +35,7 @@ pub fn use_mended(acts: &StepActions, place: (usize, u32), is_done: bool, is_kno
             return;
         }
         let was_open = before.replace(Some((place, is_done))) == Some((place, false));
-        if was_open && is_done && !matches(STILL) {
+        if was_open && is_done {
             onplay.emit(());
         }
     });

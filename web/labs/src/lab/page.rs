@@ -32,7 +32,7 @@ use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
-use crate::lab::unread::End;
+use crate::lab::unread::Watched;
 use crate::lab::verdict::Verdict;
 use crate::origin;
 use crate::progress::{Progress, today};
@@ -53,7 +53,8 @@ pub struct Props {
 pub fn Page(props: &Props) -> Html {
     let Props { known, progress, .. } = props;
     let (lab, done) = (&known.lab, progress.of(&known.id));
-    let (has_unread, parts) = (use_state_eq(|| false), use_state_eq(|| Parts::Both));
+    let (has_unread, is_ask_below) = (use_state_eq(|| false), use_state_eq(|| false));
+    let parts = use_state_eq(|| Parts::Both);
     let player = use_player(|| Beat::of_lab(&known.id, lab, 0..lab.steps.len()));
     let sandbox = &player.actions;
     let shown = player.beat().in_lab().filter(|_| sandbox.lecture.get().on);
@@ -128,19 +129,19 @@ pub fn Page(props: &Props) -> Html {
                         <div>{ build_up.switch() }</div>
                         if is_whole {
                             <div class="tables">{ tables(known, step, &acts.onrun) }</div>
-                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</div>
+                            <Watched class="asks-all" is_out_of_sight={is_ask_below.setter()}>{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</Watched>
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                             <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
-                            <End has_unread={has_unread.setter()}>
+                            <Watched class="text-end" is_out_of_sight={has_unread.setter()}>
                                 <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
                                 <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                                 <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
                                 <div>{ is_first_visit.then(keys_line) }</div>
-                            </End>
+                            </Watched>
                         }
                     </div>
                 </ContextProvider<Phrases>>
-                { steps(known, &build_up, &done, *has_unread && is_whole && *parts != Parts::Run) }
+                { steps(known, &build_up, &done, *has_unread && is_whole && *parts != Parts::Run, *is_ask_below) }
             </section>
             { mounted(sandbox, of.exercise.map(|practice| (practice, step, shown.map(|beat| beat.part)))) }
             <section class="stage-charts" aria-label="Charts" hidden={staged.is_none()}>{ staged }</section>

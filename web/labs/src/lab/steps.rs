@@ -12,7 +12,13 @@ use crate::progress::{Ask, Done};
 use crate::way;
 
 /// On a phone, the cue to read on stands in place of the dots.
-pub fn steps(known: &LoadedLab, build_up: &BuildUp, done: &Done, has_unread: bool) -> Html {
+pub fn steps(
+    known: &LoadedLab,
+    build_up: &BuildUp,
+    done: &Done,
+    has_unread: bool,
+    is_ask_below: bool,
+) -> Html {
     let (lab, step) = (&known.lab, build_up.step);
     let last = lab.steps.len().saturating_sub(1);
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
@@ -30,7 +36,7 @@ pub fn steps(known: &LoadedLab, build_up: &BuildUp, done: &Done, has_unread: boo
     html! {
         <nav class="steps" aria-label="Steps">
             <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={moving(false, step.saturating_sub(1))}>{ "Back" }</button>
-            { cue(has_unread, done.open_at(step)) }
+            { cue(has_unread, done.open_at(step).filter(|_| is_ask_below)) }
             <ol class="dots">
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;

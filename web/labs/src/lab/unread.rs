@@ -7,19 +7,20 @@ use crate::progress::Ask;
 use crate::viewport::use_in_sight;
 
 #[derive(Properties, PartialEq)]
-pub struct EndProps {
-    pub has_unread: UseStateSetter<bool>,
+pub struct WatchedProps {
+    pub class: &'static str,
+    pub is_out_of_sight: UseStateSetter<bool>,
     pub children: Html,
 }
 
-/// The small print after a step's text. Until it is in sight, some of the text is unread.
+/// A part of a step's text that reports whether it lies beyond the edge.
 #[component]
-pub fn End(props: &EndProps) -> Html {
+pub fn Watched(props: &WatchedProps) -> Html {
     let node = use_node_ref();
-    let has_unread = props.has_unread.clone();
+    let is_out_of_sight = props.is_out_of_sight.clone();
     let in_sight = use_in_sight(&node);
-    use_effect_with(in_sight, move |&in_sight| has_unread.set(in_sight == Some(false)));
-    html! { <div ref={node} class="text-end">{ props.children.clone() }</div> }
+    use_effect_with(in_sight, move |&in_sight| is_out_of_sight.set(in_sight == Some(false)));
+    html! { <div ref={node} class={props.class}>{ props.children.clone() }</div> }
 }
 
 /// Screen readers and keyboards reach the text without this cue, so it is hidden from them.
