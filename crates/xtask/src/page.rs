@@ -128,12 +128,9 @@ impl Quality {
 
     pub fn compiler(self, project: &Project) -> Command {
         let mut cargo = command::cargo();
-        cargo.args(["rustc", "--locked", "--profile", self.profile(), "--target", WASM]);
-        cargo.args(["-p", PACKAGE, "--bin", NAME]);
+        cargo.args(["build", "--locked", "--profile", self.profile(), "--target", WASM, "-p", PACKAGE]);
         if self == Quality::Release {
-            // A browser compiles each function at its first call, which takes a third of a lab's start. Inlining small
-            // ones at link time leaves a seventh fewer, and adds about 5 kB to the first view.
-            cargo.args(["--features", "split", "--", "-C", "llvm-args=-inline-threshold=25"]);
+            cargo.args(["--features", "split"]);
             // Hashing a run is cheap, so prefer the smaller SHA-2 implementation.
             let small = ["--cfg", "sha2_backend_soft=\"compact\""];
             cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(project.root(), &sources(), &small));
