@@ -65,13 +65,14 @@ fn a_cut_names_the_cause_that_it_lacks_unless_it_is_a_question() {
 #[test]
 fn tiers_count_the_requests_that_wait_at_a_paused_server() {
     let run = run("services", Ns::s(2), |scenario| {
-        scenario.workload.mode = WorkloadMode::Poisson(20);
-        scenario.push(Ns::s(1), Action::Pause { node: "A".parse().unwrap(), vm: false });
-        scenario.push(Ns::ms(1_900), Action::Resume { node: "A".parse().unwrap() });
+        let db = "E".parse().unwrap();
+        scenario.workload.mode = WorkloadMode::Poisson(10);
+        scenario.push(Ns::s(1), Action::Pause { node: db, vm: false });
+        scenario.push(Ns::ms(1_900), Action::Resume { node: db });
     });
     let said = sentence(&*run, "tiers", Ns::ms(1_800));
     let count: usize = said.split(' ').next().unwrap().parse().expect(&said);
-    assert!(count >= 8 && said.contains("requests wait at web"), "{said}");
+    assert!(count >= 5 && said.contains("requests wait at db"), "{said}");
 }
 
 #[test]

@@ -34,8 +34,10 @@ struct Usage {
 pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
     let (usage, seconds) = measure(system, run);
     let run = &*run;
-    let (unread, under_way): (Vec<_>, Vec<_>) =
-        run.in_flight().into_iter().partition(|&(id, _, msg)| unread_since(run, id, msg).is_some());
+    let has_queue = |role: &Role| role.tier.workers.is_some() && role.tier.queue != Some(0);
+    let (unread, under_way): (Vec<_>, Vec<_>) = run.in_flight().into_iter().partition(|&(id, to, msg)| {
+        has_queue(&system.roles[system.role_of(to)]) && unread_since(run, id, msg).is_some()
+    });
     let tier = |(place, (role, usage)): (usize, (&Role, &Usage))| {
         let nodes = run.trace().nodes().iter().filter(|&node| system.role_of(node) == place);
         let callees = role.routes.iter().flat_map(|route| route.servers.iter().take(1).chain(route.via));
@@ -43,7 +45,7 @@ pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
             name: if role.tier.name.is_empty() { "clients".to_owned() } else { role.tier.name.clone() },
             members: nodes.map(|node| member(system, run, node, &unread)).collect(),
             calls: callees.map(|node| system.role_of(node)).collect(),
-            has_queue: role.tier.workers.is_some() && role.tier.queue != Some(0),
+            has_queue: has_queue(role),
             facts: facts(role, capacity(role, run), usage, seconds),
             is_wasted: usage.useful * 2 < usage.answers,
         }
