@@ -60,6 +60,30 @@ test("the manual lists every page, and each of its links leads to a section", as
   assert.deepEqual(links.filter((link) => !places.has(link)), []);
 });
 
+test("the address of a section that has moved opens it where it is", async (t) => {
+  const { page, context } = await open(t, { url: "labs/#manual/protocols/a-protocol-of-your-own", routed: true });
+  await context.route(/\?embed/, (route) => route.fulfill({ contentType: "text/html", body: "" }));
+  await page.getByRole("heading", { name: "Writing a protocol in Rust" }).waitFor();
+
+  for (const [route, selector] of [
+    ["protocols/pseudocode", "h2#manual-pseudocode"],
+    ["labs/predicates", "h2#manual-predicates"],
+    ["labs/subjects", "h2#manual-subjects"],
+    ["performance/checkers", "td #manual-checkers"],
+  ]) {
+    await page.evaluate((route) => (location.hash = `#manual/${route}`), route);
+    await page.waitForFunction((selector) => {
+      const top = document.querySelector(selector ?? "")?.getBoundingClientRect().top ?? -1;
+      return top >= 0 && top < innerHeight;
+    }, selector);
+  }
+});
+
+test("a table of the manual keeps the lines of a cell apart", async (t) => {
+  const { page } = await open(t, { url: "labs/#manual/protocols/promises" });
+  assert.match(await page.locator("td", { hasText: "still decidable: not promised" }).innerText(), /faults\nstill/);
+});
+
 test("a picture of the manual is a live run", async (t) => {
   const { page } = await open(t, { url: "labs/#manual/first-lecture/1-open-a-lesson" });
   await page.frameLocator("main iframe").locator("svg.body [data-target]").first().waitFor({ state: "attached" });

@@ -20,6 +20,23 @@ pub fn page_name(path: &str) -> Option<String> {
     }
 }
 
+/// The page and section to which a section has moved: the target of the link directly after its `<a id>`.
+pub fn moved_to<'a>(page: &'a Page, section: &str) -> Option<(String, &'a str)> {
+    let (_, link) = page.markdown.split_once(&format!("<a id=\"{section}\"></a>["))?;
+    let (target, _) = link.split_once("](")?.1.split_once(')')?;
+    let (path, section) = target.split_once('#').unwrap_or((target, ""));
+    Some((page_name(path)?, section))
+}
+
+/// Renders the HTML that the manual may hold: an anchor, and a line break in a table's cell.
+fn inline_html(tag: &str) -> Html {
+    match tag.strip_prefix("<a id=\"").and_then(|rest| rest.strip_suffix("\">")) {
+        Some(anchor) => html! { <span id={element_id(anchor)}></span> },
+        None if tag == "<br>" => html! { <br /> },
+        None => Html::default(),
+    }
+}
+
 pub struct Renderer<'a> {
     manual: &'a Manual,
     page: &'a Page,
@@ -45,6 +62,7 @@ impl<'a> Renderer<'a> {
                 Event::Start(tag) => self.element(tag),
                 Event::Text(text) => text.into_string().into(),
                 Event::Code(text) => html! { <code>{ text.into_string() }</code> },
+                Event::InlineHtml(tag) => inline_html(&tag),
                 Event::SoftBreak | Event::HardBreak => " ".into(),
                 _ => continue,
             });

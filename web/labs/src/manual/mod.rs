@@ -12,7 +12,7 @@ use lightcone_web::site::{self, Area};
 use lightcone_web::{dom, style};
 use yew::prelude::*;
 
-use self::markdown::{Renderer, page_name};
+use self::markdown::{Renderer, moved_to, page_name};
 use crate::appearance::use_preferences;
 
 lazy::chunk! {
@@ -43,6 +43,10 @@ fn Reader(Props { route }: &Props) -> Html {
     let shade = use_preferences().shade;
     let (dark, narrow) = (use_dark(shade), use_media(NARROW));
     let manual = fetched.as_ref().and_then(|fetched| fetched.as_deref().ok());
+
+    let moved = manual.and_then(|manual| moved_to(manual.page(name)?, section));
+    let (name, section) = moved.as_ref().map_or((name, section), |(name, section)| (name.as_str(), *section));
+
     let page_title = manual.and_then(|manual| title(manual, name)).map(str::to_owned);
     use_effect_with((page_title, element_id(section)), |(title, id)| {
         let before = document().title();
