@@ -1,5 +1,5 @@
-//! Generates the course catalogue from the lab files, so adding a lab takes only one file. Also generates the list of
-//! lesson names, which the page shows before it parses the lessons.
+//! Generates the course catalogue from the lab files. Also generates the list of lesson names, which the page shows
+//! before it parses the lessons.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};

@@ -1,4 +1,4 @@
-//! The serde types for a lab's front matter and blocks. `docs/labs.md` describes each key.
+//! The serde types for a lab's front matter and blocks. `docs/lab-reference.md` describes each key.
 
 use lightcone_diagram::IllustrationView;
 use lightcone_sim::illustration::Kind;
@@ -168,7 +168,7 @@ pub(crate) struct TaskBlock {
     pub at: Option<Ns>,
 }
 
-/// See `docs/labs.md`, *control*.
+/// See `docs/lab-reference.md`, *control*.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ControlBlock {
@@ -206,7 +206,7 @@ pub(crate) struct ReportBlock {
     pub text: Option<String>,
 }
 
-/// See `docs/labs.md`, *Tables*.
+/// See `docs/lab-reference.md`, *Tables*.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TableBlock {

@@ -14,6 +14,7 @@ mod layers;
 mod leases;
 mod load;
 mod manifests;
+mod manual;
 mod measured;
 mod network;
 mod order;
