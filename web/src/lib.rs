@@ -6,43 +6,12 @@
 
 #![deny(clippy::unwrap_used)]
 
-pub mod actions;
-pub mod address;
-pub mod app;
-pub mod chart;
-pub mod commands;
-pub mod diagram;
-pub mod dom;
-pub mod embed;
-pub mod epoch;
-pub mod failure;
-pub mod find;
-pub mod hooks;
-pub mod icons;
-pub mod import;
-pub mod keep;
-pub mod lab;
-pub mod lazy;
-pub mod link;
-mod memory;
-pub mod panels;
-pub mod parts;
+pub mod base;
 pub mod player;
-pub mod pointing;
-pub mod popped;
-pub mod program;
-pub mod rule;
+pub mod render;
+pub mod routes;
 pub mod sandbox;
-pub mod site;
-pub mod sketch;
-pub mod store;
-pub mod style;
-pub mod top;
-pub mod transport;
-pub mod views;
-mod warnings;
-pub mod welcome;
-pub mod words;
+pub mod state;
 
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

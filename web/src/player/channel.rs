@@ -12,7 +12,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{BroadcastChannel, MessageEvent};
 use yew::prelude::*;
 
-use crate::dom;
+use crate::base::dom;
 use crate::player::Order;
 
 /// The contents of the presenter window.

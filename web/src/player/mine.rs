@@ -3,9 +3,10 @@
 use lightcone_lectures::{Item, Lecture, MAX_BYTES, ROUTE};
 use yew::prelude::*;
 
-use crate::icons::Sign;
-use crate::parts::button::Button;
-use crate::{dom, keep};
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::state::keep;
 
 /// The address of the reader's lecture, after the `ROUTE` prefix.
 pub const MINE: &str = "mine";

@@ -6,11 +6,9 @@
 //! Editing such a scene starts a detour, during which commands go to [`obey`] until the presenter returns to the beat.
 
 pub mod channel;
-pub mod choices;
 pub mod mine;
 pub mod notes;
 pub mod stage;
-pub mod state;
 
 use std::rc::Rc;
 
@@ -20,11 +18,11 @@ use serde::{Deserialize, Serialize};
 use yew::Callback;
 
 use self::channel::{NOT_OPENED, open_window};
-use self::state::Lecture;
-use crate::actions::Actions;
-use crate::dom;
-use crate::store::Store;
-use crate::store::work::WorkAction;
+use crate::base::dom;
+use crate::base::store::Store;
+use crate::state::actions::Actions;
+use crate::state::lecture::Lecture;
+use crate::state::work::WorkAction;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {

@@ -10,21 +10,20 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::actions::{Pop, use_actions};
-use crate::hooks::store::Handle;
-use crate::icons::Sign;
-use crate::lazy;
-use crate::parts::button::Button;
+use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::lazy;
+use crate::base::parts::button::Button;
 use crate::player::channel::{PresenterState, use_channel};
-use crate::player::state::Lecture;
 use crate::player::{self, Order};
-use crate::store::gesture;
-use crate::store::run::protocol;
-use crate::store::work::{Work, WorkAction};
-use crate::top::teach;
-use crate::transport::NEXT_HIGHLIGHT;
-use crate::transport::caption::Caption;
-use crate::words;
+use crate::sandbox::top::teach;
+use crate::sandbox::transport::NEXT_HIGHLIGHT;
+use crate::sandbox::transport::caption::Caption;
+use crate::state::actions::{Pop, use_actions};
+use crate::state::lecture::Lecture;
+use crate::state::run::protocol;
+use crate::state::work::{Work, WorkAction};
+use crate::state::{gesture, words};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct StageProps {

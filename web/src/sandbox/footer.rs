@@ -3,22 +3,22 @@
 use yew::prelude::*;
 
 use super::holds_all;
-use crate::actions::use_actions;
-use crate::hooks::computing::use_computing;
-use crate::hooks::html::use_html;
-use crate::hooks::playback::use_playback;
-use crate::hooks::store::use_store;
-use crate::lab::place::is_labs;
-use crate::lazy::Lazy;
+use crate::base::hooks::html::use_html;
+use crate::base::hooks::store::use_store;
+use crate::base::lazy::Lazy;
 use crate::player::stage::{STAGE, StageProps};
-use crate::popped::Overlay;
-use crate::top::bar::slim_buttons;
-use crate::top::chrome::Chrome;
-use crate::top::teach::use_scenes;
-use crate::transport::caption::use_caption;
-use crate::transport::verbs::verbs;
-use crate::transport::{HealthData, Transport, keys, speeds, transport};
-use crate::words;
+use crate::routes::lab::place::is_labs;
+use crate::sandbox::hooks::computing::use_computing;
+use crate::sandbox::hooks::playback::use_playback;
+use crate::sandbox::popped::Overlay;
+use crate::sandbox::top::bar::slim_buttons;
+use crate::sandbox::top::chrome::Chrome;
+use crate::sandbox::top::teach::use_scenes;
+use crate::sandbox::transport::caption::use_caption;
+use crate::sandbox::transport::verbs::verbs;
+use crate::sandbox::transport::{HealthData, Transport, keys, speeds, transport};
+use crate::state::actions::use_actions;
+use crate::state::words;
 
 #[derive(Properties, PartialEq)]
 pub struct FooterProps {

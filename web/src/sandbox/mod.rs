@@ -1,38 +1,56 @@
 //! The sandbox: the diagram with its bar, panels, transport and menus.
 //!
 //! A route creates [`Actions`] and mounts [`Sandbox`]. It gives commands by calling the actions, and observes the sandbox by
-//! subscribing to their stores. An embedded run mounts only the [`Views`](views::Views) and the menus.
+//! subscribing to their stores. An embedded run mounts only the [`Views`](pictures::Views) and the menus.
 
+pub mod chart;
+pub mod choices;
+pub mod commands;
+pub mod diagram;
+pub mod find;
 mod footer;
+pub mod hooks;
+pub mod import;
 pub mod open;
+pub mod panels;
+pub mod parts;
+pub mod pictures;
+pub mod pointing;
+pub mod popped;
+pub mod program;
+pub mod rule;
+pub mod sketch;
+pub mod top;
+pub mod topics;
+pub mod transport;
 pub mod views;
 
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use self::choices::choices;
+use self::commands::use_commands;
+use self::diagram::inbox::HasInboxes;
+use self::diagram::other::Elsewhere;
 use self::footer::Footer;
-use self::views::Views;
-use crate::actions::{Actions, ImportTarget, use_actions};
-use crate::commands::use_commands;
-use crate::diagram::inbox::HasInboxes;
-use crate::diagram::other::Elsewhere;
-use crate::hooks::measure::use_size;
-use crate::hooks::media::{NARROW_PX, hall_px, use_dark};
-use crate::hooks::store::{use_store, use_store_by};
-use crate::hooks::throttle::use_throttled;
-use crate::lab::place::is_labs;
-use crate::panels::explore::use_written;
-use crate::panels::side::{SideProps, panels};
-use crate::player::choices::choices;
-use crate::store::gesture;
-use crate::store::work::Work;
-use crate::top::banner::banners;
-use crate::top::bar::Bar;
-use crate::top::chrome::Chrome;
-use crate::top::options::order;
-use crate::top::teach::{teach, use_lesson};
-use crate::transport::progress::progress;
-use crate::{chart, dom, program, rule, sketch};
+use self::hooks::throttle::use_throttled;
+use self::panels::explore::use_written;
+use self::panels::side::{SideProps, panels};
+use self::pictures::Views;
+use self::top::banner::banners;
+use self::top::bar::Bar;
+use self::top::chrome::Chrome;
+use self::top::options::order;
+use self::top::teach::{teach, use_lesson};
+use self::transport::progress::progress;
+use crate::base::dom;
+use crate::base::hooks::measure::use_size;
+use crate::base::hooks::media::{NARROW_PX, hall_px, use_dark};
+use crate::base::hooks::store::{use_store, use_store_by};
+use crate::routes::lab::place::is_labs;
+use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::gesture;
+use crate::state::work::Work;
 
 /// The factor by which the key `t` enlarges the text of a presentation.
 const LARGER: f64 = 1.25;
@@ -142,7 +160,7 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
         (has_stage && lecture.laser).then_some("pointing"),
         (has_stage && lecture.window.is_some()).then_some("noted"),
         work.computing().filter(|computing| computing.is_awaited).map(|_| "awaiting"),
-        views::compared(&work, &look, &preferences).0.map(|_| "comparing"),
+        pictures::compared(&work, &look, &preferences).0.map(|_| "comparing"),
         lesson.as_ref().map(|_| "teaching"),
         chart::wanted(&work, &look, has_own_charts).map(|_| "charted"),
     );

@@ -13,16 +13,17 @@ use serde_json::Value;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::actions::Actions;
-use crate::hooks::media::{NARROW, STILL, matches};
-use crate::store::look::{Look, LookAction};
-use crate::store::opening::{Opening, Scenes};
-use crate::store::pick::Pick;
-use crate::store::preferences::Preferences;
-use crate::store::run::{fitted, is_same_run, protocol};
-use crate::store::work::{Work, WorkAction};
-use crate::store::{Store, Subscription};
-use crate::{embed, link, words};
+use crate::base::hooks::media::{NARROW, STILL, matches};
+use crate::base::store::{Store, Subscription};
+use crate::routes::embed;
+use crate::state::actions::Actions;
+use crate::state::look::{Look, LookAction};
+use crate::state::opening::{Opening, Scenes};
+use crate::state::pick::Pick;
+use crate::state::preferences::Preferences;
+use crate::state::run::{fitted, is_same_run, protocol};
+use crate::state::work::{Work, WorkAction};
+use crate::state::{link, words};
 
 /// The page says "Loading" after this many ms.
 const SLOW_MS: u32 = 300;

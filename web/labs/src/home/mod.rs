@@ -9,10 +9,10 @@ mod thumbnail;
 
 use lightcone_labs::{Summary, find_labs, find_protocols};
 use lightcone_protocols::all;
-use lightcone_web::hooks::media::{NARROW, use_media};
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::hooks::media::{NARROW, use_media};
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::site::{self, Area};
 use web_sys::{Event, HtmlInputElement, InputEvent};
 use yew::prelude::*;
 

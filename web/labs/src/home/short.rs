@@ -1,10 +1,10 @@
 //! The short course: fifteen labs as one path.
 
 use lightcone_labs::{SHORT_COURSE, Summary};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::keep;
-use lightcone_web::lab::place::Place;
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::site::{self, Area};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::keep;
 use yew::prelude::*;
 
 use crate::course::summary_of;

@@ -1,10 +1,10 @@
 //! Shows a step part by part: each press adds text, and plays the run to the next pause.
 
 use gloo::utils::window;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::lab::stage;
-use lightcone_web::store::Store;
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::base::store::Store;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
 use web_sys::Element;
 use yew::prelude::*;
 

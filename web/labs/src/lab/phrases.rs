@@ -8,12 +8,12 @@ use lightcone_diagram::focus::find;
 use lightcone_formats::link::Document;
 use lightcone_labs::{Block, Inline, Target};
 use lightcone_sim::order::Key;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::lab::stage;
-use lightcone_web::pointing;
-use lightcone_web::store::look::Look;
-use lightcone_web::store::run::Run;
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::sandbox::pointing;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::look::Look;
+use lightcone_web::state::run::Run;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

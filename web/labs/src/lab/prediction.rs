@@ -5,10 +5,10 @@ use std::rc::Rc;
 
 use gloo::utils::document_element;
 use lightcone_labs::{AnswerKind, Choice, Prediction as Question, Term};
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::stage;
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -2,8 +2,8 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_web::lab::place::Place;
 use lightcone_web::player::{Order, Player};
+use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -3,12 +3,12 @@
 use lightcone_labs::{Beat as Part, Practice};
 use lightcone_lectures::Beat;
 use lightcone_sim::time::Ns;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::{use_store, use_store_by};
-use lightcone_web::lab::code;
+use lightcone_web::base::hooks::store::{use_store, use_store_by};
+use lightcone_web::base::store::Store;
 use lightcone_web::player::Player;
 use lightcone_web::sandbox::Sandbox;
-use lightcone_web::store::Store;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::code;
 use yew::prelude::*;
 
 use crate::appearance::use_preferences;

@@ -13,10 +13,10 @@ use std::rc::Rc;
 use gloo::utils::window;
 use lightcone_labs::BadLab;
 use lightcone_lectures::{Item, Lecture, ROUTE, course, is_lecture};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lazy::{self, Lazy};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::lazy::{self, Lazy};
+use lightcone_web::base::site::{self, Area};
 use lightcone_web::player::mine::{self, MINE};
-use lightcone_web::site::{self, Area};
 use yew::prelude::*;
 
 use crate::source::Refused;

@@ -5,12 +5,13 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_lectures::{Item, Lecture};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
-use lightcone_web::parts::button::Button;
-use lightcone_web::parts::pick_list::PickList;
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::parts::button::Button;
+use lightcone_web::base::parts::pick_list::PickList;
 use lightcone_web::player::mine::{self, MINE};
-use lightcone_web::{dom, keep};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::keep;
 use yew::prelude::*;
 
 use super::deck::registry;

@@ -5,10 +5,11 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_lectures::{Beat, Lecture};
-use lightcone_web::player::state::Lecture as Audience;
+use lightcone_web::base::dom;
+use lightcone_web::base::store::Store;
 use lightcone_web::player::{Order, Player};
-use lightcone_web::store::Store;
-use lightcone_web::{dom, keep};
+use lightcone_web::state::keep;
+use lightcone_web::state::lecture::Lecture as Audience;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -4,12 +4,14 @@ mod glossary;
 mod markdown;
 
 use gloo::utils::document;
-use lightcone_web::hooks::media::{NARROW, matches, use_dark, use_media};
-use lightcone_web::lazy::{self, Lazy};
-use lightcone_web::parts::retry::Retry;
-use lightcone_web::site::manual::{CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual};
-use lightcone_web::site::{self, Area};
-use lightcone_web::{dom, style};
+use lightcone_web::base::hooks::media::{NARROW, matches, use_dark, use_media};
+use lightcone_web::base::lazy::{self, Lazy};
+use lightcone_web::base::parts::retry::Retry;
+use lightcone_web::base::site::manual::{
+    CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual,
+};
+use lightcone_web::base::site::{self, Area};
+use lightcone_web::base::{dom, style};
 use yew::prelude::*;
 
 use self::markdown::{Renderer, moved_to, page_name};

@@ -1,0 +1,6 @@
+//! Draws scenes, as SVG or on a canvas, and charts.
+
+pub mod canvas;
+pub mod chart;
+pub mod epoch;
+pub mod layer;
