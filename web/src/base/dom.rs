@@ -152,9 +152,9 @@ pub fn is_reloaded() -> bool {
     kind.is_some_and(|kind| kind == 1)
 }
 
-/// Whether the sandbox is mounted in the labs page, or runs in an iframe.
-pub fn is_hosted() -> bool {
-    is_labs() || window().parent().ok().flatten().is_some_and(|parent| parent != window())
+/// Whether the page runs in an iframe.
+pub fn is_framed() -> bool {
+    window().parent().ok().flatten().is_some_and(|parent| parent != window())
 }
 
 /// Whether the page is a file from *Save as HTML*.

@@ -1,6 +1,7 @@
 //! The browser, chunks, styles and small widgets. Nothing here knows about runs.
 
 pub mod dom;
+pub mod fetch;
 pub mod hooks;
 pub mod icons;
 pub mod lazy;

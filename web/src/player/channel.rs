@@ -13,7 +13,7 @@ use web_sys::{BroadcastChannel, MessageEvent};
 use yew::prelude::*;
 
 use crate::base::dom;
-use crate::player::Order;
+use crate::state::lecture::Order;
 
 /// The contents of the presenter window.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

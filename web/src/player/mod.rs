@@ -6,7 +6,6 @@
 //! Editing such a scene starts a detour, during which commands go to [`obey`] until the presenter returns to the beat.
 
 pub mod channel;
-pub mod mine;
 pub mod notes;
 pub mod stage;
 
@@ -14,38 +13,24 @@ use std::rc::Rc;
 
 use lightcone_formats::link::Document;
 use lightcone_lectures::{Beat, Content};
-use serde::{Deserialize, Serialize};
-use yew::Callback;
+use yew::{Callback, html};
 
 use self::channel::{NOT_OPENED, open_window};
+use self::stage::STAGE;
 use crate::base::dom;
+use crate::base::lazy::Lazy;
 use crate::base::store::Store;
 use crate::state::actions::Actions;
-use crate::state::lecture::Lecture;
+use crate::state::lecture::{Lecture, Order};
+use crate::state::offer::Presenter;
 use crate::state::work::WorkAction;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
-    /// The presenter window asks for the current state.
-    #[serde(rename = "Tell")]
-    ReportState,
-    Step,
-    StepBack,
-    /// A clicker's key: forward if `true`. In a run it goes from highlight to highlight.
-    Highlight(bool),
-    /// Plays or pauses.
-    Play,
-    ToStart,
-    /// Toggles the dark screen.
-    Black,
-    /// Toggles the red pointer dot.
-    Laser,
-    /// Opens the presenter window.
-    Notes,
-    /// Starts or ends the presentation.
-    Present,
-    /// Returns from a detour, or else ends the presentation.
-    Back,
+/// The presenter of whichever run is on the screen.
+pub fn presenter() -> Presenter {
+    Presenter {
+        obey: Callback::from(|(actions, order)| obey(&actions, order)),
+        stage: Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> }),
+    }
 }
 
 /// Carries out an order on the run that is on the screen.

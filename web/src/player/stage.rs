@@ -10,28 +10,19 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::lazy;
 use crate::base::parts::button::Button;
+use crate::player;
 use crate::player::channel::{PresenterState, use_channel};
-use crate::player::{self, Order};
 use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
-use crate::sandbox::transport::caption::Caption;
 use crate::state::actions::{Pop, use_actions};
-use crate::state::lecture::Lecture;
+use crate::state::lecture::{Caption, Lecture, Order};
+use crate::state::offer::StageProps;
 use crate::state::run::protocol;
 use crate::state::work::{Work, WorkAction};
 use crate::state::{gesture, words};
-
-#[derive(Clone, Properties, PartialEq)]
-pub struct StageProps {
-    pub work: Handle<Work>,
-    pub lecture: Lecture,
-    pub caption: Caption,
-    pub lesson: Option<String>,
-}
 
 lazy::chunk! {
     /// The audience's caption, the full-screen overlays, and the channel to the presenter window.

@@ -13,9 +13,9 @@ use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::sandbox::diagram::{cut, target};
+use crate::render::{cut, target};
 
-pub(super) const SVG: &str = "http://www.w3.org/2000/svg";
+pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
 
 #[derive(Properties, PartialEq)]
 pub struct LayerProps {
@@ -77,7 +77,7 @@ impl Group {
     }
 }
 
-pub(super) fn tag(shape: &Shape) -> &'static str {
+pub(crate) fn tag(shape: &Shape) -> &'static str {
     match shape.geometry {
         Geometry::Text { .. } => "text",
         Geometry::Line { .. } => "line",
@@ -205,7 +205,7 @@ fn create(tag: &str) -> Element {
         .expect("the browser creates SVG elements")
 }
 
-pub(super) fn set(element: &Element, name: &str, value: &JsValue) {
+pub(crate) fn set(element: &Element, name: &str, value: &JsValue) {
     element.unchecked_ref::<RawNode>().set_attribute(&interned(name), value);
 }
 

@@ -2,5 +2,7 @@
 
 pub mod canvas;
 pub mod chart;
+pub mod cut;
 pub mod epoch;
 pub mod layer;
+pub mod target;

@@ -19,10 +19,12 @@ use yew::platform::spawn_local;
 
 use crate::base::dom;
 use crate::base::store::Subscription;
+use crate::player;
 use crate::routes::welcome;
 use crate::sandbox::open::{not_opened, ready};
 use crate::state::actions::Actions;
 use crate::state::look::Look;
+use crate::state::offer::Offer;
 use crate::state::opening::Opening;
 use crate::state::work::branches::Branches;
 use crate::state::work::{History, Work};
@@ -69,7 +71,16 @@ fn next_number() -> u32 {
 
 /// Opens the document of the address, and keeps the address up to date from then on. The protocol's code must be loaded.
 pub fn start() -> Option<Actions> {
-    let actions = Actions::new(first_document()?);
+    let offer = Offer {
+        is_hosted: dom::is_framed(),
+        fills_window: true,
+        has_storage: true,
+        presenter: Some(player::presenter()),
+        oncopy: Callback::from(|()| flush()),
+        ..Offer::default()
+    };
+    let actions = Actions::new(first_document()?, offer);
+
     let on_change = {
         let actions = actions.clone();
         move || record(actions.work.get(), actions.look.get())

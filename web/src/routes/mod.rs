@@ -2,6 +2,7 @@
 
 pub mod address;
 pub mod app;
+pub mod bar;
 pub mod embed;
 pub mod failure;
 pub mod lab;

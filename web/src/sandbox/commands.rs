@@ -11,8 +11,6 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::hooks::store::use_store;
-use crate::player::{self, Order};
-use crate::routes::lab::place::is_labs;
 use crate::sandbox::choices::focus_choice;
 use crate::sandbox::diagram::menu::crash_or_recover;
 use crate::sandbox::hooks::keys::{Command, use_keys, use_letting_go};
@@ -21,7 +19,7 @@ use crate::sandbox::panels::jump::jump;
 use crate::sandbox::transport::verbs::choose;
 use crate::sandbox::views::sights::offered;
 use crate::state::actions::{Actions, Pop};
-use crate::state::lecture::Lecture;
+use crate::state::lecture::{Lecture, Order};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::preferences::PreferencesAction;
@@ -42,10 +40,10 @@ const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown
 
 pub(crate) fn obey(actions: &Actions, command: Command) {
     let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
-    // The labs handle presentation keys themselves, so act as if nothing were being presented.
+    // A route that draws its own presentation also handles its keys, so act as if nothing were being presented.
     let Lecture { on: presenting, black: dark, .. } =
-        if is_labs() { Lecture::default() } else { *actions.lecture.get() };
-    let order = |order| player::obey(actions, order);
+        if actions.offer.presenter.is_none() { Lecture::default() } else { *actions.lecture.get() };
+    let order = |order| actions.order(order);
     let dispatch = |action| actions.work.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
     // The import sheet hides the run, so ignore commands for it.
@@ -66,7 +64,6 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
         Command::Blank if presenting => order(Order::Black),
         Command::Laser if presenting => order(Order::Laser),
         Command::Laser => {}
-        Command::Notes | Command::Present if is_labs() => {}
         Command::Notes => order(Order::Notes),
         Command::Present => order(Order::Present),
         Command::Play | Command::Space | Command::Blank => dispatch(WorkAction::TogglePlay),

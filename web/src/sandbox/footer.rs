@@ -5,9 +5,6 @@ use yew::prelude::*;
 use super::holds_all;
 use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::use_store;
-use crate::base::lazy::Lazy;
-use crate::player::stage::{STAGE, StageProps};
-use crate::routes::lab::place::is_labs;
 use crate::sandbox::hooks::computing::use_computing;
 use crate::sandbox::hooks::playback::use_playback;
 use crate::sandbox::popped::Overlay;
@@ -18,6 +15,7 @@ use crate::sandbox::transport::caption::use_caption;
 use crate::sandbox::transport::verbs::verbs;
 use crate::sandbox::transport::{HealthData, Transport, keys, speeds, transport};
 use crate::state::actions::use_actions;
+use crate::state::offer::StageProps;
 use crate::state::words;
 
 #[derive(Properties, PartialEq)]
@@ -35,10 +33,14 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
     use_computing(&work);
     use_scenes(&actions, &work);
     let caption = use_caption(&work, &notable);
-    let stage = if (lecture.on || lecture.window.is_some()) && !is_labs() {
-        let with =
-            StageProps { work: work.clone(), lecture, caption: caption.clone(), lesson: lesson.clone() };
-        html! { <Lazy key="stage" part={STAGE.with(with)} /> }
+    let presenter = actions.offer.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
+    let stage = if let Some(presenter) = presenter {
+        presenter.stage.emit(StageProps {
+            work: work.clone(),
+            lecture,
+            caption: caption.clone(),
+            lesson: lesson.clone(),
+        })
     } else {
         html! { <div key="stage" hidden=true /> }
     };

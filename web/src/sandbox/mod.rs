@@ -45,11 +45,11 @@ use self::top::teach::{teach, use_lesson};
 use self::transport::progress::progress;
 use crate::base::dom;
 use crate::base::hooks::measure::use_size;
-use crate::base::hooks::media::{NARROW_PX, hall_px, use_dark};
+use crate::base::hooks::media::{NARROW_PX, hall_px};
 use crate::base::hooks::store::{use_store, use_store_by};
-use crate::routes::lab::place::is_labs;
 use crate::state::actions::{Actions, ImportTarget, use_actions};
 use crate::state::gesture;
+use crate::state::preferences::use_dark;
 use crate::state::work::Work;
 
 /// The factor by which the key `t` enlarges the text of a presentation.
@@ -63,15 +63,15 @@ pub struct SandboxProps {
 /// The sandbox's root component. Fills its positioned parent, and handles keyboard shortcuts for the whole page.
 #[component]
 pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
-    // Outside the labs the sandbox fills the window, so the first render need not wait for a measurement.
-    let size = use_size(&actions.root).or_else(|| (!is_labs()).then(dom::window_size));
+    // If the sandbox fills the window, the first render need not wait for a measurement.
+    let size = use_size(&actions.root).or_else(|| actions.offer.fills_window.then(dom::window_size));
     use_commands(actions);
-    sketch::use_paste(&actions.open);
+    sketch::use_paste(actions);
     let ondrop = use_callback(actions.clone(), |event: DragEvent, actions| {
         let files = event.data_transfer().and_then(|data| data.files());
         let name = files.as_ref().and_then(|files| files.get(0)).map(|file| file.name().to_lowercase());
-        // The labs open their own kinds of files.
-        if !(is_labs() && name.is_some_and(|name| name.ends_with(".md") || name.ends_with(".lecture"))) {
+        let is_for_route = |name: String| actions.offer.own_files.iter().any(|ending| name.ends_with(ending));
+        if !name.is_some_and(is_for_route) {
             event.prevent_default();
             event.stop_propagation();
             actions.take(files, ImportTarget::Here);
@@ -81,7 +81,7 @@ pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
         <ContextProvider<Actions> context={actions.clone()}>
             <div class="sandbox" ref={actions.root.clone()} ondragover={|event: DragEvent| event.prevent_default()} {ondrop}>
                 if let Some(size) = size {
-                    <Layout narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, dom::is_hosted())} />
+                    <Layout narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, actions.offer.is_hosted)} />
                 }
             </div>
         </ContextProvider<Actions>>
@@ -118,7 +118,8 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
         (use_store(&actions.pick), use_store(&actions.pop), use_store(&actions.lecture));
     let elsewhere = use_state_eq(|| None::<Elsewhere>);
     let onelsewhere = use_callback(elsewhere.setter(), |elsewhere, set| set.set(elsewhere));
-    let (dark, is_hosted) = (use_dark(preferences.shade), dom::is_hosted());
+    let dark = use_dark(preferences.shade);
+    let is_hosted = actions.offer.is_hosted;
     let lesson = look.lesson.clone().filter(|_| !is_hosted);
     use_lesson(&actions, &lesson);
     use_written(&look);
@@ -127,9 +128,8 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
     // A selection made by the lab, rather than the reader, opens no panel, because the lab's text is about the diagram.
     let is_lab_pick = is_hosted && *pick == look.opens.pick;
     let is_looking = pick.is_some() && !is_lab_pick;
-    let chrome = Chrome::new(&work, &look, &preferences, is_looking || elsewhere.is_some());
-    // The labs draw their own slides around the sandbox.
-    let has_stage = lecture.on && !is_labs();
+    let chrome = Chrome::new(&actions.offer, &work, &look, &preferences, is_looking || elsewhere.is_some());
+    let has_stage = lecture.on && actions.offer.presenter.is_some();
     let is_choosing = is_bare
         && (has_stage || (chrome.is_slim && chrome.shows("next")))
         && holds_all(&work)
@@ -140,8 +140,13 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
     let has_room = spare_columns > u8::from(if is_bare { chrome.has_inboxes } else { chrome.only.is_none() });
     let is_cramped = narrow || (is_bare && !has_room);
     let has_editor = chrome.has_editor == Some(true) && !is_bare && work.branches.shown().is_none();
-    let has_rule =
-        !has_editor && rule::is_wanted(&work, &look, is_cramped, has_room && rule::is_usual(&work, &look));
+    let has_rule = !has_editor
+        && rule::is_wanted(
+            &work,
+            &look,
+            is_cramped,
+            has_room && rule::is_usual(&actions.offer, &work, &look),
+        );
     let has_side = !is_bare && chrome.only.as_ref().is_none_or(|only| !only.is_empty());
     let class = classes!(
         "page",
@@ -174,7 +179,7 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
             }
             { teach(&actions, &lesson, &work) }
             { banners(&actions, &work) }
-            <@{if is_labs() { "div" } else { "main" }} class="main">
+            <@{if actions.offer.fills_window { "main" } else { "div" }} class="main">
                 <>{ program::editor(has_editor) }</>
                 <ContextProvider<HasInboxes> context={HasInboxes(chrome.has_inboxes)}>
                     <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} />

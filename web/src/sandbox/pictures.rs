@@ -62,7 +62,7 @@ pub fn Views(props: &ViewsProps) -> Html {
 
     let (beside, over) = compared(&work, &look, &preferences);
     let with = EditorProps { work: work.clone(), shown: shown.clone(), stamps: look.view.stamps, pick };
-    let editor = sketch::editor(with, !props.is_bare && beside.is_none());
+    let editor = sketch::editor(&actions.offer, with, !props.is_bare && beside.is_none());
     let charts = charts(&work, &look, text_px, props.has_own_charts);
     let beside = beside.map(|branch| {
         let (work, look, onelsewhere) = (work.clone(), look.clone(), onelsewhere.clone());

@@ -11,24 +11,15 @@ use yew::prelude::*;
 
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::store::use_store;
-use crate::sandbox::diagram::plan::Plan;
-use crate::sandbox::diagram::{scene, target};
+use crate::render::target;
+use crate::sandbox::diagram::scene;
 use crate::state::actions::use_actions;
+use crate::state::pointer::Phrases;
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 
 /// The attribute set on each highlighted mark, and on the diagram while any mark is highlighted.
 const LIT: &str = "data-pointed";
-
-/// The phrases of a lab's step that name marks of the diagram.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Phrases {
-    /// The subjects of each phrase. The lab sets them.
-    pub subjects: Rc<[Vec<String>]>,
-    /// The index of the phrase under the pointer. The lab sets it.
-    pub in_text: Option<usize>,
-    /// The index of the phrase whose mark is under the pointer. The diagram sets it.
-    pub in_diagram: Option<usize>,
-}
 
 /// Links the diagram in `node` to the lab's phrases, unless `is_off` is set. Searches for their subjects in `span`
 /// first.

@@ -3,7 +3,6 @@
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::base::dom;
 use crate::base::hooks::store::{Handle, use_store};
 use crate::base::lazy::Lazy;
 use crate::sandbox::diagram::inbox::{INBOX, Waiting};
@@ -91,7 +90,7 @@ fn overlay(
         }
         Some(Pop::More) => {
             let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
-            let is_slim = look.panels.is_some() && dom::is_hosted();
+            let is_slim = look.panels.is_some() && actions.offer.is_hosted;
             menus("more".to_owned(), Menu::More(More { actions, work, preferences, is_slim }))
         }
         Some(Pop::Partition(first, when)) => {
@@ -115,7 +114,7 @@ fn overlay(
             html! { <Sheet key="topics" title="Search by topic" name="topics"><Topics /></Sheet> }
         }
         Some(Pop::Help) => {
-            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(())} /></Sheet> }
+            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(actions.offer.is_hosted)} /></Sheet> }
         }
         Some(Pop::Files(files, goes)) => {
             let with = ImportProps { files, goes, text_px: preferences.text_px() };

@@ -1,5 +1,7 @@
 //! The stores of one sandbox, and the commands that change them. `sandbox/open.rs` has the commands that open documents.
 
+use std::rc::Rc;
+
 use lightcone_formats::link::Document;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -8,20 +10,21 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::store::Store;
-use crate::sandbox::diagram::click::Click;
-use crate::sandbox::diagram::plan::Shown;
-use crate::sandbox::pointing::Phrases;
-use crate::state::lecture::Lecture;
+use crate::state::lecture::{Lecture, Order};
 use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
 use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
+use crate::state::pointer::{Click, Phrases};
 use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::shown::Shown;
 use crate::state::verdict::Chosen;
 use crate::state::work::{Intervention, Work, WorkAction};
 
 /// The stores of one sandbox. Clones share them. Holding this value subscribes to nothing.
 #[derive(Clone, PartialEq)]
 pub struct Actions {
+    pub offer: Rc<Offer>,
     /// The document, its run and the playhead.
     pub work: Store<Work>,
     pub look: Store<Look>,
@@ -99,6 +102,13 @@ pub enum ImportTarget {
 }
 
 impl Actions {
+    /// Passes an order to the route's presenter, if there is one.
+    pub fn order(&self, order: Order) {
+        if let Some(presenter) = &self.offer.presenter {
+            presenter.obey.emit((self.clone(), order));
+        }
+    }
+
     pub fn act(&self, intervention: Intervention) {
         self.work.dispatch(WorkAction::Do(intervention));
     }

@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
 use serde::{Deserialize, Serialize};
-use yew::Reducible;
+use yew::{Reducible, hook};
 
+use crate::base::hooks::media::{DARK, use_media};
 use crate::state::keep;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,6 +15,12 @@ pub enum Shade {
     Auto,
     Light,
     Dark,
+}
+
+#[hook]
+pub fn use_dark(shade: Shade) -> bool {
+    let is_system_dark = use_media(DARK);
+    shade == Shade::Dark || (shade == Shade::Auto && is_system_dark)
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

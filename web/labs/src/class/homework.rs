@@ -13,7 +13,8 @@ use lightcone_class::{Assignment, CAVEAT, Grader, MAX_BYTES, Part, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
-use lightcone_web::base::site::{self, Area};
+use lightcone_web::base::site::Area;
+use lightcone_web::routes::bar::site_bar;
 use lightcone_web::routes::lab::place;
 use lightcone_web::sandbox::top::share::link::copy;
 use lightcone_web::state::{code, keep};
@@ -190,7 +191,7 @@ pub fn Homework(props: &Props) -> Html {
     };
     html! {
         <>
-            { site::bar(Some(if is_student { Area::Learn } else { Area::Teach }), html! {
+            { site_bar(Some(if is_student { Area::Learn } else { Area::Teach }), html! {
                 <span hidden={!is_student}><button type="button" class="button quiet" onclick={set}>{ "For lecturers" }</button></span>
             }) }
             <main class="home-main homework">

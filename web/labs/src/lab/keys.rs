@@ -3,8 +3,8 @@
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::{body, document, document_element};
 use lightcone_web::base::hooks::latest::use_latest;
-use lightcone_web::player::Order;
 use lightcone_web::state::actions::Actions;
+use lightcone_web::state::lecture::Order;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;

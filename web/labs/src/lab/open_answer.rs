@@ -4,11 +4,10 @@ use lightcone_labs::{AnswerKind, Choice, Prediction, Scenes};
 use lightcone_web::base::hooks::reveal::{reveal, use_reveal};
 use lightcone_web::base::hooks::store::use_store;
 use lightcone_web::routes::lab::stage;
-use lightcone_web::sandbox::diagram::click::Click;
-use lightcone_web::sandbox::pointing::Phrases;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
 use lightcone_web::state::pick::Pick;
+use lightcone_web::state::pointer::{Click, Phrases};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 

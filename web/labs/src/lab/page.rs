@@ -6,10 +6,10 @@ use lightcone_lectures::Beat;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
-use lightcone_web::player::Order;
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
+use lightcone_web::state::lecture::Order;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -2,8 +2,9 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_web::player::{Order, Player};
+use lightcone_web::player::Player;
 use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -9,17 +9,28 @@ use lightcone_web::player::Player;
 use lightcone_web::sandbox::Sandbox;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
+use lightcone_web::state::offer::Offer;
 use yew::prelude::*;
 
 use crate::appearance::use_preferences;
 use crate::class;
+
+fn offer() -> Offer {
+    Offer {
+        is_hosted: true,
+        has_storage: true,
+        arranges_views: true,
+        own_files: &[".md", ".lecture"],
+        ..Offer::default()
+    }
+}
 
 /// Creates a sandbox's stores and a player of these beats. Renders again when the beat, the scene or the run changes.
 #[hook]
 pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
-        actions: Actions::for_scenes(preferences),
+        actions: Actions::for_scenes(preferences, offer()),
         beats: beats().into(),
         position: Store::default(),
         scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),

@@ -9,8 +9,8 @@ use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
 use lightcone_web::base::parts::pick_list::PickList;
-use lightcone_web::player::mine::{self, MINE};
 use lightcone_web::routes::lab::place::Place;
+use lightcone_web::sandbox::top::share::mine::{self, MINE};
 use lightcone_web::state::keep;
 use yew::prelude::*;
 

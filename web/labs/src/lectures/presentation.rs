@@ -7,9 +7,9 @@ use gloo::utils::window;
 use lightcone_lectures::{Beat, Lecture};
 use lightcone_web::base::dom;
 use lightcone_web::base::store::Store;
-use lightcone_web::player::{Order, Player};
+use lightcone_web::player::Player;
 use lightcone_web::state::keep;
-use lightcone_web::state::lecture::Lecture as Audience;
+use lightcone_web::state::lecture::{Lecture as Audience, Order};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

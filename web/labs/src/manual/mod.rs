@@ -4,7 +4,7 @@ mod glossary;
 mod markdown;
 
 use gloo::utils::document;
-use lightcone_web::base::hooks::media::{NARROW, matches, use_dark, use_media};
+use lightcone_web::base::hooks::media::{NARROW, matches, use_media};
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::base::parts::retry::Retry;
 use lightcone_web::base::site::manual::{
@@ -12,6 +12,8 @@ use lightcone_web::base::site::manual::{
 };
 use lightcone_web::base::site::{self, Area};
 use lightcone_web::base::{dom, style};
+use lightcone_web::routes::bar::site_bar;
+use lightcone_web::state::preferences::use_dark;
 use yew::prelude::*;
 
 use self::markdown::{Renderer, moved_to, page_name};
@@ -71,7 +73,7 @@ fn Reader(Props { route }: &Props) -> Html {
     };
     html! {
         <div class="home">
-            { site::bar(Some(Area::Manual), Html::default()) }
+            { site_bar(Some(Area::Manual), Html::default()) }
             <div class="manual">
                 <details key="contents" class="manual-contents" open={!narrow}>
                     <summary>{ "Contents" }</summary>

@@ -7,11 +7,11 @@ use lightcone_lectures::{Beat, Content};
 use lightcone_sim::order::Key;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::player::Player;
 use lightcone_web::player::channel::{NOT_OPENED, PresenterState, use_channel};
 use lightcone_web::player::stage::over_all;
-use lightcone_web::player::{Order, Player};
-use lightcone_web::sandbox::transport::caption::Caption;
 use lightcone_web::state::code;
+use lightcone_web::state::lecture::{Caption, Order};
 use yew::prelude::*;
 
 use self::caption::LabSlide;

@@ -5,8 +5,6 @@ use gloo::utils::window;
 use lightcone_diagram::PRESENTER_TEXT_PX;
 use yew::prelude::*;
 
-use crate::state::preferences::Shade;
-
 pub fn matches(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|list| list.matches())
 }
@@ -21,12 +19,6 @@ pub fn use_media(query: &'static str) -> bool {
         move || drop(listener)
     });
     *holds
-}
-
-#[hook]
-pub fn use_dark(shade: Shade) -> bool {
-    let is_system_dark = use_media(DARK);
-    shade == Shade::Dark || (shade == Shade::Auto && is_system_dark)
 }
 
 /// Returns the text size in px for presenting in a sandbox of this size. A hosted sandbox shares the screen with a slide's text.

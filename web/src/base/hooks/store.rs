@@ -15,7 +15,7 @@ pub struct Handle<T> {
 }
 
 impl<T> Handle<T> {
-    pub(super) fn of(store: &Store<T>) -> Handle<T> {
+    pub(crate) fn of(store: &Store<T>) -> Handle<T> {
         Handle { value: store.get(), store: store.clone() }
     }
 

@@ -9,11 +9,11 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::dom;
+use crate::base::fetch::fetched;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::routes::address::scenario_at_start;
 use crate::routes::embed;
-use crate::routes::lab::text::fetched;
 
 #[derive(Properties, PartialEq)]
 pub struct RetryProps {

@@ -9,6 +9,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::dom;
+use crate::base::fetch::{beside_labs, fetched};
 use crate::routes::lab::text;
 
 /// The manual's route in the labs' page. `manual/using/all-keys` is a section of a page.
@@ -41,7 +42,7 @@ pub struct Section {
     text: String,
 }
 
-pub(super) struct Found {
+pub(crate) struct Found {
     pub title: String,
     pub excerpt: String,
     pub href: String,
@@ -98,7 +99,7 @@ impl Manual {
     }
 
     /// Returns the sections that have all words. Those with the words in their heading come first.
-    pub(super) fn find(&self, words: &str) -> Vec<Found> {
+    pub(crate) fn find(&self, words: &str) -> Vec<Found> {
         let Some(first) = words.split_whitespace().next().filter(|_| words.len() > 1) else {
             return Vec::new();
         };
@@ -139,7 +140,7 @@ async fn fetch() -> Result<Rc<Manual>, String> {
     if dom::is_saved_file() || text::at_hand().is_some() {
         return Err("a page on a disk or in a sandboxed frame cannot fetch it".to_owned());
     }
-    let json = text::fetched(&text::beside_labs("manual.json")).await?;
+    let json = fetched(&beside_labs("manual.json")).await?;
     let pages: Vec<(String, String)> = serde_json::from_str(&json).map_err(|bad| bad.to_string())?;
     let manual = Rc::new(Manual { pages: pages.into_iter().map(Page::read).collect() });
     LOADED.set(Some(manual.clone()));

@@ -1,4 +1,4 @@
-//! The parts that all routes share: the bar that leads between them, the search, and the manual's text.
+//! The site's addresses, the links between its areas, and the manual's text.
 
 pub mod manual;
 
@@ -6,11 +6,11 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::icons::{Sign, icon};
-use crate::routes::welcome;
-use crate::sandbox::topics::search;
 
 /// The fragment of the default sandbox.
 pub const SANDBOX: &str = "#raft";
+/// The query that asks for the welcome in a tab that has a stored run.
+pub(crate) const WELCOME: &str = "?welcome";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Area {
@@ -23,18 +23,6 @@ pub enum Area {
 /// The address of a route of the labs' page, from any page.
 pub fn in_labs(route: &str) -> String {
     format!("{}#{route}", dom::labs())
-}
-
-/// The bar of a page of text. `more` are the page's own controls.
-pub fn bar(here: Option<Area>, more: Html) -> Html {
-    html! {
-        <header class="site-bar">
-            { links(here) }
-            <span class="site-gap"></span>
-            { more }
-            <search::Field />
-        </header>
-    }
 }
 
 pub fn links(here: Option<Area>) -> Html {
@@ -52,7 +40,7 @@ pub fn links(here: Option<Area>) -> Html {
     };
     html! {
         <nav class="site-links" aria-label="Site">
-            <a class="site-brand" href={dom::home() + welcome::QUERY}>{ "Lightcone" }</a>
+            <a class="site-brand" href={dom::home() + WELCOME}>{ "Lightcone" }</a>
             { for areas.into_iter().map(link) }
         </nav>
     }

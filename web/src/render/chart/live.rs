@@ -15,8 +15,8 @@ use yew::prelude::*;
 use crate::base::memory::Watch;
 use crate::base::{dom, style};
 use crate::render::chart::CSS;
+use crate::render::chart::excerpt::around;
 use crate::render::chart::plot::{Playhead, PlotView};
-use crate::sandbox::chart::cause::around;
 use crate::state::run::protocol;
 
 /// The duration of one slice of computation. Several charts take turns.

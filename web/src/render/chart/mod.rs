@@ -1,5 +1,6 @@
 //! Draws charts, and computes them in slices while they are shown.
 
+mod excerpt;
 pub mod live;
 pub mod plot;
 

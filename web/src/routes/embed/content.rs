@@ -61,6 +61,7 @@ impl Content {
             Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
         };
         let (mut work, look) = ready(number, &document)?;
+        work.gone = number;
         work.playing = false;
         Ok((work, shaped(look, view)))
     }

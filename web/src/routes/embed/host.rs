@@ -35,7 +35,7 @@ impl PartialEq for HostChannel {
 impl HostChannel {
     /// Connects to the parent window, if any. `origins` restricts both incoming and outgoing messages.
     pub fn new(origins: Option<Vec<String>>) -> HostChannel {
-        let around = if dom::is_hosted() { window().parent().ok().flatten() } else { None };
+        let around = if dom::is_framed() { window().parent().ok().flatten() } else { None };
         let to = match &origins {
             None => "*".to_owned(),
             Some(list) => {

@@ -11,6 +11,7 @@ use lightcone_sim::time::Ns;
 use serde_json::Value;
 use yew::prelude::*;
 
+use crate::base::dom;
 use crate::base::dom::{self, window_size};
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::measure::use_size;
@@ -36,6 +37,7 @@ use crate::sandbox::{chart, rule};
 use crate::state::actions::Actions;
 use crate::state::lecture::Lecture;
 use crate::state::look::ViewKind;
+use crate::state::offer::Offer;
 use crate::state::preferences::USUAL_SPEED;
 use crate::state::words;
 use crate::state::work::{Work, WorkAction};
@@ -187,7 +189,13 @@ pub fn Stage(props: &Props) -> Html {
 
 /// Creates the stores and, for a lab, the player of its steps. `view` overrides the view of each step.
 fn mount(opened: &Opened, view: Option<ViewKind>) -> (Actions, Option<Player>) {
-    let actions = Actions::new(opened.first.clone());
+    let offer = Offer {
+        is_hosted: dom::is_framed(),
+        arranges_views: true,
+        restarts_scenes: true,
+        ..Offer::default()
+    };
+    let actions = Actions::new(opened.first.clone(), offer);
     actions.lecture.set(Lecture { on: true, ..Lecture::default() });
     let Content::Lab(_, lesson) = &opened.content else { return (actions, None) };
     let scene = lesson.scene;

@@ -9,13 +9,11 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::lazy::{self, Lazy, LazyProps};
-use crate::base::{dom, style};
+use crate::base::{dom, site, style};
 use crate::routes::address;
 
 /// The state of the welcome's entry in the browser's history, so that Back returns to it.
 const MARK: &str = "welcome";
-/// The query that asks for the welcome in a tab that has a stored run.
-pub(crate) const QUERY: &str = "?welcome";
 
 lazy::chunk! {
     static WELCOME: welcome(()) = |()| {
@@ -26,10 +24,10 @@ lazy::chunk! {
 }
 
 pub fn is_requested() -> bool {
-    let is_asked = window().location().search().is_ok_and(|query| query == QUERY);
+    let is_asked = window().location().search().is_ok_and(|query| query == site::WELCOME);
     let is_marked = history().state().is_ok_and(|state| state == MARK);
     dom::fragment().is_empty()
-        && !dom::is_hosted()
+        && !dom::is_framed()
         && !dom::is_saved_file()
         && (is_asked || is_marked || !address::has_stored_run())
 }

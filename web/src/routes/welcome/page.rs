@@ -8,15 +8,18 @@ use yew::prelude::*;
 
 use super::demo::Demo;
 use super::runs::HEALTHY;
-use crate::base::hooks::media::{NARROW, use_dark, use_media};
+use crate::base::hooks::media::{NARROW, use_media};
 use crate::base::hooks::store::use_store;
 use crate::base::icons::{Sign, icon};
-use crate::base::site::{self, SANDBOX};
+use crate::base::site::SANDBOX;
 use crate::routes::address;
+use crate::routes::bar::site_bar;
 use crate::sandbox::open::ready;
 use crate::sandbox::popped::Overlay;
 use crate::sandbox::{Sandbox, sketch};
 use crate::state::actions::{Actions, ImportTarget};
+use crate::state::offer::Offer;
+use crate::state::preferences::use_dark;
 
 /// Shows the welcome until the reader opens a run, and the sandbox from then on.
 #[component]
@@ -64,7 +67,8 @@ fn stores(enter: &Enter) -> Actions {
             sandbox.open.emit(opening);
         }
     });
-    Actions { open, ..Actions::new(first.expect("the welcome's run is valid")) }
+    let offer = Offer { has_storage: true, ..Offer::default() };
+    Actions { open, ..Actions::new(first.expect("the welcome's run is valid"), offer) }
 }
 
 #[component]
@@ -74,7 +78,7 @@ fn Welcome(Props { enter }: &Props) -> Html {
         let enter = enter.clone();
         EventListener::new(&window(), "hashchange", move |_| follow_address(&enter))
     });
-    sketch::use_paste(&actions.open);
+    sketch::use_paste(&actions);
     let ondrop = use_callback(enter.clone(), |event: DragEvent, enter| {
         event.prevent_default();
         let files = event.data_transfer().and_then(|data| data.files()).filter(|files| files.length() > 0);
@@ -95,7 +99,7 @@ fn Welcome(Props { enter }: &Props) -> Html {
         <ContextProvider<Actions> context={actions.clone()}>
             <div class="sandbox" ref={actions.root.clone()} ondragover={|event: DragEvent| event.prevent_default()} {ondrop}>
                 <div {class}>
-                    { site::bar(None, Html::default()) }
+                    { site_bar(None, Html::default()) }
                     <main class="welcome-main">
                         { pitch() }
                         <Demo {narrow} {dark} />

@@ -1,7 +1,7 @@
 //! Handles clicks on the diagram: inspect a mark, open a menu, or jump to a moment.
 
 use lightcone_diagram::{Flow, Layout, Target};
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -9,11 +9,12 @@ use lightcone_sim::trace::{Cause, Trace};
 use web_sys::Element;
 use yew::prelude::*;
 
+use crate::render::target;
 use crate::sandbox::diagram::grasp::snapped;
-use crate::sandbox::diagram::target;
 use crate::state::actions::{Actions, Pop};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
+use crate::state::pointer::Click;
 
 /// The hit radius of a mark in px, large enough for a finger.
 pub const NEAR: f64 = 14.0;
@@ -23,15 +24,6 @@ pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
     let body = node.cast::<Element>()?.query_selector("svg.body").ok().flatten()?;
     let bounds = body.get_bounding_client_rect();
     Some((x - bounds.left(), y - bounds.top()))
-}
-
-pub enum Click {
-    Pick(Option<Pick>),
-    /// Opens a node's menu. Holds the clicked time if the click was on the node's lane.
-    Menu(NodeId, Option<Ns>),
-    Message(MsgId),
-    Go(Key),
-    Nothing,
 }
 
 pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {

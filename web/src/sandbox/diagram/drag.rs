@@ -14,12 +14,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
+use crate::render::target;
 use crate::sandbox::diagram::click::place;
 use crate::sandbox::diagram::grasp::{Ghost, Handle, Outcome, Place, Proposal, Pull, handle, propose};
-use crate::sandbox::diagram::plan::Plan;
-use crate::sandbox::diagram::target;
 use crate::state::actions::{Actions, Pop};
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 use crate::state::work::{Work, WorkAction};
 
 /// The pointer movement in px that still counts as a click.

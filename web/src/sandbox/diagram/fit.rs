@@ -3,11 +3,12 @@
 use lightcone_diagram::{Flow, Layout, TimeScale, View};
 use yew::prelude::*;
 
-use crate::sandbox::diagram::plan::{Plan, space};
+use crate::sandbox::diagram::plan::space;
 use crate::sandbox::diagram::scroll::room;
 use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction};
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 use crate::state::work::Work;
 
 /// The playhead's position after fitting, as a fraction of the viewport.

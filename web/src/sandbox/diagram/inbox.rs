@@ -14,9 +14,9 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::{lazy, style};
 use crate::render::epoch;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::shown::Plan;
 use crate::state::work::{Intervention, Work};
 use crate::state::{gesture, words};
 

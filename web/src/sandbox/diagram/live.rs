@@ -4,10 +4,9 @@ use lightcone_diagram::{AUTO_STATE, Flow, View};
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
-use crate::routes::embed;
-use crate::routes::lab::place::is_labs;
 use crate::sandbox::diagram::inbox::HasInboxes;
 use crate::sandbox::diagram::pane::PaneProps;
+use crate::state::actions::use_actions;
 
 /// A run with more nodes shows their state only on request.
 pub const MOST_NODES: usize = 32;
@@ -19,9 +18,9 @@ const LANE_PX: f64 = 58.0;
 #[hook]
 pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true));
+    let offer = use_actions().offer;
     let work = &props.work;
-    let is_arranged =
-        *use_memo(work.number, |_| is_labs() || embed::is_requested() || props.look.opens.to.is_some());
+    let is_arranged = *use_memo(work.number, |_| offer.arranges_views || props.look.opens.to.is_some());
     let (nodes, compares) = (work.run.nodes().len(), props.fixed || work.branches.shown().is_some());
     let is_framed = view.focus.is_some() || props.look.fitted.is_some();
     if is_arranged || compares || is_framed || nodes > MOST_NODES || is_recorded(&work.scenario) {

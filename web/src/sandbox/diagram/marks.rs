@@ -14,9 +14,9 @@ use yew::prelude::*;
 use crate::base::hooks::store::Handle;
 use crate::base::lazy;
 use crate::sandbox::diagram::pane::selected;
-use crate::sandbox::diagram::plan::Plan;
 use crate::state::actions::{Pop, use_actions};
 use crate::state::pick::Pick;
+use crate::state::shown::Plan;
 use crate::state::work::Work;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,9 +10,9 @@ use yew::prelude::*;
 use crate::base::hooks::measure::use_size;
 use crate::base::lazy;
 use crate::render::canvas::{Paints, paint};
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::scroll::{room, scroll_to, span_in_sight};
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 use crate::state::words;
 
 /// Thresholds for showing the minimap: (diagram length in viewports, events). For fewer events the scrubber suffices.

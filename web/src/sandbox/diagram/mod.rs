@@ -3,7 +3,6 @@
 pub mod beside;
 pub mod click;
 pub mod compared;
-mod cut;
 pub mod drag;
 pub mod edges;
 pub mod fit;
@@ -27,6 +26,5 @@ pub mod scene;
 pub mod scroll;
 pub mod span;
 pub mod tail;
-pub mod target;
 pub mod toolbar;
 pub mod zoom;

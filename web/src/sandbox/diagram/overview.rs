@@ -8,9 +8,9 @@ use crate::base::lazy;
 use crate::render::canvas::{Paints, paint};
 use crate::render::layer::Layer;
 use crate::sandbox::diagram::beside::Lit;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::tail::Tail;
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct OverviewProps {

@@ -16,7 +16,7 @@ use crate::base::hooks::store::Handle;
 use crate::base::lazy::{Lazy, Wanted};
 use crate::render::layer::Layer;
 use crate::sandbox::diagram::beside::Lit;
-use crate::sandbox::diagram::click::{Click, clicked, meaning};
+use crate::sandbox::diagram::click::{clicked, meaning};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
 use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
@@ -36,6 +36,7 @@ use crate::sandbox::views::sights::sights;
 use crate::state::actions::use_actions;
 use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::pick::Pick;
+use crate::state::pointer::Click;
 use crate::state::work::{Touch, Work};
 
 /// The diagram's keyboard instructions, for screen readers.

@@ -17,11 +17,11 @@ use yew::prelude::*;
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::media::{STILL, matches};
 use crate::base::lazy;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::scroll::{offset, room};
 use crate::state::actions::use_actions;
 use crate::state::look::Look;
 use crate::state::run::is_same_run;
+use crate::state::shown::Plan;
 use crate::state::work::{Work, WorkAction};
 
 /// Below this zoom, the whole run is shown instead of the scene.

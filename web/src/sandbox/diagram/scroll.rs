@@ -16,10 +16,10 @@ use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::measure::use_size;
 use crate::base::store::Store;
-use crate::sandbox::diagram::cut::hide_cut_words;
-use crate::sandbox::diagram::plan::Plan;
+use crate::render::cut::hide_cut_words;
 use crate::sandbox::diagram::zoom::use_zoom;
 use crate::state::look::Look;
+use crate::state::shown::Plan;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: f64 = 256.0;

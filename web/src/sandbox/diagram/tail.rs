@@ -7,8 +7,8 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::render::layer::Layer;
-use crate::sandbox::diagram::plan::Plan;
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 
 /// The visible lanes are tracked in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: i32 = 256;

@@ -16,9 +16,9 @@ use web_sys::{Element, MouseEvent, SvgElement, TouchEvent, WheelEvent};
 use yew::prelude::*;
 
 use crate::base::store::Store;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::scroll::{Anchor, offset, scroll_to};
 use crate::state::look::{Look, LookAction};
+use crate::state::shown::Plan;
 
 /// A pinch is ignored until the distance between the fingers changes by this fraction.
 const FINEST: f64 = 0.02;

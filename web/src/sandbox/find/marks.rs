@@ -9,9 +9,9 @@ use lightcone_sim::ids::EventId;
 use yew::prelude::*;
 
 use crate::render::layer::Layer;
-use crate::sandbox::diagram::plan::Plan;
 use crate::state::run::Run;
 use crate::state::search::Found;
+use crate::state::shown::Plan;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct MarksProps {

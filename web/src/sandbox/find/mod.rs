@@ -19,12 +19,12 @@ use self::request::{Request, RequestProps};
 use self::results::{Results, ResultsProps};
 use crate::base::hooks::store::Handle;
 use crate::base::{lazy, style};
-use crate::sandbox::diagram::plan::Plan;
 use crate::state::actions::Actions;
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::run::Run;
 use crate::state::search::{Search, SearchAction};
+use crate::state::shown::Plan;
 use crate::state::work::Work;
 
 pub use self::field::field;

@@ -10,8 +10,8 @@ use yew::prelude::*;
 
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::store::Handle;
-use crate::sandbox::diagram::plan::Shown;
 use crate::state::preferences::USUAL_SPEED;
+use crate::state::shown::Shown;
 use crate::state::work::{Work, WorkAction};
 
 /// Caps a frame's elapsed time, which can be long in a background tab.

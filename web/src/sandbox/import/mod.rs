@@ -131,7 +131,7 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
 async fn lecture(actions: &Actions, files: &[File]) {
     let read = if files[0].size() > lightcone_lectures::MAX_BYTES as f64 {
         Err("it is larger than any lecture".to_owned())
-    } else if crate::base::dom::is_hosted() || crate::base::dom::page().starts_with("file:") {
+    } else if actions.offer.is_hosted || crate::base::dom::page().starts_with("file:") {
         Err("it is a lecture. Drop it on the list of labs".to_owned())
     } else {
         all(&files[..1]).await.and_then(|text| Lecture::read(&text).map_err(|bad| bad.to_string()))

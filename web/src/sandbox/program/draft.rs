@@ -9,7 +9,6 @@ use lightcone_class::program::{NAMES, Problem};
 use lightcone_sim::program::{self, SOURCE};
 use yew::prelude::*;
 
-use crate::base::dom;
 use crate::state::actions::Actions;
 use crate::state::keep;
 use crate::state::run::{fitted, protocol};
@@ -97,7 +96,7 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
     let text = typed.borrow().clone().unwrap_or_else(|| source.clone());
     use_effect_with((text.clone(), source.clone(), in_tab), {
         let (actions, error, is_free) =
-            (actions.clone(), error.setter(), exercise.is_none() && !dom::is_hosted());
+            (actions.clone(), error.setter(), exercise.is_none() && !actions.offer.is_hosted);
         move |(text, source, in_tab)| {
             keep::set(in_tab, &if text == source { String::new() } else { format!("{source}\0{text}") });
             let (text, is_new) = (text.clone(), text != source);

@@ -67,7 +67,7 @@ pub fn Editor() -> Html {
     html! {
         <section class="program" aria-label="Program editor">
             <div class="program-tools">
-                <span hidden={dom::is_hosted()}><NewProtocol /></span>
+                <span hidden={actions.offer.is_hosted}><NewProtocol /></span>
                 { saving(file, &draft.text) }
                 { Button::new(Sign::Book, "API", toggle).worded().hint("what a program can call").class("quiet").expanded(*has_reference).html() }
             </div>

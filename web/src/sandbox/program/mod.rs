@@ -13,12 +13,12 @@ use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 pub use self::draft::{forget_exercises, saved_exercise};
-use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::lazy::{self, Lazy};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
 use crate::state::opening::Opening;
 use crate::state::work::Work;
 
@@ -28,9 +28,9 @@ lazy::chunk! {
 
 /// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
 /// prepared scene shows it on request.
-pub fn has_editor(work: &Work, look: &Look) -> bool {
+pub fn has_editor(offer: &Offer, work: &Work, look: &Look) -> bool {
     program::source(&work.scenario).is_some()
-        && look.rule.unwrap_or(!dom::is_hosted() && look.panels.is_none())
+        && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
 }
 
 /// The editor's box. It has its size before the editor has loaded.

@@ -8,9 +8,9 @@ use yew::prelude::*;
 
 use self::card::RuleCard;
 pub use self::event::use_explained_event;
-use crate::base::dom;
 use crate::base::lazy::{self, Lazy};
 use crate::state::look::{Look, ViewKind};
+use crate::state::offer::Offer;
 use crate::state::work::Work;
 
 /// The card's name among a lab's or a link's panels.
@@ -32,8 +32,8 @@ pub fn is_wanted(work: &Work, look: &Look, is_cramped: bool, by_default: bool) -
 }
 
 /// Whether the run is improvised in the sandbox. The author of a prepared scene has chosen what stands beside it.
-pub fn is_usual(work: &Work, look: &Look) -> bool {
-    let is_prepared = dom::is_hosted() || look.panels.is_some() || look.lesson.is_some();
+pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
+    let is_prepared = offer.is_hosted || look.panels.is_some() || look.lesson.is_some();
     !is_prepared && look.sight == ViewKind::SpaceTime && work.branches.shown().is_none()
 }
 

@@ -16,12 +16,12 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::base::style;
-use crate::sandbox::diagram::plan::Shown;
 use crate::sandbox::sketch::pen::Pen;
 use crate::sandbox::sketch::text::{Text, select_label};
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
+use crate::state::shown::Shown;
 use crate::state::work::Work;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/sketch.css"));

@@ -14,10 +14,10 @@ use web_sys::DataTransfer;
 use yew::prelude::*;
 
 pub use self::editor::EditorProps;
-use crate::base::dom;
 use crate::base::lazy::{self, Lazy};
 use crate::sandbox::hooks::keys::is_held;
 use crate::state::actions::Actions;
+use crate::state::offer::Offer;
 use crate::state::opening::Opening;
 
 lazy::chunk! {
@@ -25,8 +25,8 @@ lazy::chunk! {
 }
 
 /// The editor, if the document is a sketch and the page has room for it.
-pub fn editor(props: EditorProps, has_room: bool) -> Html {
-    match has_room && is_sketch(&props.work.scenario) && !dom::is_hosted() {
+pub fn editor(offer: &Offer, props: EditorProps, has_room: bool) -> Html {
+    match has_room && is_sketch(&props.work.scenario) && !offer.is_hosted {
         true => html! { <Lazy key="sketch" part={EDITOR.with(props)} /> },
         false => html! { <span key="no sketch" hidden=true /> },
     }
@@ -45,16 +45,16 @@ pub fn opening(text: String) -> Opening {
 
 /// Opens a sketch or a sequence diagram that is pasted outside any field.
 #[hook]
-pub fn use_paste(open: &Callback<Opening>) {
-    use_effect_with(open.clone(), |open| {
-        let open = open.clone();
+pub fn use_paste(actions: &Actions) {
+    use_effect_with(actions.clone(), |actions| {
+        let actions = actions.clone();
         let listener = EventListener::new(&document(), "paste", move |event| {
             let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
             let text = data.dyn_ref::<DataTransfer>().and_then(|data| data.get_data("text/plain").ok());
             let marks = ["sequenceDiagram", "@startuml", "sketch 1", " -> "];
             let text = text.filter(|text| marks.iter().any(|mark| text.contains(mark)));
-            if let Some(text) = text.filter(|_| !is_held("v") && !dom::is_hosted()) {
-                open.emit(opening(text));
+            if let Some(text) = text.filter(|_| !is_held("v") && !actions.offer.is_hosted) {
+                actions.open.emit(opening(text));
             }
         });
         move || drop(listener)

@@ -18,8 +18,8 @@ use yew::prelude::*;
 
 use crate::base::hooks::latest::use_latest;
 use crate::sandbox::diagram::click::NEAR;
-use crate::sandbox::diagram::plan::Shown;
 use crate::state::run::Run;
+use crate::state::shown::Shown;
 
 const BODY: &str = ".pane svg.body";
 /// A pointer movement of fewer px than this is a tap.

@@ -13,9 +13,9 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::base::site::{self, Area};
-use crate::player::{self, Order};
 use crate::sandbox::top::chrome::Chrome;
 use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::lecture::Order;
 use crate::state::opening::Opening;
 use crate::state::run::protocol;
 use crate::state::work::{Work, WorkAction};
@@ -42,7 +42,7 @@ pub fn Bar(props: &BarProps) -> Html {
     };
     html! {
         <header class="bar">
-            if !dom::is_hosted() && !dom::is_saved_file() {
+            if !actions.offer.is_hosted && !dom::is_saved_file() {
                 { site::links(Some(Area::Sandbox)) }
                 { site::menu(Area::Sandbox) }
             }
@@ -96,7 +96,7 @@ fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
 
 fn presenting(actions: &Actions) -> Callback<MouseEvent> {
     let actions = actions.clone();
-    Callback::from(move |_| player::obey(&actions, Order::Present))
+    Callback::from(move |_| actions.order(Order::Present))
 }
 
 fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario) -> Html {

@@ -4,7 +4,6 @@ use lightcone_sim::illustration::Kind;
 use lightcone_sim::recorded::{is_recorded, is_sketch};
 use yew::prelude::*;
 
-use crate::base::dom;
 use crate::base::hooks::media::{NARROW, matches};
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
@@ -13,6 +12,7 @@ use crate::sandbox::program;
 use crate::state::actions::Actions;
 use crate::state::gesture;
 use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::offer::Offer;
 use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::work::Work;
 
@@ -57,10 +57,16 @@ pub struct Chrome {
 
 impl Chrome {
     /// `is_looking` is whether the reader has selected an event or a message.
-    pub fn new(work: &Work, look: &Look, preferences: &Preferences, is_looking: bool) -> Chrome {
+    pub fn new(
+        offer: &Offer,
+        work: &Work,
+        look: &Look,
+        preferences: &Preferences,
+        is_looking: bool,
+    ) -> Chrome {
         let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
         let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
-        let (follows_reader, is_slim) = (is_free && !dom::is_hosted(), !is_free && dom::is_hosted());
+        let (follows_reader, is_slim) = (is_free && !offer.is_hosted, !is_free && offer.is_hosted);
         // A lab without a `panels` option may refer to any panel, so show them all by default.
         let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
         let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
@@ -90,7 +96,7 @@ impl Chrome {
             has_inboxes,
             is_slim,
             has_editor: lightcone_sim::program::source(&work.scenario)
-                .map(|_| program::has_editor(work, look)),
+                .map(|_| program::has_editor(offer, work, look)),
             follows_reader,
         }
     }

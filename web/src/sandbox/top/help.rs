@@ -83,10 +83,10 @@ const FIRST: &[&str] = &[
 ];
 
 lazy::chunk! {
-    pub static HELP: help(()) = |()| help();
+    pub static HELP: help(bool) = |&is_hosted| help(is_hosted);
 }
 
-fn help() -> Html {
+fn help(is_hosted: bool) -> Html {
     let key = |(place, (keys, does)): (usize, &(&'static str, &'static str))| {
         html! {
             <div key={place.to_string()} class="key-row">
@@ -105,7 +105,7 @@ fn help() -> Html {
             <ul class="first-steps">{ for FIRST.iter().map(|step| html! { <li key={*step}>{ *step }</li> }) }</ul>
             <h3>{ "Signs" }</h3>
             { legend() }
-            <div hidden={!dom::is_hosted()}>
+            <div hidden={!is_hosted}>
                 <h3>{ "Keys of the lab" }</h3>
                 <dl class="keys">{ for LAB_KEYS.iter().enumerate().map(key) }</dl>
             </div>

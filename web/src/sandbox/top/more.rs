@@ -4,7 +4,6 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::base::dom;
 use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
@@ -69,12 +68,12 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
             </div>
             <div class="menu-rows" role="group" aria-label="Run">
                 // In a lab or an iframe, the hosting page chooses the run.
-                if !is_recorded(&work.scenario) && !dom::is_hosted() {
+                if !is_recorded(&work.scenario) && !actions.offer.is_hosted {
                     { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
                     { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }
                     { crate::sandbox::panels::start::button(actions, &work.scenario) }
                 }
-                if !dom::is_hosted() {
+                if !actions.offer.is_hosted {
                     { row(Sign::Pen, "New sketch", "draw or type a diagram of your own", sketch).html() }
                     { row(Sign::Plus, "New protocol", "write one in JavaScript", program).html() }
                 }

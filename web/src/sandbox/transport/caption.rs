@@ -5,15 +5,9 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
+use crate::state::lecture::Caption;
 use crate::state::words;
 use crate::state::work::Work;
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Caption {
-    pub text: AttrValue,
-    /// Whether the event violated an invariant.
-    pub is_wrong: bool,
-}
 
 impl Caption {
     pub fn at(session: &dyn Session, now: Key) -> Caption {

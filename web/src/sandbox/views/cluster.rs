@@ -10,13 +10,14 @@ use yew::prelude::*;
 use crate::base::hooks::measure::use_size;
 use crate::base::hooks::media::{STILL, use_media};
 use crate::render::layer::Layer;
-use crate::sandbox::diagram::click::{Click, click_on, clicked};
+use crate::render::target;
+use crate::sandbox::diagram::click::{click_on, clicked};
 use crate::sandbox::diagram::pane::selected;
-use crate::sandbox::diagram::target;
 use crate::sandbox::diagram::toolbar::{labels, more};
 use crate::sandbox::views::ViewProps;
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::{Pop, use_actions};
+use crate::state::pointer::Click;
 use crate::state::words;
 
 #[component]

@@ -6,12 +6,13 @@ use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;
 use crate::render::layer::Layer;
-use crate::sandbox::diagram::click::{Click, click_on, clicked};
-use crate::sandbox::diagram::target;
+use crate::render::target;
+use crate::sandbox::diagram::click::{click_on, clicked};
 use crate::sandbox::views::ViewProps;
 use crate::sandbox::views::sights::{sights, title};
 use crate::state::actions::use_actions;
 use crate::state::look::{LookAction, ViewKind};
+use crate::state::pointer::Click;
 
 const CUT_HINT: &str = "Click an event to move the cut. Enter moves it at the playhead's event.";
 

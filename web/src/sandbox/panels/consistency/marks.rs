@@ -14,9 +14,9 @@ use yew::prelude::*;
 
 use crate::base::style;
 use crate::render::layer::Layer;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::scroll::{offset, room, scroll_to};
 use crate::sandbox::panels::consistency::labels;
+use crate::state::shown::Plan;
 use crate::state::verdict::Chosen;
 
 /// Builds the drawable evidence for a verdict. `along` maps the index of an operation's start or end to its position on

@@ -19,11 +19,11 @@ use yew::prelude::*;
 
 use crate::base::lazy::{self, Lazy};
 use crate::sandbox::diagram::pane::DrawMarks;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::panels::consistency::file::{File, FileProps};
 use crate::sandbox::panels::consistency::marks::{Marks, MarksProps};
 use crate::sandbox::panels::consistency::panel::{Panel, PanelProps};
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 use crate::state::verdict;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));

@@ -12,13 +12,14 @@ use super::copy::copied;
 use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::player::mine::Add;
-use crate::routes::address::flush;
+use crate::sandbox::top::share::mine::Add;
+use crate::state::actions::use_actions;
 use crate::state::link;
 use crate::state::run::protocol;
 
 #[component]
 pub fn Link(props: &ShareProps) -> Html {
+    let offer = use_actions().offer;
     let quiz = use_state_eq(|| false);
     let status = use_state_eq(|| "");
     let field = use_node_ref();
@@ -32,9 +33,10 @@ pub fn Link(props: &ShareProps) -> Html {
     let item = item(props, &document, &fragment);
     let link_is_local = link.starts_with("file:");
     let oncopy = {
+        let oncopy = offer.oncopy.clone();
         let (link, field, status) = (link.clone(), field.clone(), status.setter());
         Callback::from(move |_| {
-            flush();
+            oncopy.emit(());
             copy(link.clone(), field.clone(), status.clone());
         })
     };
@@ -52,7 +54,7 @@ pub fn Link(props: &ShareProps) -> Html {
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
                     <span role="status" class="told">{ *status }</span>
                 </div>
-                <div>{ (!link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
+                <div>{ (offer.has_storage && !link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
                 <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
             </div>
             <p hidden={!too_long}>

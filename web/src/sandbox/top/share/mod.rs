@@ -6,6 +6,7 @@ pub mod embed;
 mod file;
 mod frames;
 pub mod link;
+pub mod mine;
 mod page;
 mod picture;
 pub mod slides;
@@ -19,8 +20,8 @@ use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::{lazy, style};
-use crate::sandbox::diagram::plan::Shown;
 use crate::state::look::{Look, ViewKind};
+use crate::state::shown::Shown;
 use crate::state::work::Work;
 
 #[derive(Clone, Properties)]

@@ -27,10 +27,10 @@ use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
-use crate::sandbox::diagram::plan::Plan;
 use crate::sandbox::diagram::scroll::span_in_sight;
 use crate::state::look::ViewKind;
 use crate::state::run::Run;
+use crate::state::shown::Plan;
 
 /// Above this many events, the picture is an overview.
 const MANY: usize = 3_000;
