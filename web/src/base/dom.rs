@@ -10,8 +10,6 @@ use web_sys::{
 };
 use yew::prelude::*;
 
-use crate::routes::lab::place::is_labs;
-
 /// The wall clock in ms, for measuring durations. Always 0 in native tests.
 pub fn ms() -> f64 {
     if cfg!(target_arch = "wasm32") { js_sys::Date::now() } else { 0.0 }
@@ -119,18 +117,24 @@ pub fn page() -> String {
     base().split('?').next().unwrap_or_default().to_owned()
 }
 
-/// Returns the address of the sandbox's own page. The labs are in a folder below it.
+/// The relative path to the site's root. A page in a folder gives it as `data-home`.
+fn path_to_root() -> String {
+    document().document_element().and_then(|page| page.get_attribute("data-home")).unwrap_or_default()
+}
+
+/// Returns the address of the sandbox's own page, which is at the site's root.
 pub fn home() -> String {
     let page = page();
-    match page.rsplitn(3, '/').nth(2).filter(|_| is_labs()) {
+    let depth = path_to_root().matches('/').count();
+    match page.rsplitn(depth + 2, '/').nth(depth + 1).filter(|_| depth > 0) {
         Some(folder) => format!("{folder}/"),
         None => page,
     }
 }
 
-/// Returns the relative path from this page to the labs.
+/// Returns the relative path from this page to the labs. Theirs is the only page in a folder.
 pub fn labs() -> &'static str {
-    if is_labs() { "" } else { "labs/" }
+    if path_to_root().is_empty() { "labs/" } else { "" }
 }
 
 /// Returns the window's size in px, or 960 × 540 in a hidden frame, which has no size.

@@ -2,13 +2,12 @@
 
 use yew::prelude::*;
 
-use crate::routes::address;
-use crate::sandbox::Sandbox;
+use crate::routes::{address, restored};
 
 #[component]
 pub fn App() -> Html {
     match &*use_memo((), |()| address::start()) {
-        Some(actions) => html! { <Sandbox actions={actions.clone()} /> },
+        Some(actions) => restored::sandbox(actions.clone()),
         None => html! { <main><h1>{ "Lightcone" }</h1><p>{ "There is no protocol to open." }</p></main> },
     }
 }

@@ -6,4 +6,5 @@ pub mod bar;
 pub mod embed;
 pub mod failure;
 pub mod lab;
+pub mod restored;
 pub mod welcome;

@@ -14,8 +14,8 @@ use crate::base::hooks::store::use_store;
 use crate::sandbox::choices::focus_choice;
 use crate::sandbox::diagram::menu::crash_or_recover;
 use crate::sandbox::hooks::keys::{Command, use_keys, use_letting_go};
-use crate::sandbox::panels::hunt;
 use crate::sandbox::panels::jump::jump;
+use crate::sandbox::top::chrome::toggle_panels;
 use crate::sandbox::transport::verbs::choose;
 use crate::sandbox::views::sights::offered;
 use crate::state::actions::{Actions, Pop};
@@ -23,6 +23,7 @@ use crate::state::lecture::{Lecture, Order};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::preferences::PreferencesAction;
+use crate::state::requests::Request;
 use crate::state::search::SearchAction;
 use crate::state::words;
 use crate::state::work::{Intervention, Work, WorkAction};
@@ -34,9 +35,6 @@ pub fn use_commands(actions: &Actions) {
     use_keys(run, keyless);
     use_letting_go(&actions.root);
 }
-
-/// A selector that matches the body while the search field is empty.
-const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown)))";
 
 pub(crate) fn obey(actions: &Actions, command: Command) {
     let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
@@ -98,7 +96,7 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
             }
         }
         Command::Large => actions.preferences.dispatch(PreferencesAction::Enlarge),
-        Command::Aside => dom::press(".panels-key"),
+        Command::Aside => toggle_panels(actions),
         Command::Choose => choose(actions, work),
         Command::Choice(is_down) => focus_choice(is_down),
         Command::Fit => actions.look.dispatch(LookAction::Fit),
@@ -121,21 +119,22 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
                 actions.look.dispatch(LookAction::Search(SearchAction::Light(None)));
             } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(WorkAction::Cancel);
-            } else if dom::middle(hunt::CANCEL).is_some() {
-                dom::press(hunt::CANCEL);
-            } else if presenting {
+            } else if !actions.requests.send(Request::CancelHunt) && presenting {
                 order(Order::Present);
             }
         }
         Command::Search => search(),
         Command::Found(back) => {
             actions.look.dispatch(LookAction::Search(SearchAction::Step(back)));
-            let difference = if back { "before" } else { "next" };
-            dom::press(&format!("{NOTHING_SOUGHT} [data-difference={difference}] button"));
+            if actions.look.get().search.text.is_empty() {
+                actions.requests.send(Request::Difference { is_back: back });
+            }
         }
         Command::Trace => dispatch(WorkAction::Trace),
         Command::Before => dispatch(WorkAction::CompareBefore),
-        Command::Agree => dom::press("[data-sheet=partition] .strong"),
+        Command::Agree => {
+            actions.requests.send(Request::Cut);
+        }
         Command::ZoomIn => actions.look.dispatch(LookAction::Nearer(true)),
         Command::ZoomOut => actions.look.dispatch(LookAction::Nearer(false)),
         Command::Menu => menu(actions, work, pick),

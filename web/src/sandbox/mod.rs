@@ -39,7 +39,7 @@ use self::panels::side::{SideProps, panels};
 use self::pictures::Views;
 use self::top::banner::banners;
 use self::top::bar::Bar;
-use self::top::chrome::Chrome;
+use self::top::chrome::{Chrome, use_panel_list};
 use self::top::options::order;
 use self::top::teach::{teach, use_lesson};
 use self::transport::progress::progress;
@@ -122,7 +122,8 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
     let is_hosted = actions.offer.is_hosted;
     let lesson = look.lesson.clone().filter(|_| !is_hosted);
     use_lesson(&actions, &lesson);
-    use_written(&look);
+    use_panel_list(&actions);
+    use_written(&actions, &look);
 
     let is_bare = lecture.on || (look.bare && is_hosted);
     // A selection made by the lab, rather than the reader, opens no panel, because the lab's text is about the diagram.

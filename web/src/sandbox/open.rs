@@ -104,6 +104,7 @@ impl Actions {
             phrases: Store::default(),
             onpoint: Store::default(),
             scenes: Store::default(),
+            requests: Default::default(),
             shown: Default::default(),
             root: NodeRef::default(),
             open: Callback::noop(),

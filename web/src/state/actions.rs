@@ -17,6 +17,7 @@ use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
 use crate::state::pointer::{Click, Phrases};
 use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::requests::Requests;
 use crate::state::shown::Shown;
 use crate::state::verdict::Chosen;
 use crate::state::work::{Intervention, Work, WorkAction};
@@ -38,6 +39,7 @@ pub struct Actions {
     /// Takes the clicks on the diagram while a lab asks the reader to point at a mark.
     pub onpoint: Store<Option<Callback<Click>>>,
     pub scenes: Store<Scenes>,
+    pub requests: Requests,
     pub shown: Shown,
     pub root: NodeRef,
     /// Opens a document at the reader's request. The route decides whether that adds to the browser's history.

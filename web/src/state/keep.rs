@@ -1,6 +1,7 @@
 //! Persists a tab's documents, undo histories and branches across reloads, as plain text in session storage.
 //!
 //! Best effort: full or blocked storage is silently ignored, and unreadable data is treated as absent.
+//! A sandbox uses the storage only if its route offers it (`Offer::has_storage`).
 
 use std::rc::Rc;
 
@@ -9,7 +10,6 @@ use lightcone_formats::link::Document;
 use serde::{Deserialize, Serialize};
 use web_sys::Storage;
 
-use crate::routes::embed;
 use crate::state::link;
 use crate::state::work::branches::{Branch, Branches};
 use crate::state::work::{History, Moment};
@@ -21,11 +21,8 @@ const MOST: usize = 60;
 /// The size limit of a stored history.
 const MOST_BYTES: usize = 400_000;
 
-/// Returns session storage, or `None` if it is blocked or the page is embedded.
+/// Returns session storage, or `None` if it is blocked.
 fn tab() -> Option<Storage> {
-    if embed::is_requested() {
-        return None;
-    }
     window().session_storage().ok().flatten()
 }
 
@@ -42,11 +39,8 @@ pub fn set(place: &str, text: &str) {
     }
 }
 
-/// Returns local storage, or `None` if it is blocked or the page is embedded.
+/// Returns local storage, or `None` if it is blocked.
 pub fn browser() -> Option<Storage> {
-    if embed::is_requested() {
-        return None;
-    }
     window().local_storage().ok().flatten()
 }
 

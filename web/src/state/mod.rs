@@ -13,6 +13,7 @@ pub mod opening;
 pub mod pick;
 pub mod pointer;
 pub mod preferences;
+pub mod requests;
 pub mod run;
 pub mod search;
 pub mod shown;

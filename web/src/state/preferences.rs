@@ -45,6 +45,9 @@ pub struct Preferences {
     pub over: bool,
     /// Disables single-character shortcuts, which speech input or stray presses could trigger.
     pub keyless: bool,
+    /// Whether these preferences came from the storage, so that changes go back there.
+    #[serde(skip)]
+    is_stored: bool,
 }
 
 impl Default for Preferences {
@@ -60,6 +63,7 @@ impl Default for Preferences {
             taught: false,
             over: false,
             keyless: false,
+            is_stored: false,
         }
     }
 }
@@ -103,7 +107,7 @@ impl Preferences {
         if !SPEEDS.contains(&preferences.speed) {
             preferences.speed = Preferences::default().speed;
         }
-        preferences
+        Preferences { is_stored: true, ..preferences }
     }
 
     /// Size of the smallest text in the diagram.
@@ -143,11 +147,13 @@ impl Reducible for Preferences {
     type Action = PreferencesAction;
 
     fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {
-        // Apply the action to freshly loaded preferences, so that changes stored by other tabs are not overwritten.
-        let stored = Preferences::recall().after(&action, &self);
-        // Ignore storage failures.
-        if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
-            let _ = store.set_item(KEPT, &text);
+        if self.is_stored {
+            // Apply the action to freshly loaded preferences, so that changes stored by other tabs are not overwritten.
+            let stored = Preferences::recall().after(&action, &self);
+            // Ignore storage failures.
+            if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
+                let _ = store.set_item(KEPT, &text);
+            }
         }
         Rc::new((*self).clone().after(&action, &self))
     }

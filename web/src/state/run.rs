@@ -34,6 +34,10 @@ pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
     lightcone_protocols::find(name)
 }
 
+pub fn is_program(scenario: &Scenario) -> bool {
+    protocol(&scenario.protocol).is_some_and(ProtocolEntry::is_program)
+}
+
 /// Fills in the values that follow from a scenario's parameters, such as the number of servers.
 pub fn fitted(mut scenario: Scenario) -> Scenario {
     if let Some(entry) = protocol(&scenario.protocol) {

@@ -6,6 +6,7 @@ use lightcone_sim::time::Ns;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
 use lightcone_web::player::Player;
+use lightcone_web::routes::restored;
 use lightcone_web::sandbox::Sandbox;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
@@ -73,7 +74,7 @@ pub fn mounted(sandbox: &Actions, exercise: Option<(Practice, usize, Option<Part
     html! {
         <section class={classes!("stage-frame", exercise.map(|_| "practising"))} aria-label="Sandbox">
             if work.number > 0 || work.trouble.is_some() {
-                <Sandbox actions={sandbox.clone()} />
+                { restored::sandbox(sandbox.clone()) }
             }
             <div>{ exercise.map(|(practice, key, part)| class::practice(practice, key, part)) }</div>
         </section>

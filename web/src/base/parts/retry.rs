@@ -4,7 +4,6 @@
 //! cannot help.
 
 use gloo::utils::{document, window};
-use lightcone_sim::recorded::is_kept;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -12,8 +11,10 @@ use crate::base::dom;
 use crate::base::fetch::fetched;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::routes::address::scenario_at_start;
-use crate::routes::embed;
+
+/// A context by which a route says, in one sentence, what a reload keeps.
+#[derive(Clone, PartialEq)]
+pub struct ReloadNote(pub Callback<(), &'static str>);
 
 #[derive(Properties, PartialEq)]
 pub struct RetryProps {
@@ -25,6 +26,7 @@ pub struct RetryProps {
 /// A *Try again* or *Reload* button. Mounting it queries the server for its build, so show it only after a failure.
 #[component]
 pub fn Retry(props: &RetryProps) -> Html {
+    let note = use_context::<ReloadNote>();
     let is_outdated = use_state_eq(|| false);
     let check = {
         let set = is_outdated.setter();
@@ -39,7 +41,7 @@ pub fn Retry(props: &RetryProps) -> Html {
     });
     let (text, button) = if *is_outdated {
         (
-            updated(),
+            ["This site was updated. ", note.map_or("", |note| note.0.emit(()))].concat(),
             Some(Button::new(Sign::Reset, "Reload", Callback::from(|_| drop(window().location().reload())))),
         )
     } else {
@@ -49,24 +51,13 @@ pub fn Retry(props: &RetryProps) -> Html {
                 event
             })
         });
-        ("", again.map(|again| Button::new(Sign::Reset, "Try again", again)))
+        (String::new(), again.map(|again| Button::new(Sign::Reset, "Try again", again)))
     };
     html! {
         <span class="retry" hidden={button.is_none()}>
-            <span hidden={text.is_empty()}>{ text }</span>
+            <span hidden={text.is_empty()}>{ text.trim_end() }</span>
             <span>{ button.map(|button| button.worded().html()) }</span>
         </span>
-    }
-}
-
-fn updated() -> &'static str {
-    if embed::is_requested() {
-        // An embed stores nothing across reloads.
-        "This site was updated."
-    } else if scenario_at_start().is_some_and(|scenario| is_kept(&scenario)) {
-        "This site was updated. After a reload, open your log again."
-    } else {
-        "This site was updated. A reload keeps your run."
     }
 }
 

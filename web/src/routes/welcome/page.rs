@@ -12,11 +12,11 @@ use crate::base::hooks::media::{NARROW, use_media};
 use crate::base::hooks::store::use_store;
 use crate::base::icons::{Sign, icon};
 use crate::base::site::SANDBOX;
-use crate::routes::address;
 use crate::routes::bar::site_bar;
+use crate::routes::{address, restored};
 use crate::sandbox::open::ready;
 use crate::sandbox::popped::Overlay;
-use crate::sandbox::{Sandbox, sketch};
+use crate::sandbox::sketch;
 use crate::state::actions::{Actions, ImportTarget};
 use crate::state::offer::Offer;
 use crate::state::preferences::use_dark;
@@ -31,7 +31,7 @@ pub fn Door() -> Html {
         actions
     });
     match (*sandbox).clone() {
-        Some(actions) => html! { <Sandbox {actions} /> },
+        Some(actions) => restored::sandbox(actions),
         None => html! { <Welcome {enter} /> },
     }
 }

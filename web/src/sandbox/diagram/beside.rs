@@ -20,6 +20,7 @@ use crate::sandbox::top::options::order;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::look::Look;
 use crate::state::pick::Pick;
+use crate::state::requests::{Request, use_request};
 use crate::state::shown::Shown;
 use crate::state::words;
 use crate::state::work::Work;
@@ -117,6 +118,7 @@ fn Beside(props: &BesideProps) -> Html {
             theirs.set(event(1).filter(|_| event(0).is_none()));
         })
     };
+    let steps = use_steps(&onstep, *place, differences.list().len());
     let ontexts = {
         let texts = texts.setter();
         let next = if used == Texts::Whole { Texts::WithoutNumbers } else { Texts::Whole };
@@ -141,7 +143,7 @@ fn Beside(props: &BesideProps) -> Html {
                 <h2>{ branch.name.clone() }</h2>
                 <p class="small beside-words" role="status" title={summary.clone()}>{ summary.clone() }</p>
                 <span class="beside-steps" hidden={work.hides()}>
-                    { steps(&onstep, *place, differences.list().len()) }
+                    { steps }
                     if is_log { { numbers.class("quiet").pressed(used == Texts::WithoutNumbers).html() } }
                 </span>
                 { compared(&actions, (!is_log).then_some(false), branch.id, &branch.name) }
@@ -158,20 +160,25 @@ fn read<T>(work: &Work, other: &Work, name: &str, then: impl FnOnce(Two<'_>) -> 
     then(Two { first: &*first, second: &*second, names: [work.branches.name(), name] })
 }
 
-fn steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
-    let step = |sign, label: &'static str, hint, to: Option<usize>| {
-        let to = to.filter(|&to| to < count);
-        let onstep = onstep.clone();
-        let onclick = Callback::from(move |_: MouseEvent| to.iter().for_each(|&to| onstep.emit(to)));
-        Button::new(sign, label, onclick).hint(hint).class("quiet").disabled(to.is_none())
+/// The buttons and the keys that step through the differences.
+#[hook]
+fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
+    let step = |to: Option<usize>| to.filter(|&to| to < count).map(|to| onstep.reform(move |()| to));
+    let before = step(place.and_then(|place| place.checked_sub(1)));
+    let next = step(Some(place.map_or(0, |place| place + 1)));
+
+    let requests = use_actions().requests;
+    use_request(&requests, Request::Difference { is_back: true }, before.clone());
+    use_request(&requests, Request::Difference { is_back: false }, next.clone());
+
+    let button = |sign, label: &'static str, hint, step: Option<Callback<()>>| {
+        let onclick = step.clone().unwrap_or_default().reform(drop);
+        Button::new(sign, label, onclick).hint(hint).class("quiet").disabled(step.is_none())
     };
-    let before =
-        step(Sign::Previous, "Previous difference", "X", place.and_then(|place| place.checked_sub(1)));
-    let next = step(Sign::Next, "Next difference", "x", Some(place.map_or(0, |place| place + 1)));
     html! {
         <>
-            <span data-difference="before">{ before.html() }</span>
-            <span data-difference="next">{ next.worded().html() }</span>
+            <span>{ button(Sign::Previous, "Previous difference", "X", before).html() }</span>
+            <span>{ button(Sign::Next, "Next difference", "x", next).worded().html() }</span>
         </>
     }
 }

@@ -6,7 +6,6 @@ use lightcone_diagram::clock_words;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::fill_op;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -25,7 +24,7 @@ use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::look::LookAction;
-use crate::state::run::{Run, protocol};
+use crate::state::run::{Run, is_program, protocol};
 use crate::state::work::{Intervention, Work, WorkAction};
 use crate::state::{gesture, words};
 
@@ -203,7 +202,7 @@ fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns
 
 /// The operations to offer. A program names its own, as the templates of its workload.
 fn sample_ops(scenario: &Scenario) -> Vec<String> {
-    if program::source(scenario).is_some() {
+    if is_program(scenario) {
         return scenario
             .workload
             .ops

@@ -18,6 +18,7 @@ use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, lazy, style};
 use crate::render::epoch;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::requests::{Request, use_request};
 use crate::state::run::Run;
 use crate::state::words;
 use crate::state::work::Intervention;
@@ -213,11 +214,13 @@ fn Partition(props: &PartitionProps) -> Html {
         let parting = Action::Partition { groups: groups.clone(), until, one_way: *one_way };
         let intervention = Intervention::at(props.when, parting);
         let actions = actions.clone();
-        Callback::from(move |_| {
+        Callback::from(move |()| {
             actions.act(intervention.clone());
             actions.pop.set(None);
         })
     };
+    use_request(&actions.requests, Request::Cut, cuts.then(|| cut.clone()));
+
     let row = |node: NodeId| {
         let grouping = grouping.clone();
         let chosen = grouping.get(&node).copied().unwrap_or(NONE);
@@ -252,7 +255,7 @@ fn Partition(props: &PartitionProps) -> Html {
             <PickList label="It lasts" choices={spans} value={(*span).clone()} onpick={Callback::from({ let span = span.setter(); move |value| span.set(value) })} />
             <p class="summary">{ summary }</p>
             <div class="row">
-                { Button::new(Sign::Split, "Cut", cut).worded().hint("Enter").class("strong").disabled(!cuts).html() }
+                { Button::new(Sign::Split, "Cut", cut.reform(drop)).worded().hint("Enter").class("strong").disabled(!cuts).html() }
                 { Button::new(Sign::Link, "Heal all links", actions.at_and_close(props.when, Action::Heal { from: None, to: None })).text("Heal all").disabled(links.is_empty()).html() }
             </div>
             { one_link }

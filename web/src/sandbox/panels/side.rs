@@ -27,7 +27,8 @@ use crate::sandbox::parts::fold::fold;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
-use crate::state::preferences::Preferences;
+use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::requests::{Request, use_requests};
 use crate::state::search::SearchAction;
 use crate::state::work::Work;
 use crate::state::{gesture, words};
@@ -86,6 +87,7 @@ pub fn panels(props: SideProps) -> Html {
 pub fn Side(props: &SideProps) -> Html {
     let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
+    use_unfolding(&actions, props, tab.setter());
     // On a phone, switch to the Event tab when the reader selects something.
     let pick = props.pick.filter(|_| !props.is_lab_pick);
     use_effect_with((pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
@@ -145,6 +147,24 @@ pub fn Side(props: &SideProps) -> Html {
             </div>
         </aside>
     }
+}
+
+/// Carries out [`Request::UnfoldPanel`], once the panel is among those shown.
+#[hook]
+fn use_unfolding(actions: &Actions, props: &SideProps, tab: UseStateSetter<&'static str>) {
+    let preferences = actions.preferences.clone();
+    let props = props.clone();
+    let handler = move |request| match request {
+        Request::UnfoldPanel(name) if props.only.as_ref().is_none_or(|only| only.contains(&name)) => {
+            tab.set(name);
+            if folded(&props, name) {
+                preferences.dispatch(PreferencesAction::Fold(name.to_owned()));
+            }
+            true
+        }
+        _ => false,
+    };
+    use_requests(&actions.requests, Rc::new(handler));
 }
 
 fn tabs(

@@ -5,38 +5,30 @@ use yew::platform::spawn_local;
 
 use crate::base::dom;
 use crate::state::actions::Actions;
+use crate::state::requests::{Request, Requests};
 
 /// The maximum number of polls, 50 ms apart.
 const PATIENCE: u32 = 200;
 
-/// Opens the named panel. If `then` is given, also clicks the button that matches this selector.
-pub fn unfold(panel: &'static str, then: Option<&'static str>) {
+/// Opens the named panel, and then sends it a request.
+pub fn unfold(actions: &Actions, panel: &'static str, then: Option<Request>) {
+    let requests = actions.requests.clone();
     spawn_local(async move {
-        // Let the page render the triggering action first.
-        TimeoutFuture::new(0).await;
-        let fold = format!("[data-panel={panel}] .fold");
-        // Show the panels, select this panel's tab, then expand it. A step is skipped if its selector matches nothing.
-        for selector in [
-            &format!(".page:not(:has(.slot:not([hidden]) > #panel-{panel})) .panels-key[aria-pressed=false]"),
-            &format!(".tabs:not([hidden]) [data-tab={panel}]"),
-            &format!("{fold}[aria-expanded=false]"),
-        ] {
-            wait_until(|| dom::middle(".main > .lazy").is_none()).await;
-            dom::press(selector);
+        for request in [Request::ListPanel(panel), Request::UnfoldPanel(panel)].into_iter().chain(then) {
+            // Let the page render the previous change first.
             TimeoutFuture::new(0).await;
+            deliver(&requests, request).await;
         }
-        if let Some(then) = then {
-            // The panel's chunk may still be loading.
-            wait_until(|| dom::middle(then).is_some()).await;
-            dom::press(then);
-        }
-        dom::look_at(&fold);
+
+        TimeoutFuture::new(0).await;
+        dom::look_at(&format!("[data-panel={panel}] .fold"));
     });
 }
 
-async fn wait_until(is_here: impl Fn() -> bool) {
+/// Repeats a request until a component takes it, because that component's chunk may still be loading.
+async fn deliver(requests: &Requests, request: Request) {
     for _ in 0..PATIENCE {
-        if is_here() {
+        if requests.send(request) {
             return;
         }
         TimeoutFuture::new(50).await;
@@ -45,5 +37,5 @@ async fn wait_until(is_here: impl Fn() -> bool) {
 
 pub fn explore_here(actions: &Actions) {
     actions.pop.set(None);
-    unfold("explore", Some(".explore-here"));
+    unfold(actions, "explore", Some(Request::ExploreHere));
 }

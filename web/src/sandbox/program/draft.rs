@@ -77,15 +77,19 @@ fn apply(actions: &Actions, text: &str) -> Result<(), String> {
 #[hook]
 pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Draft {
     let source: Rc<str> = program::source(&work.scenario).unwrap_or_default().into();
-    let (in_tab, exercise) =
-        (format!("lightcone.draft.{}", work.number), problem.map(|problem| problem.name.clone()));
+    let has_storage = actions.offer.has_storage;
+    let in_tab = has_storage.then(|| format!("lightcone.draft.{}", work.number));
+    let problem = problem.filter(|_| has_storage);
+    let exercise = problem.map(|problem| problem.name.clone());
     let (typed, applied) = (use_mut_ref(|| None::<Rc<str>>), use_mut_ref(|| None::<Rc<str>>));
     let (error, is_unsaved, render) =
         (use_state_eq(|| None::<Rc<str>>), use_state_eq(|| false), use_force_update());
     // An undo or another document replaces the typed text. The text's own run does not: typing may have gone on.
     use_memo((work.number, source.clone()), |_| {
         if applied.take().as_ref() != Some(&source) {
-            let unapplied = keep::get(&in_tab)
+            let unapplied = in_tab
+                .as_deref()
+                .and_then(keep::get)
                 .and_then(|kept| Some(kept.strip_prefix(&*source)?.strip_prefix('\0')?.to_owned()));
             let begun = problem
                 .filter(|problem| *problem.start == *source && !work.can_redo())
@@ -96,9 +100,11 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
     let text = typed.borrow().clone().unwrap_or_else(|| source.clone());
     use_effect_with((text.clone(), source.clone(), in_tab), {
         let (actions, error, is_free) =
-            (actions.clone(), error.setter(), exercise.is_none() && !actions.offer.is_hosted);
+            (actions.clone(), error.setter(), has_storage && exercise.is_none() && !actions.offer.is_hosted);
         move |(text, source, in_tab)| {
-            keep::set(in_tab, &if text == source { String::new() } else { format!("{source}\0{text}") });
+            if let Some(in_tab) = in_tab {
+                keep::set(in_tab, &if text == source { String::new() } else { format!("{source}\0{text}") });
+            }
             let (text, is_new) = (text.clone(), text != source);
             let timer = Timeout::new(TYPING_MS, move || {
                 applied.replace(is_new.then(|| text.clone()));

@@ -8,7 +8,7 @@ mod exercise;
 mod reference;
 
 use lightcone_formats::link::Document;
-use lightcone_sim::program::{self, NAME, SOURCE, USUAL};
+use lightcone_sim::program::{NAME, SOURCE, USUAL};
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
@@ -20,6 +20,7 @@ use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction};
 use crate::state::offer::Offer;
 use crate::state::opening::Opening;
+use crate::state::run::is_program;
 use crate::state::work::Work;
 
 lazy::chunk! {
@@ -29,8 +30,7 @@ lazy::chunk! {
 /// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
 /// prepared scene shows it on request.
 pub fn has_editor(offer: &Offer, work: &Work, look: &Look) -> bool {
-    program::source(&work.scenario).is_some()
-        && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
+    is_program(&work.scenario) && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
 }
 
 /// The editor's box. It has its size before the editor has loaded.

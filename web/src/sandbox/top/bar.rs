@@ -17,7 +17,7 @@ use crate::sandbox::top::chrome::Chrome;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::lecture::Order;
 use crate::state::opening::Opening;
-use crate::state::run::protocol;
+use crate::state::run::{is_program, protocol};
 use crate::state::work::{Work, WorkAction};
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
@@ -126,7 +126,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario) -> Htm
         <div class="chooser" role="group" aria-label="Document">
             <PickList label="Protocol" labelled={false} {choices} {groups} value={scenario.protocol.clone()} {onpick} name="protocol" />
             // The editor of a program has its own list of examples.
-            if recorded.is_none() && lightcone_sim::program::source(scenario).is_none() {
+            if recorded.is_none() && !is_program(scenario) {
                 { list_of(actions, examples, origin) }
                 { crate::sandbox::panels::start::button(actions, scenario) }
             }

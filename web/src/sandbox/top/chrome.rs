@@ -1,5 +1,7 @@
 //! Decides which panels and toolbars are visible, and provides the buttons that toggle them.
 
+use std::rc::Rc;
+
 use lightcone_sim::illustration::Kind;
 use lightcone_sim::recorded::{is_recorded, is_sketch};
 use yew::prelude::*;
@@ -14,6 +16,8 @@ use crate::state::gesture;
 use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::offer::Offer;
 use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::requests::{Request, use_requests};
+use crate::state::run::is_program;
 use crate::state::work::Work;
 
 /// Maps the names in a link's `panels` option to internal panel ids.
@@ -50,9 +54,6 @@ pub struct Chrome {
     pub is_slim: bool,
     /// Whether the editor of the run's program is wanted; `None` for a compiled protocol.
     pub has_editor: Option<bool>,
-    /// Whether the reader's stored preference controls the panels. False if the document lists its panels, or the
-    /// sandbox is in a lab or an iframe.
-    follows_reader: bool,
 }
 
 impl Chrome {
@@ -66,7 +67,8 @@ impl Chrome {
     ) -> Chrome {
         let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
         let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
-        let (follows_reader, is_slim) = (is_free && !offer.is_hosted, !is_free && offer.is_hosted);
+        let follows_reader = follows_reader(offer, look);
+        let is_slim = !is_free && offer.is_hosted;
         // A lab without a `panels` option may refer to any panel, so show them all by default.
         let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
         let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
@@ -95,9 +97,7 @@ impl Chrome {
             has_verbs,
             has_inboxes,
             is_slim,
-            has_editor: lightcone_sim::program::source(&work.scenario)
-                .map(|_| program::has_editor(offer, work, look)),
-            follows_reader,
+            has_editor: is_program(&work.scenario).then(|| program::has_editor(offer, work, look)),
         }
     }
 
@@ -115,10 +115,8 @@ impl Chrome {
     }
 
     pub fn panels_button(&self, actions: &Actions) -> Html {
-        let onclick = match self.follows_reader {
-            true => actions.preferring(PreferencesAction::Aside),
-            false => actions.looking(LookAction::OtherPanels),
-        };
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| toggle_panels(&actions));
         let has_all = self.only.is_none();
         let button = Button::new(Sign::Panel, "Panels", onclick).worded();
         button.hint("h: nodes, invariants, script, set-up").class("quiet panels-key").pressed(has_all).html()
@@ -129,4 +127,33 @@ impl Chrome {
         let button = button.hint("other views, labels, search, zoom").class("quiet tools-key");
         button.pressed(self.has_tools).disabled(self.needs_tools).html()
     }
+}
+
+/// Whether the reader's stored preference controls the panels.
+fn follows_reader(offer: &Offer, look: &Look) -> bool {
+    look.panels.is_none() && !offer.is_hosted
+}
+
+/// Switches between all panels and those in use.
+pub fn toggle_panels(actions: &Actions) {
+    if follows_reader(&actions.offer, &actions.look.get()) {
+        actions.preferences.dispatch(PreferencesAction::Aside);
+    } else {
+        actions.look.dispatch(LookAction::OtherPanels);
+    }
+}
+
+/// Carries out [`Request::ListPanel`].
+#[hook]
+pub fn use_panel_list(actions: &Actions) {
+    let stores = actions.clone();
+    let handler = move |request| {
+        let Request::ListPanel(panel) = request else { return false };
+        let Actions { offer, work, look, preferences, .. } = &stores;
+        if !Chrome::new(offer, &work.get(), &look.get(), &preferences.get(), false).shows(panel) {
+            toggle_panels(&stores);
+        }
+        true
+    };
+    use_requests(&actions.requests, Rc::new(handler));
 }

@@ -21,6 +21,7 @@ use crate::state::actions::Actions;
 use crate::state::lecture::Caption;
 use crate::state::pick::Pick;
 use crate::state::preferences::{PreferencesAction, SPEEDS};
+use crate::state::run::is_program;
 use crate::state::words;
 use crate::state::work::WorkAction;
 use crate::state::work::computing::Computing;
@@ -155,7 +156,7 @@ impl HealthData {
             Some((broken.event, key, words::moment(trace, key.at)))
         });
         let watched = session.monitors().len();
-        let is_bare_program = watched == 1 && lightcone_sim::program::source(session.scenario()).is_some();
+        let is_bare_program = watched == 1 && is_program(session.scenario());
         HealthData { watched, is_bare_program, broken, first, ahead }
     }
 }

@@ -15,6 +15,7 @@ use crate::sandbox::panels::explore::answer::Refusal;
 use crate::sandbox::panels::explore::job::{self, JobStatus, Over, Story};
 use crate::sandbox::panels::job::use_job;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::requests::{Request, use_request};
 use crate::state::words::grouped;
 
 /// The memory that all searches share.
@@ -30,8 +31,10 @@ pub fn Elected(ElectedProps { scenario }: &ElectedProps) -> Html {
     let searched = use_state(|| None::<Rc<Scenario>>);
     let ask = {
         let (searched, scenario) = (searched.clone(), scenario.clone());
-        Callback::from(move |_| searched.set(Some(scenario.clone())))
+        Callback::from(move |()| searched.set(Some(scenario.clone())))
     };
+    use_request(&use_actions().requests, Request::FindElectable, Some(ask.clone()));
+
     // Showing a run changes script and network. The answers hold until the first state changes.
     let current =
         (*searched).clone().filter(|old| old.params == scenario.params && old.nodes == scenario.nodes);
@@ -49,7 +52,7 @@ pub fn Elected(ElectedProps { scenario }: &ElectedProps) -> Html {
     });
     html! {
         <div class="elected" aria-live="polite">
-            <div class="row">{ Button::new(Sign::Help, "Who can be elected?", ask).worded().hint("with the logs of time 0").class("elected-key").html() }</div>
+            <div class="row">{ Button::new(Sign::Help, "Who can be elected?", ask.reform(drop)).worded().hint("with the logs of time 0").html() }</div>
             { for answers }
         </div>
     }

@@ -224,6 +224,10 @@ impl Form {
         form.numbers[TIMERS] = "1".to_owned();
         form
     }
+
+    pub fn at_playhead(&self) -> Form {
+        Form { from: From::Here, ..self.clone() }
+    }
 }
 
 pub fn situation(session: &dyn Session, now: Key) -> Situation {
@@ -281,10 +285,8 @@ pub fn fields(
         .map(|network| (network.name().into(), network_words(network).into()))
         .collect();
     let number = |place: usize| number(form, place);
-    let here = put(|form, _| form.from = From::Here);
     html! {
         <>
-            <button type="button" class="explore-here" hidden=true onclick={Callback::from(move |_: MouseEvent| here.emit(String::new()))}>{ "from the playhead" }</button>
             <p class="small">{ format!("{}, for {servers} servers.", form.scope()) }</p>
             <PickList label="from" choices={from} value={form.from.name()} onpick={put(|form, text| form.from = From::ALL.iter().find(|(_, name)| *name == text).map_or(From::Here, |(from, _)| *from))} name="explore from" />
             <PickList label="asked" choices={what} value={form.what.clone()} onpick={put(|form, text| form.what = text)} name="explore what" />

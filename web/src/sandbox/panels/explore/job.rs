@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::sandbox::panels::job::{Job, JobToken, PROGRESS_INTERVAL_MS, SLICE_MS};
+use crate::state::run::is_program;
 
 /// The number of states expanded between checks of the clock.
 const STEP: u64 = 64;
@@ -106,7 +107,7 @@ async fn search(
 ) -> Option<JobStatus> {
     let (begin, mut last_report) = (dom::ms(), dom::ms());
     // A program's step can take a thousand times as long as a compiled one.
-    let step = if lightcone_sim::program::source(scenario).is_some() { 1 } else { STEP };
+    let step = if is_program(scenario) { 1 } else { STEP };
     let over = loop {
         let slice = dom::ms();
         let progress = loop {

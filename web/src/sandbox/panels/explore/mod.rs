@@ -16,6 +16,7 @@ use yew::prelude::*;
 
 use crate::base::lazy;
 use crate::sandbox::parts::unfold::unfold;
+use crate::state::actions::Actions;
 use crate::state::look::Look;
 use crate::state::run::Run;
 
@@ -33,10 +34,11 @@ fn panel(props: &ExploreProps) -> Html {
 
 /// Expands the Explore panel when a link requests a search.
 #[hook]
-pub fn use_written(look: &Look) {
-    use_effect_with((look.replaced, look.written.clone()), |(_, written)| {
+pub fn use_written(actions: &Actions, look: &Look) {
+    let actions = actions.clone();
+    use_effect_with((look.replaced, look.written.clone()), move |(_, written)| {
         if written.is_some() {
-            unfold("explore", None);
+            unfold(&actions, "explore", None);
         }
     });
 }

@@ -14,6 +14,7 @@ use crate::sandbox::panels::explore::form::{self, Form, situation};
 use crate::sandbox::panels::explore::job::{self, JobStatus};
 use crate::sandbox::panels::job::{CSS, use_job};
 use crate::state::actions::use_actions;
+use crate::state::requests::{Request, use_request};
 use crate::state::work::WorkAction;
 
 #[component]
@@ -25,6 +26,12 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let status = use_state_eq(|| JobStatus::Idle);
     let node = use_reveal_panel();
     let job = use_job();
+    let to_playhead = {
+        let form = form.clone();
+        Callback::from(move |()| form.set(form.at_playhead()))
+    };
+    use_request(&actions.requests, Request::ExploreHere, Some(to_playhead));
+
     let Some(askable) = askable else {
         return html! { <p class="explore small">{ "This protocol has no model to search. Raft, Paxos, two-phase commit and the small specifications have one." }</p> };
     };

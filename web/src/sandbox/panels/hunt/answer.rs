@@ -41,7 +41,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
     let more = hunted.map(|hunted| match &hunted.status.stage {
         Stage::Searching => progress(&hunted.status.tally, None),
         Stage::Shrinking(faults) => progress(&hunted.status.tally, Some(*faults)),
-        Stage::Nothing { .. } => nothing(hunted),
+        Stage::Nothing { .. } => nothing(hunted, actions.clone()),
         Stage::Found(found) => failing_run(found, hunted, &props.scenario, &actions),
     });
     // Always render the live region, so that it exists before its first announcement.
@@ -95,12 +95,13 @@ fn progress(tally: &Tally, faults: Option<usize>) -> Html {
     }
 }
 
-fn nothing(hunted: &Hunted) -> Html {
+fn nothing(hunted: &Hunted, actions: Actions) -> Html {
     let scenario = &hunted.own.scenario;
     let usual = protocol(&scenario.protocol).and_then(|entry| (entry.default_params)().get(VARIANT).cloned());
     let has_all_rules =
         usual.is_some_and(|usual| scenario.params.get(VARIANT).is_none_or(|own| *own == usual));
-    let to_setup = Button::new(Sign::Gear, "Choose a variant", Callback::from(|_| unfold("setup", None)));
+    let to_setup =
+        Button::new(Sign::Gear, "Choose a variant", Callback::from(move |_| unfold(&actions, "setup", None)));
     html! {
         <>
             { progress(&hunted.status.tally, None) }
@@ -120,8 +121,9 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
     // A failure in the client history appears in neither the invariants panel nor the diagram.
     let is_of_clients = found.failure.is_of_clients();
-    let to_clients = to_failure.reform(|event| {
-        unfold("saw", None);
+    let stores = actions.clone();
+    let to_clients = to_failure.reform(move |event| {
+        unfold(&stores, "saw", None);
         event
     });
     let faults = count(found.faults as u64, "fault");

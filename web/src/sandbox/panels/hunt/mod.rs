@@ -12,9 +12,6 @@ use yew::prelude::*;
 
 use crate::base::lazy;
 
-/// The selector of the button that cancels a hunt. Escape clicks it.
-pub const CANCEL: &str = ".hunt-cancel";
-
 lazy::chunk! {
     pub static HUNT: hunt(HuntProps) = |props| {
         let key = format!("{} {}", props.number, props.scenario.protocol);

@@ -21,6 +21,7 @@ use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{self, Job, use_job};
 use crate::sandbox::panels::promises::voided;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::requests::{Request, use_request};
 use crate::state::run::{protocol, unknown_protocol};
 use crate::state::work::{Moment, WorkAction};
 
@@ -49,6 +50,14 @@ pub fn Panel(props: &HuntProps) -> Html {
         let hunt = Hunt::new(entry, (**scenario).clone(), Fixed::changed(entry, scenario));
         hunt.map(|hunt| hunt.beyond(*is_beyond)).map_err(|bad| format!("Cannot try this run: {bad}."))
     });
+
+    let is_running = hunted.as_ref().is_some_and(|hunted| hunted.status.is_running());
+    let cancel = {
+        let job = job.clone();
+        Callback::from(move |()| job.borrow_mut().cancel())
+    };
+    use_request(&actions.requests, Request::CancelHunt, is_running.then(|| cancel.clone()));
+
     let hunt = match &*hunt {
         Ok(hunt) => hunt.clone(),
         Err(why) => return html! { <p class="small">{ why }</p> },
@@ -58,13 +67,11 @@ pub fn Panel(props: &HuntProps) -> Html {
         !matches!(hunted.status.stage, Stage::Nothing { .. })
             || hunted.is_beyond == *is_beyond && is_same_run(&hunted.own.scenario, &props.scenario)
     });
-    let is_running = shown.as_ref().is_some_and(|hunted| hunted.status.is_running());
     let goes_on = shown.as_ref().is_some_and(|hunted| matches!(hunted.status.stage, Stage::Nothing { .. }));
     let (promises, left_out) = (promises(&hunt, &props.scenario), hunt.left_out());
     // A single button starts, cancels and resumes, so that it keeps the focus.
     let button = if is_running {
-        let cancel = Callback::from(move |_| job.borrow_mut().cancel());
-        Button::new(Sign::Cross, "Cancel", cancel).hint("Esc").class("hunt-cancel")
+        Button::new(Sign::Cross, "Cancel", cancel.reform(drop)).hint("Esc").class("hunt-cancel")
     } else {
         let own = Moment { scenario: props.scenario.clone(), now: props.now };
         let hunter = Hunter { actions, job, stopped, latest, set: hunted.setter() };

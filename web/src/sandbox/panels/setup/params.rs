@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_sim::layer::Meaning;
-use lightcone_sim::program::{self, USUAL, VALUES};
+use lightcone_sim::program::{USUAL, VALUES};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -13,6 +13,7 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::parts::pick_list::PickList;
 use crate::sandbox::panels::setup::row::{Form, Row, no_number};
+use crate::state::run::is_program;
 use crate::state::words;
 
 pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec<Html> {
@@ -24,7 +25,7 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
 
 /// The fields for a program's calls of `param`; `None` for a compiled protocol.
 pub fn of_program(form: &Form<'_>) -> Option<Vec<Html>> {
-    let params = program::source(form.scenario).map(|_| &form.scenario.params)?;
+    let params = is_program(form.scenario).then_some(&form.scenario.params)?;
     let field = |(name, usual): (&String, &Value)| {
         let value = params.get(VALUES).and_then(|values| values.get(name)).unwrap_or(usual);
         let (scenario, key, is_text) = (form.scenario.clone(), name.clone(), usual.is_string());

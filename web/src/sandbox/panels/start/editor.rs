@@ -16,6 +16,7 @@ use crate::sandbox::panels::start::table::{SERVERS_MAX, Table, help};
 use crate::sandbox::parts::unfold::{explore_here, unfold};
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
+use crate::state::requests::Request;
 use crate::state::run::Run;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/start.css"));
@@ -65,7 +66,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 <div class="given-verdict" role="status">{ verdict(&preview) }</div>
                 <div class="row">
                     if draft.base.protocol == "raft" {
-                        { finish(Sign::Help, "Who can be elected?", |_| unfold("explore", Some(".elected-key"))).html() }
+                        { finish(Sign::Help, "Who can be elected?", |actions| unfold(actions, "explore", Some(Request::FindElectable))).html() }
                     }
                     { finish(Sign::Eye, "Explore", explore_here).hint("search every schedule from this state").html() }
                     { finish(Sign::Go, "Start here", |_| {}).class("given-go").html() }
