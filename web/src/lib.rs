@@ -1,8 +1,8 @@
 //! The Lightcone page: pick a protocol, watch it run, and change what happens.
 //!
-//! Read `sandbox/mod.rs` first: it arranges the parts, which read and change the stores in `store` through `actions.rs`.
-//! `player` presents runs and beats. `app.rs` and `embed` are routes that mount the sandbox. Runs are computed by
-//! `lightcone_sim`, and laid out by `lightcone_diagram`.
+//! The modules are layers, and each uses only those before it: `base`, `state`, `render`, `sandbox`, `player`, `routes`.
+//! Read `sandbox/mod.rs` first: it arranges the parts, which read and change the stores through `state/actions.rs`.
+//! Runs are computed by `lightcone_sim`, and laid out by `lightcone_diagram`.
 
 #![deny(clippy::unwrap_used)]
 

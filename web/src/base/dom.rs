@@ -53,13 +53,6 @@ pub fn back() {
     let _ = gloo::utils::history().back();
 }
 
-pub fn press(selector: &str) {
-    let found = document().query_selector(selector).ok().flatten();
-    if let Some(button) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
-        button.click();
-    }
-}
-
 pub fn look_at(selector: &str) {
     let element = document().query_selector(selector).ok().flatten();
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {

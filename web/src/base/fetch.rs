@@ -1,9 +1,18 @@
 //! Downloads the site's text files.
 
 use gloo::utils::{document, window};
+use js_sys::{Reflect, global};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
+
+/// The JavaScript global that maps lab ids to texts in a single-file build.
+const AT_HAND: &str = "LIGHTCONE_LABS";
+
+/// Returns the bundled texts of a single-file build.
+pub fn at_hand() -> Option<js_sys::Object> {
+    Reflect::get(&global(), &AT_HAND.into()).ok()?.dyn_into().ok()
+}
 
 /// The address of a file in the folder that holds this build's labs and manual.
 pub fn beside_labs(path: &str) -> String {

@@ -131,7 +131,7 @@ macro_rules! chunk {
     };
 }
 
-pub use crate::chunk;
+pub use chunk;
 
 #[derive(Properties, PartialEq)]
 pub struct LazyProps {

@@ -18,6 +18,8 @@ pub enum Request {
     /// Starts the search for the servers that can be elected.
     FindElectable,
     CancelHunt,
+    /// Answers the open question with the choice of this number, from 1.
+    Answer(usize),
     /// Applies the partition in the open editor.
     Cut,
     /// Goes to the next or the previous difference between two branches.

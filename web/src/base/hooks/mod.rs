@@ -1,4 +1,4 @@
-//! Shared hooks: stores, keys, playback and sizes.
+//! Shared hooks: stores, media queries and sizes.
 
 pub mod html;
 pub mod latest;

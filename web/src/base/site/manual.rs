@@ -9,8 +9,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::dom;
-use crate::base::fetch::{beside_labs, fetched};
-use crate::routes::lab::text;
+use crate::base::fetch::{at_hand, beside_labs, fetched};
 
 /// The manual's route in the labs' page. `manual/using/all-keys` is a section of a page.
 pub const ROUTE: &str = "manual";
@@ -137,7 +136,7 @@ thread_local! {
 }
 
 async fn fetch() -> Result<Rc<Manual>, String> {
-    if dom::is_saved_file() || text::at_hand().is_some() {
+    if dom::is_saved_file() || at_hand().is_some() {
         return Err("a page on a disk or in a sandboxed frame cannot fetch it".to_owned());
     }
     let json = fetched(&beside_labs("manual.json")).await?;

@@ -3,12 +3,12 @@
 use yew::prelude::*;
 
 use crate::base::dom;
+use crate::base::fetch::at_hand;
 use crate::base::icons::{Sign, icon};
 use crate::base::parts::button::Button;
 use crate::routes::embed::content::Content;
 use crate::routes::embed::options::Options;
 use crate::routes::embed::stage::Ask;
-use crate::routes::lab::text::at_hand;
 use crate::state::link;
 use crate::state::look::Look;
 use crate::state::work::Work;

@@ -1,5 +1,4 @@
-//! Interactive charts. `lightcone_measure` computes them and `lightcone_diagram::chart` draws them. This module runs
-//! the computation in slices, adds a playhead, and links each point to its cause in the run.
+//! The charts below the diagram, and their editor. Each point leads to its cause in the run. `render::chart` draws them.
 
 mod cause;
 mod choices;

@@ -1,5 +1,8 @@
 //! The two fields of the site's search: in the bar, and in a sheet of the sandbox. The results are a chunk.
 
+use gloo::utils::document;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -52,10 +55,13 @@ fn typing(words: &UseStateHandle<String>) -> Callback<InputEvent> {
     Callback::from(move |event| words.set(dom::written(&event)))
 }
 
+/// ↓ focuses the first result, and Enter follows it.
 fn go_to_results(event: KeyboardEvent) {
-    match event.key().as_str() {
-        "Enter" => dom::press(FIRST),
-        "ArrowDown" => dom::focus(FIRST),
+    let first =
+        document().query_selector(FIRST).ok().flatten().and_then(|row| row.dyn_into::<HtmlElement>().ok());
+    match (event.key().as_str(), first) {
+        ("Enter", Some(first)) => first.click(),
+        ("ArrowDown", Some(first)) => drop(first.focus()),
         _ => return,
     }
     event.prevent_default();
