@@ -18,7 +18,7 @@ use crate::player::channel::{PresenterState, use_channel};
 use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
 use crate::state::actions::{Pop, use_actions};
-use crate::state::lecture::{Caption, Lecture, Order};
+use crate::state::lecture::{Lecture, Order};
 use crate::state::offer::StageProps;
 use crate::state::run::protocol;
 use crate::state::work::{Work, WorkAction};

@@ -1,6 +1,7 @@
 //! The state of a presentation, its orders and its caption.
 
 use serde::{Deserialize, Serialize};
+use yew::AttrValue;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lecture {

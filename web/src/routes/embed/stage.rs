@@ -11,7 +11,6 @@ use lightcone_sim::time::Ns;
 use serde_json::Value;
 use yew::prelude::*;
 
-use crate::base::dom;
 use crate::base::dom::{self, window_size};
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::measure::use_size;

@@ -10,7 +10,6 @@ use lightcone_sim::time::Ns;
 use crate::state::actions::Actions;
 use crate::state::look::{LookAction, ViewKind};
 use crate::state::opening::Opening;
-use crate::state::run::protocol;
 use crate::state::work::Work;
 
 fn focus(cause: &Cause) -> Option<Focus> {

@@ -37,6 +37,7 @@ use crate::state::actions::use_actions;
 use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::pick::Pick;
 use crate::state::pointer::Click;
+use crate::state::shown::{Plan, Shown};
 use crate::state::work::{Touch, Work};
 
 /// The diagram's keyboard instructions, for screen readers.
@@ -49,7 +50,7 @@ const TIGHTEST: f64 = 2.0;
 const GLOW_MS: u32 = 3_000;
 
 /// Draws marks over the diagram, given its layout, the playhead, and the visible range.
-pub type DrawMarks = Callback<(plan::Plan, Key, Option<(f64, f64)>), Html>;
+pub type DrawMarks = Callback<(Plan, Key, Option<(f64, f64)>), Html>;
 
 #[derive(Properties, PartialEq)]
 pub struct PaneProps {
@@ -62,7 +63,7 @@ pub struct PaneProps {
     pub options_open: bool,
     pub dark: bool,
     /// Publishes the layout for playback.
-    pub shown: plan::Shown,
+    pub shown: Shown,
     /// Extra marks, such as a consistency verdict.
     #[prop_or_default]
     pub marks: Option<DrawMarks>,
@@ -292,8 +293,8 @@ fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
 }
 
 /// Renders a spacer as long as the overview, so that the pane can scroll before the overview's chunk has loaded.
-fn extent(plan: Option<&plan::Plan>) -> Html {
-    let style = plan.map(|plan::Plan(layout)| {
+fn extent(plan: Option<&Plan>) -> Html {
+    let style = plan.map(|Plan(layout)| {
         let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
         format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil() + layout.tail())
     });

@@ -28,12 +28,13 @@ pub struct ElectedProps {
 
 #[component]
 pub fn Elected(ElectedProps { scenario }: &ElectedProps) -> Html {
+    let actions = use_actions();
     let searched = use_state(|| None::<Rc<Scenario>>);
     let ask = {
         let (searched, scenario) = (searched.clone(), scenario.clone());
         Callback::from(move |()| searched.set(Some(scenario.clone())))
     };
-    use_request(&use_actions().requests, Request::FindElectable, Some(ask.clone()));
+    use_request(&actions.requests, Request::FindElectable, Some(ask.clone()));
 
     // Showing a run changes script and network. The answers hold until the first state changes.
     let current =
