@@ -7,7 +7,6 @@ use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
 use lightcone_web::player::Player;
 use lightcone_web::routes::restored;
-use lightcone_web::sandbox::Sandbox;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
 use lightcone_web::state::offer::Offer;

@@ -7,10 +7,10 @@ use gloo::utils::document;
 use lightcone_web::base::hooks::media::{NARROW, matches, use_media};
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::base::parts::retry::Retry;
+use lightcone_web::base::site::Area;
 use lightcone_web::base::site::manual::{
     CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual,
 };
-use lightcone_web::base::site::{self, Area};
 use lightcone_web::base::{dom, style};
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::state::preferences::use_dark;
