@@ -29,10 +29,10 @@ use crate::state::words;
 use crate::state::work::{Intervention, Work, WorkAction};
 
 #[hook]
-pub fn use_commands(actions: &Actions) {
+pub fn use_commands(actions: &Actions, has_keys: bool) {
     let keyless = use_store(&actions.preferences).keyless;
     let run = use_callback(actions.clone(), |command, actions| obey(actions, command));
-    use_keys(run, keyless);
+    use_keys(has_keys.then_some(run), keyless);
     use_letting_go(&actions.root);
 }
 

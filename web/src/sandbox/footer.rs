@@ -22,10 +22,12 @@ use crate::state::words;
 pub struct FooterProps {
     pub chrome: Chrome,
     pub lesson: Option<String>,
+    /// The route's replacement for the transport and the announcement.
+    pub own_transport: Option<Html>,
 }
 
 #[component]
-pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
+pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Html {
     let actions = use_actions();
     let (work, pop) = (use_store(&actions.work), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
@@ -55,6 +57,10 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
                 </>
             }
         });
+    if let Some(transport) = own_transport {
+        return html! { <>{ transport.clone() }<Overlay /></> };
+    }
+
     let shown = Transport {
         caption,
         now: work.now,

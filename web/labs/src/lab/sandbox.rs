@@ -1,11 +1,13 @@
 //! Mounts the sandbox in a lab or a lecture.
 
+use std::rc::Rc;
+
 use lightcone_labs::{Beat as Part, Practice};
 use lightcone_lectures::Beat;
 use lightcone_sim::time::Ns;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
-use lightcone_web::player::Player;
+use lightcone_web::player::{Beats, Player};
 use lightcone_web::routes::restored;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
@@ -31,11 +33,13 @@ pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
         actions: Actions::for_scenes(preferences, offer()),
-        beats: beats().into(),
-        position: Store::default(),
-        scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
+        stops: Rc::new(Beats {
+            beats: beats().into(),
+            position: Store::default(),
+            scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
+        }),
     });
-    use_store(&player.position);
+    use_store(&player.stops.position);
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_store_by(&player.actions.work, |work| {

@@ -3,6 +3,7 @@
 use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
+use lightcone_sim::time::Ns;
 
 use crate::routes::embed::lesson::{LESSON, Lesson};
 use crate::routes::lab::place::Place;
@@ -52,6 +53,12 @@ impl Content {
             }
             Content::Lab(_, lesson) => lesson.beats[0].label.clone(),
         }
+    }
+
+    /// The time at which a step's picture ends, if the lab names one.
+    pub fn end_of(&self, step: usize) -> Option<Ns> {
+        let Content::Lab(_, lesson) = self else { return None };
+        lesson.beats[step].in_lab()?.source().look.to
     }
 
     /// Opens a step's document. `number` is its sequence number among the documents that this frame has loaded.

@@ -18,7 +18,7 @@ use crate::routes::embed::content::Content;
 use crate::routes::embed::host::{HostChannel, use_host};
 use crate::routes::embed::message::{HostMessage, Notice, Request};
 use crate::routes::embed::options::{Options, Theme};
-use crate::routes::embed::stage::{Ask, Stage};
+use crate::routes::embed::view::{Ask, View};
 use crate::state::look::Look;
 use crate::state::work::Work;
 
@@ -38,7 +38,7 @@ pub struct Opened {
 
 type Listening = Callback<(Ask, Option<Value>)>;
 
-/// The slot in which the mounted `Stage` registers its request callback.
+/// The slot in which the mounted `View` registers its request callback.
 #[derive(Clone, Default)]
 pub struct RequestHandler(pub Rc<RefCell<Option<Listening>>>);
 
@@ -121,7 +121,6 @@ pub fn Frame() -> Html {
     let class = classes!(
         "page",
         "embed",
-        "presenting",
         if dark { "dark" } else { "light" },
         theme.is_transparent().then_some("clear"),
         ground.is_some().then_some("grounded"),
@@ -132,7 +131,7 @@ pub fn Frame() -> Html {
                 Shown::Nothing => html! { <div key="nothing" {class} role="status" aria-label="Loading…" /> },
                 Shown::Bad(why) => html! { <div key="bad" {class}><p class="embed-bad" role="alert">{ why }</p></div> },
                 Shown::Opened(opened) => html! {
-                    <Stage key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={options.clone()} keys={*keys} {host} {handler} />
+                    <View key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={options.clone()} keys={*keys} {host} {handler} />
                 },
             } }
         </>

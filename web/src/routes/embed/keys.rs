@@ -10,7 +10,7 @@ use crate::base::hooks::latest::use_latest;
 use crate::routes::embed::host::HostChannel;
 use crate::routes::embed::message::Notice;
 use crate::routes::embed::options::Keys;
-use crate::routes::embed::stage::Ask;
+use crate::routes::embed::view::Ask;
 use crate::sandbox::hooks::keys::is_held;
 
 fn ask(event: &KeyboardEvent) -> Option<Ask> {

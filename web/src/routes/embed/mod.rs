@@ -1,7 +1,7 @@
 //! The embedded view for slides, books and notebooks: the diagram and a few buttons, in an iframe whose URL has
 //! `?embed`. docs/frames.md describes its options and its messages to and from the host page.
 //!
-//! `content` loads the run or lab, and `stage` shows it with the sandbox's stores, diagram and menus. An embed never
+//! `content` loads the run or lab, and `view` mounts the sandbox with a player of its steps. An embed never
 //! writes to its URL or to browser storage, and never takes the focus by itself. The module is a lazily loaded chunk.
 
 mod content;
@@ -13,9 +13,9 @@ mod keys;
 mod lesson;
 mod message;
 mod options;
+mod report;
 mod row;
-mod stage;
-mod steps;
+mod view;
 
 use gloo::utils::window;
 use yew::platform::spawn_local;

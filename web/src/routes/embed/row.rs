@@ -1,5 +1,6 @@
 //! The row below the diagram: a few buttons, the step, and a caption.
 
+use lightcone_sim::order::Key;
 use yew::prelude::*;
 
 use crate::base::dom;
@@ -8,7 +9,7 @@ use crate::base::icons::{Sign, icon};
 use crate::base::parts::button::Button;
 use crate::routes::embed::content::Content;
 use crate::routes::embed::options::Options;
-use crate::routes::embed::stage::Ask;
+use crate::routes::embed::view::Ask;
 use crate::state::link;
 use crate::state::look::Look;
 use crate::state::work::Work;
@@ -19,6 +20,7 @@ const MANY: usize = 99;
 pub struct Row<'a> {
     /// (current step from 1, number of steps)
     pub place: (usize, usize),
+    pub now: Key,
     pub playing: bool,
     pub can_undo: bool,
     /// The caption's heading and text. Either may be empty.
@@ -30,7 +32,8 @@ pub struct Row<'a> {
 
 /// `whole` returns the URL for the "Open the whole page" link.
 pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) -> Html {
-    let Row { place: (step, steps), playing, can_undo, words: (heading, text), trouble, options } = shown;
+    let Row { place: (step, steps), now, playing, can_undo, words: (heading, text), trouble, options } =
+        shown;
     let is_bad = trouble.is_some();
     let text = trouble.unwrap_or(text);
     let press = |ask: Ask| {
@@ -49,7 +52,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
     // Hide the total when it is large, as when every event is a step.
     let place = if steps > MANY { step.to_string() } else { format!("{step} of {steps}") };
     html! {
-        <footer class="embed-row">
+        <footer class="embed-row" data-now={now.to_string()}>
             <div class="embed-keys" role="group" aria-label="Steps" hidden={!options.controls}>
                 { Button::new(Sign::StepBack, "Back", press(Ask::Previous)).hint("←").class("quiet").disabled(step <= 1).html() }
                 { Button::new(sign, label, press(Ask::Play(None))).hint("Space").class("quiet").html() }

@@ -33,7 +33,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     let notable = use_playback(&work, preferences.speed, actions.shown.clone());
     use_computing(&work);
     let oncommand = use_callback(actions.clone(), obey);
-    use_keys(oncommand, preferences.keyless);
+    use_keys(Some(oncommand), preferences.keyless);
     use_letting_go(&actions.root);
     let of_event = use_caption(&work, &notable).text;
     let caption = match work.can_undo() {

@@ -212,7 +212,7 @@ pub fn is_held(key: &str) -> bool {
 
 /// Listens for global shortcuts. `keyless` disables the single-character ones.
 #[hook]
-pub fn use_keys(run: Callback<Command>, keyless: bool) {
+pub fn use_keys(run: Option<Callback<Command>>, keyless: bool) {
     let latest = use_latest((run, keyless));
     use_effect_with((), move |()| {
         let options = EventListenerOptions::enable_prevent_default();
@@ -231,7 +231,7 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
                 shift: event.shift_key(),
                 alt: event.alt_key(),
             };
-            let (run, keyless) = latest.borrow().clone();
+            let (Some(run), keyless) = latest.borrow().clone() else { return };
             // Space, named keys and Ctrl combinations are never disabled.
             let single = key.chars().count() == 1 && key != " " && !pressed.ctrl;
             // Without a list to choose from, ↑ and ↓ scroll.
