@@ -1,6 +1,6 @@
 //! The player: executes the commands (`Order`s) from clickers, keys, buttons and the presenter window.
 //!
-//! [`obey`] moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
+//! `obey` moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
 //!
 //! A [`Player`] moves through numbered [`Stops`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
 //! [`Events`] of an embedded run.
@@ -13,7 +13,7 @@ pub mod stage;
 
 use std::rc::Rc;
 
-use yew::{Callback, html};
+use yew::{Callback, Html, html};
 
 pub use self::beats::Beats;
 use self::channel::{NOT_OPENED, open_window};
@@ -23,19 +23,21 @@ use crate::base::dom;
 use crate::base::lazy::Lazy;
 use crate::state::actions::Actions;
 use crate::state::lecture::{Lecture, Order};
-use crate::state::offer::Presenter;
+use crate::state::offer::{Offer, StageProps};
 use crate::state::work::{Work, WorkAction};
 
+/// The offer that every route adds to: the sandbox's keys and buttons move through the run on the screen.
+pub fn offer() -> Offer {
+    Offer { player: Callback::from(|(actions, order)| obey(&actions, order)), ..Offer::default() }
+}
+
 /// The presenter of whichever run is on the screen.
-pub fn presenter() -> Presenter {
-    Presenter {
-        obey: Callback::from(|(actions, order)| obey(&actions, order)),
-        stage: Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> }),
-    }
+pub fn presenter() -> Callback<StageProps, Html> {
+    Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> })
 }
 
 /// Carries out an order on the run that is on the screen.
-pub fn obey(actions: &Actions, order: Order) {
+fn obey(actions: &Actions, order: Order) {
     let (lecture, work) = (*actions.lecture.get(), &actions.work);
     match order {
         Order::ReportState => {}

@@ -77,7 +77,7 @@ pub fn start() -> Option<Actions> {
         has_storage: true,
         presenter: Some(player::presenter()),
         oncopy: Callback::from(|()| flush()),
-        ..Offer::default()
+        ..player::offer()
     };
     let actions = Actions::new(first_document()?, offer);
 

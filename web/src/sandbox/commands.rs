@@ -58,23 +58,24 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
         {
             order(Order::Black);
         }
-        Command::Space if presenting => dispatch(WorkAction::Step),
+        Command::Space if presenting => order(Order::Step),
         Command::Blank if presenting => order(Order::Black),
         Command::Laser if presenting => order(Order::Laser),
         Command::Laser => {}
+        Command::Notes | Command::Present if actions.offer.presenter.is_none() => {}
         Command::Notes => order(Order::Notes),
         Command::Present => order(Order::Present),
-        Command::Play | Command::Space | Command::Blank => dispatch(WorkAction::TogglePlay),
-        Command::Step => dispatch(WorkAction::Step),
-        Command::StepBack => dispatch(WorkAction::StepBack),
+        Command::Play | Command::Space | Command::Blank => order(Order::Play),
+        Command::Step => order(Order::Step),
+        Command::StepBack => order(Order::StepBack),
         Command::Click(on) if !presenting => {
-            dispatch(if on { WorkAction::Step } else { WorkAction::StepBack });
+            order(if on { Order::Step } else { Order::StepBack });
         }
-        Command::Click(on) | Command::Highlight(on) => dispatch(WorkAction::Highlight(on)),
+        Command::Click(on) | Command::Highlight(on) => order(Order::Highlight(on)),
         Command::Veil => {
             dispatch(if work.hides() { WorkAction::Reveal } else { WorkAction::Veil(true) });
         }
-        Command::ToStart => dispatch(WorkAction::ToStart),
+        Command::ToStart => order(Order::ToStart),
         Command::ToEnd => dispatch(WorkAction::ToEnd),
         Command::Faster => actions.preferences.dispatch(PreferencesAction::Faster(true)),
         Command::Slower => actions.preferences.dispatch(PreferencesAction::Faster(false)),

@@ -37,7 +37,7 @@ pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Ht
     let caption = use_caption(&work, &notable);
     let presenter = actions.offer.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
     let stage = if let Some(presenter) = presenter {
-        presenter.stage.emit(StageProps {
+        presenter.emit(StageProps {
             work: work.clone(),
             lecture,
             caption: caption.clone(),

@@ -104,11 +104,14 @@ pub enum ImportTarget {
 }
 
 impl Actions {
-    /// Passes an order to the route's presenter, if there is one.
+    /// Passes an order to the route's player.
     pub fn order(&self, order: Order) {
-        if let Some(presenter) = &self.offer.presenter {
-            presenter.obey.emit((self.clone(), order));
-        }
+        self.offer.player.emit((self.clone(), order));
+    }
+
+    pub fn ordering(&self, order: Order) -> Callback<MouseEvent> {
+        let actions = self.clone();
+        Callback::from(move |_| actions.order(order))
     }
 
     pub fn act(&self, intervention: Intervention) {

@@ -21,18 +21,13 @@ pub struct Offer {
     pub restarts_scenes: bool,
     /// The endings of the dropped files that the route opens itself.
     pub own_files: &'static [&'static str],
-    /// `None` if the route has no presentation, or draws its own around the sandbox.
-    pub presenter: Option<Presenter>,
+    /// Carries out the orders of the sandbox's keys and buttons.
+    pub player: Callback<(Actions, Order)>,
+    /// Draws a presentation's part between the diagram and the transport. `None` if the route has no presentation, or
+    /// draws its own around the sandbox.
+    pub presenter: Option<Callback<StageProps, Html>>,
     /// Called before the reader copies a link, so that the route can bring its address up to date.
     pub oncopy: Callback<()>,
-}
-
-/// Presents a run inside the sandbox.
-#[derive(Clone, PartialEq)]
-pub struct Presenter {
-    pub obey: Callback<(Actions, Order)>,
-    /// Draws the part between the diagram and the transport.
-    pub stage: Callback<StageProps, Html>,
 }
 
 #[derive(Clone, Properties, PartialEq)]

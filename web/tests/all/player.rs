@@ -12,7 +12,6 @@ use lightcone_web::player::{self, Beats, Events, Player};
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::lecture::Order;
 use lightcone_web::state::look::Look;
-use lightcone_web::state::offer::Offer;
 use lightcone_web::state::run::protocol;
 use lightcone_web::state::work::{Intervention, Work};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -21,7 +20,7 @@ use yew::Callback;
 fn raft() -> Actions {
     let scenario = (protocol("raft").expect("raft is registered").scenario)(None);
     let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(2_380))), false).expect("it runs");
-    Actions::new((work, Look::default()), Offer::default())
+    Actions::new((work, Look::default()), player::offer())
 }
 
 fn player_of_events() -> Player<Events> {
@@ -38,7 +37,7 @@ fn each_stop_of_a_run_is_one_step_in_the_sandbox() {
     for index in 0..player.count() {
         assert_eq!((player.index(), player.actions.work.get().now), (index, sandbox.work.get().now));
         player.advance(true);
-        player::obey(&sandbox, Order::Step);
+        sandbox.order(Order::Step);
     }
     assert!(player.is_at_end());
 

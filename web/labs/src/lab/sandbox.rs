@@ -7,7 +7,7 @@ use lightcone_lectures::Beat;
 use lightcone_sim::time::Ns;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
-use lightcone_web::player::{Beats, Player};
+use lightcone_web::player::{self, Beats, Player};
 use lightcone_web::routes::restored;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
@@ -23,7 +23,7 @@ fn offer() -> Offer {
         has_storage: true,
         arranges_views: true,
         own_files: &[".md", ".lecture"],
-        ..Offer::default()
+        ..player::offer()
     }
 }
 

@@ -153,7 +153,7 @@ fn mount(opened: &Opened, view: Option<ViewKind>) -> Player<dyn Stops> {
         fills_window: true,
         arranges_views: true,
         restarts_scenes: true,
-        ..Offer::default()
+        ..player::offer()
     };
     let actions = Actions::new(opened.first.clone(), offer);
     actions.lecture.set(Lecture { on: true, ..Lecture::default() });
@@ -237,7 +237,7 @@ fn obey(ask: Ask, player: &Player<dyn Stops>) {
     match ask {
         Ask::GoTo(step) => player.go(step.saturating_sub(1)),
         Ask::Next | Ask::Previous => player.advance(ask == Ask::Next),
-        Ask::Play(wanted) if wanted != Some(actions.work.get().playing) => player::obey(actions, Order::Play),
+        Ask::Play(wanted) if wanted != Some(actions.work.get().playing) => actions.order(Order::Play),
         Ask::Undo => dispatch(WorkAction::Undo),
         Ask::Redo => dispatch(WorkAction::Redo),
         Ask::FillScreen => {

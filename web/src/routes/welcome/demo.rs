@@ -16,6 +16,7 @@ use crate::sandbox::pictures::Views;
 use crate::sandbox::top::banner::banners;
 use crate::sandbox::transport::caption::use_caption;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::lecture::Order;
 use crate::state::opening::Opening;
 use crate::state::work::WorkAction;
 
@@ -54,8 +55,8 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
         });
         html! { <button type="button" class="button" aria-pressed={is_on.to_string()} {onclick}>{ fault.label }</button> }
     };
-    let key = |sign, label: &'static str, hint: &'static str, action| {
-        Button::new(sign, label, actions.working(action)).hint(hint).class("quiet").html()
+    let key = |sign, label: &'static str, hint: &'static str, order| {
+        Button::new(sign, label, actions.ordering(order)).hint(hint).class("quiet").html()
     };
     let (sign, label) = if work.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let text_px = if narrow { 12.0 } else { 14.0 };
@@ -68,9 +69,9 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
                 <span>{ "Try:" }</span>
                 { for FAULTS.iter().map(fault) }
                 <span class="demo-keys">
-                    { key(Sign::StepBack, "Step back", "←", WorkAction::StepBack) }
-                    { key(sign, label, "Space", WorkAction::TogglePlay) }
-                    { key(Sign::Step, "Step", "→", WorkAction::Step) }
+                    { key(Sign::StepBack, "Step back", "←", Order::StepBack) }
+                    { key(sign, label, "Space", Order::Play) }
+                    { key(Sign::Step, "Step", "→", Order::Step) }
                 </span>
             </div>
         </section>

@@ -12,6 +12,7 @@ use crate::base::hooks::media::{NARROW, use_media};
 use crate::base::hooks::store::use_store;
 use crate::base::icons::{Sign, icon};
 use crate::base::site::SANDBOX;
+use crate::player;
 use crate::routes::bar::site_bar;
 use crate::routes::{address, restored};
 use crate::sandbox::open::ready;
@@ -67,7 +68,7 @@ fn stores(enter: &Enter) -> Actions {
             sandbox.open.emit(opening);
         }
     });
-    let offer = Offer { has_storage: true, ..Offer::default() };
+    let offer = Offer { has_storage: true, ..player::offer() };
     Actions { open, ..Actions::new(first.expect("the welcome's run is valid"), offer) }
 }
 

@@ -62,7 +62,7 @@ pub fn Bar(props: &BarProps) -> Html {
                 { props.chrome.tools_button(&actions) }
                 { props.chrome.panels_button(&actions) }
                 { opens(Sign::Link, "Share", Pop::Share).worded().hint("s").html() }
-                { Button::new(Sign::Screen, "Present", presenting(&actions)).worded().hint("v: only the diagram, large").class("present").html() }
+                { Button::new(Sign::Screen, "Present", actions.ordering(Order::Present)).worded().hint("v: only the diagram, large").class("present").html() }
             </div>
             <div class="bar-group" data-pops="">
                 { opens(Sign::Help, "Help", Pop::Help).hint("?").html() }
@@ -92,11 +92,6 @@ fn undo(actions: &Actions, can_undo: bool) -> Html {
 fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
     let button = Button::new(Sign::Dots, "More", actions.toggling(pop, &Pop::More));
     button.class("quiet more-key").expanded(*pop == Some(Pop::More)).html()
-}
-
-fn presenting(actions: &Actions) -> Callback<MouseEvent> {
-    let actions = actions.clone();
-    Callback::from(move |_| actions.order(Order::Present))
 }
 
 fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario) -> Html {

@@ -13,6 +13,7 @@ use crate::sandbox::parts::pop::Sheet;
 use crate::sandbox::top::bar::dice;
 use crate::sandbox::transport::speeds;
 use crate::state::actions::{Actions, ImportTarget, Pop};
+use crate::state::lecture::Order;
 use crate::state::look::LookAction;
 use crate::state::opening::Opening;
 use crate::state::preferences::{Preferences, PreferencesAction, Shade};
@@ -56,9 +57,9 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
     html! {
         <Sheet key="more" title="More" name="more">
             <div class="menu-rows" role="group" aria-label="Go">
-                { row(Sign::ToStart, "To start", "Home", does(WorkAction::ToStart)).html() }
+                { row(Sign::ToStart, "To start", "Home", actions.ordering(Order::ToStart)).html() }
                 { row(Sign::ToEnd, "To end", "End", does(WorkAction::ToEnd)).html() }
-                { row(Sign::Previous, "Previous highlight", "a", does(WorkAction::Highlight(false))).html() }
+                { row(Sign::Previous, "Previous highlight", "a", actions.ordering(Order::Highlight(false))).html() }
                 { row(Sign::Go, "Jump to…", "J", opens(Pop::Jump)).disabled(work.hides()).html() }
                 <div class="speed" role="group" aria-label="Speed">
                     { row(Sign::Minus, "Slower", "−", actions.preferring(PreferencesAction::Faster(false))).html() }

@@ -18,7 +18,7 @@ use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::sandbox::panels::checks;
 use crate::state::actions::Actions;
-use crate::state::lecture::Caption;
+use crate::state::lecture::{Caption, Order};
 use crate::state::pick::Pick;
 use crate::state::preferences::{PreferencesAction, SPEEDS};
 use crate::state::run::is_program;
@@ -72,10 +72,10 @@ pub fn keys(actions: &Actions, playing: bool) -> Html {
     let (play, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     html! {
         <div class="transport-keys" role="group" aria-label="Playhead">
-            { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("strong main-key").html() }
-            { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
-            { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").html() }
-            { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("d").html() }
+            { Button::new(play, label, actions.ordering(Order::Play)).worded().hint("Space").class("strong main-key").html() }
+            { Button::new(Sign::StepBack, "Step back", actions.ordering(Order::StepBack)).hint("←").html() }
+            { Button::new(Sign::Step, "Step", actions.ordering(Order::Step)).worded().hint("→").html() }
+            { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).hint("d").html() }
         </div>
     }
 }
