@@ -170,7 +170,8 @@ test("a lab has the sandbox's typeface, also before its program has come", async
     page.locator(".claim").evaluate((claim) => {
       const range = new Range();
       range.selectNodeContents(claim);
-      return [...range.getClientRects()].map((line) => Math.round(line.width));
+      // An inner element repeats the boxes of its text.
+      return [...new Set([...range.getClientRects()].map((line) => Math.round(line.width)))];
     });
 
   await page.goto(new URL("labs/#raft/election", await address()).href);
