@@ -35,7 +35,7 @@ pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
 }
 
 pub fn is_program(scenario: &Scenario) -> bool {
-    protocol(&scenario.protocol).is_some_and(|entry| entry.name == lightcone_sim::program::NAME)
+    protocol(&scenario.protocol).is_some_and(ProtocolEntry::is_program)
 }
 
 /// Fills in the values that follow from a scenario's parameters, such as the number of servers.
