@@ -2,7 +2,6 @@
 
 mod challenges;
 mod pitfalls;
-mod player;
 mod work;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

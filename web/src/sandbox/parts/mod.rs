@@ -1,5 +1,0 @@
-//! Widgets that use the sandbox's stores.
-
-pub mod fold;
-pub mod pop;
-pub mod unfold;

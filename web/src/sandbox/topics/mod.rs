@@ -1,4 +1,0 @@
-//! The site's search.
-
-pub mod results;
-pub mod search;
