@@ -68,6 +68,8 @@ async function openPage(request, page) {
   try {
     const late = new Promise((_, giveUp) => setTimeout(giveUp, PATIENCE));
     const response = await Promise.race([fetch(request, { cache: "no-cache" }), late]);
+    // `cargo xtask serve` is building another version, and shows its progress.
+    if (response.headers.has("Lightcone-Waiting")) return response;
     // A host answers with an error page during a deployment, and when it is overloaded. A site that has moved redirects.
     return response.ok || response.type === "opaqueredirect" ? response : copy;
   } catch {

@@ -55,6 +55,16 @@ impl Response {
             let refusal = Response::text("405 Method Not Allowed", "This server only hands out files.\n");
             return Response { extra: Some(("Allow", "GET, HEAD".to_owned())), ..refusal };
         }
+        if let Some(html) = site.waiting_page() {
+            return Response {
+                media_type: "text/html; charset=utf-8",
+                // Without this header, web/sw.js would show its copy of an earlier build.
+                extra: Some(("Lightcone-Waiting", "true".to_owned())),
+                body: html.into_bytes().into(),
+                ..Response::text("503 Service Unavailable", "")
+            };
+        }
+
         let target = request.path.unwrap_or_default();
         match site.answer(target) {
             Answer::File { bytes, is_gzip, media_type } => {

@@ -45,6 +45,7 @@ pub struct Site {
     prefix: Prefix,
     /// Generates a file that no layer has, given its path.
     make: fn(&str) -> Option<String>,
+    waiting_page: Arc<RwLock<Option<String>>>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -63,7 +64,12 @@ pub enum Answer {
 
 impl Site {
     pub fn new(files: impl Into<Files>, prefix: Prefix) -> Site {
-        Site { layers: Arc::new(RwLock::new(vec![files.into()])), prefix, make: |_| None }
+        Site {
+            layers: Arc::new(RwLock::new(vec![files.into()])),
+            prefix,
+            make: |_| None,
+            waiting_page: Arc::default(),
+        }
     }
 
     /// Sets a fallback that generates missing files from their paths, such as `lab/index.html`.
@@ -76,6 +82,15 @@ impl Site {
     /// lets open tabs keep loading their files.
     pub fn replace(&self, layers: Vec<Files>) {
         *self.layers.write().unwrap_or_else(PoisonError::into_inner) = layers;
+    }
+
+    /// While a waiting page is set, the server answers every request with that HTML and status 503.
+    pub fn set_waiting_page(&self, html: Option<String>) {
+        *self.waiting_page.write().unwrap_or_else(PoisonError::into_inner) = html;
+    }
+
+    pub(crate) fn waiting_page(&self) -> Option<String> {
+        self.waiting_page.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     pub fn prefix(&self) -> &Prefix {

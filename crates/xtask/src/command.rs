@@ -1,7 +1,7 @@
 //! Running other programs, and finding them.
 
 use std::env;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 
@@ -51,6 +51,24 @@ pub fn run_watched(command: &mut Command, mut watch: impl FnMut(&str)) -> Result
             watch(&line);
         }
     }
+    let status = child.wait().map_err(|source| not_started(command, source))?;
+    succeeded(command, status)
+}
+
+/// Like `run`, but passes each line of stderr to `read`, with its ending. A progress bar ends its lines with `\r`.
+pub fn run_reading_stderr(command: &mut Command, mut read: impl FnMut(&str)) -> Result<(), Failure> {
+    let mut child = command.stderr(Stdio::piped()).spawn().map_err(|source| not_started(command, source))?;
+    if let Some(output) = child.stderr.take() {
+        let mut line = Vec::new();
+        for byte in BufReader::new(output).bytes().map_while(Result::ok) {
+            line.push(byte);
+            if matches!(byte, b'\n' | b'\r') {
+                read(&String::from_utf8_lossy(&line));
+                line.clear();
+            }
+        }
+    }
+
     let status = child.wait().map_err(|source| not_started(command, source))?;
     succeeded(command, status)
 }

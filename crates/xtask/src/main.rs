@@ -35,6 +35,7 @@ mod system;
 mod tally;
 mod test;
 mod tools;
+mod waiting;
 
 use std::process::ExitCode;
 

@@ -89,8 +89,19 @@ pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
 /// Compiles the page, the bundler and optionally the binary that draws the figures. They build in parallel, because the
 /// page's last steps leave a core idle.
 pub fn compile(project: &Project, quality: Quality, figure_tool: Option<FigureTool>) -> Result<(), Failure> {
+    compile_with(project, quality, figure_tool, command::run)
+}
+
+/// Like `compile`, but `run` runs each compiler whose output is shown.
+pub fn compile_with(
+    project: &Project,
+    quality: Quality,
+    figure_tool: Option<FigureTool>,
+    mut run: impl FnMut(&mut Command) -> Result<(), Failure>,
+) -> Result<(), Failure> {
     tools::wasm_target()?;
-    println!("{}", quality.time());
+    println!("Compiling {}. The first time, this takes some minutes.", quality.name());
+
     let figure_tool = || figure_tool?.compiler(project);
     let tools =
         || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(figure_tool());
@@ -101,21 +112,17 @@ pub fn compile(project: &Project, quality: Quality, figure_tool: Option<FigureTo
                 let _ = tool.stdout(Stdio::null()).stderr(Stdio::null()).status();
             });
         });
-        command::run(&mut quality.compiler(project))
+        run(&mut quality.compiler(project))
     })?;
     // Build the tools again to show any errors. This is a no-op if they compiled.
-    tools().try_for_each(|mut tool| command::run(&mut tool))
+    tools().try_for_each(|mut tool| run(&mut tool))
 }
 
 impl Quality {
-    fn time(self) -> &'static str {
+    fn name(self) -> &'static str {
         match self {
-            Quality::Release => {
-                "Compiling the page (on 2 cores some 7 minutes the first time, 3 after a change)."
-            }
-            Quality::Draft => {
-                "Compiling a draft of the page (on 2 cores some 4 minutes the first time, under 1 after a change)."
-            }
+            Quality::Release => "the optimised page",
+            Quality::Draft => "a draft of the page",
         }
     }
 

@@ -1,5 +1,5 @@
-//! `cargo xtask serve`: serves a draft as soon as it works, then builds the labs' figures and the optimised page in the
-//! background.
+//! `cargo xtask serve`: serves a waiting page at once, and a draft as soon as it works. Then it builds the labs' figures
+//! and the optimised page in the background.
 //!
 //! Compilers are ordinary child processes, so Ctrl+C in the terminal reaches them, too.
 
@@ -17,6 +17,7 @@ use crate::program::{self, Kind};
 use crate::project::Project;
 use crate::served::Served;
 use crate::sources;
+use crate::waiting::WaitingPage;
 
 /// The interval at which `--draft` polls for edits. A scan takes about 10 ms, and a file-watching library would slow
 /// down xtask's first build.
@@ -41,12 +42,12 @@ pub fn run(
         }
         Some(quality) => {
             let served = Served::new(project.target().join("serve"), under);
-            served.show_draft(&version, |folder| {
-                page::compile(project, Quality::Draft, None)?;
-                println!("Putting the draft together (some 15 seconds).");
-                page::write_draft(&project.with_dist(folder.to_owned()))
-            })?;
-            let server = start(served.site(), port)?;
+            let waiting = WaitingPage::cover(project, served.site());
+            let server = Server::start(served.site(), port)?;
+            println!("Open {} to follow the build. The page then loads there by itself.", server.address());
+
+            let version = first_draft(project, &served, waiting, version)?;
+            announce(&server);
             match quality {
                 Quality::Release => optimise(project, &served, server.address()),
                 Quality::Draft => follow_edits(project, &served, server.address(), version),
@@ -59,15 +60,44 @@ pub fn run(
 
 fn start(site: Site, port: Option<u16>) -> Result<Server, Failure> {
     let server = Server::start(site, port)?;
-    println!("Lightcone is at {}  (Ctrl+C stops it)", server.address());
+    announce(&server);
     Ok(server)
+}
+
+/// Scripts wait for this line: it means that the page works.
+fn announce(server: &Server) {
+    println!("Lightcone is at {}  (Ctrl+C stops it)", server.address());
+}
+
+/// Replaces the waiting page with a draft, and returns the version of its sources. After a compile error, waits for an
+/// edit and tries again.
+fn first_draft(
+    project: &Project,
+    served: &Served,
+    mut waiting: WaitingPage,
+    mut version: String,
+) -> Result<String, Failure> {
+    loop {
+        let built = served.show_draft(&version, |folder| {
+            page::compile_with(project, Quality::Draft, None, |cargo| waiting.compile(cargo))?;
+            println!("Putting the draft together.");
+            page::write_draft(&project.with_dist(folder.to_owned()))
+        });
+        match built {
+            Ok(()) => return Ok(version),
+            Err(failure) if waiting.show_compile_errors() => {
+                eprintln!("xtask: {failure} The build starts again when you save a source file.");
+                version = next_version(project, &version);
+            }
+            Err(failure) => return Err(failure),
+        }
+    }
 }
 
 /// Draws the figures, builds the optimised page in dist/, and shows each when it is ready.
 fn optimise(project: &Project, served: &Served, address: &str) {
     println!(
-        "This is a draft: everything works, but long runs and searches are slow. The labs' figures and the optimised page follow in the background \
-         (some 7 minutes on 2 cores)."
+        "This is a draft: everything works, but long runs and searches are slow. The labs' figures and the optimised page follow in the background."
     );
     let version = sources::version(project);
     let compiled = thread::scope(|scope| {

@@ -79,7 +79,7 @@ fn number(text: &str) -> u64 {
 }
 
 /// The line without terminal colours, which some environments force on.
-fn without_colour(line: &str) -> String {
+pub fn without_colour(line: &str) -> String {
     let mut plain = String::with_capacity(line.len());
     let mut rest = line.chars();
     while let Some(next) = rest.next() {
