@@ -6,6 +6,10 @@ on:
 permissions:
   contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    with:
+      all: true
   # The page is built once, so that every program has the same one inside.
   page:
     runs-on: ubuntu-latest
@@ -43,7 +47,7 @@ jobs:
           path: target/packages/${{ matrix.files }}
           if-no-files-found: error
   release:
-    needs: packages
+    needs: [test, packages]
     runs-on: ubuntu-latest
     permissions:
       contents: write

@@ -1,9 +1,13 @@
-# Runs every check.
+# Runs the checks for a change. The release workflow calls it to run every check.
 name: test
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
+    inputs:
+      all:
+        type: boolean
 permissions:
   contents: read
 concurrency:
@@ -12,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.all && 180 || 90 }}
     # As root on Debian, xtask installs the browsers and tools itself. The version is fixed, because each Rust brings more lints.
     container:
       image: rust:1.95-bookworm
@@ -25,4 +29,4 @@ jobs:
           node-version: 20
       # The checkout belongs to another user, and the tests install from it with git.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.all && '--all' || '' }}
