@@ -159,3 +159,27 @@ test("a lab can be read before its program has come", async (t) => {
   await heading(page, second);
   await page.locator(".stage-figure").waitFor({ state: "detached" });
 });
+
+test("a lab has the sandbox's typeface, also before its program has come", async (t) => {
+  const { page, context } = await open(t, { url: "about:blank", viewport: DESK });
+  let goOn;
+  const held = new Promise((done) => (goOn = done));
+  await context.route("**/*.wasm", (route) => held.then(() => route.continue()));
+  const family = (selector) => page.locator(selector).evaluate((element) => getComputedStyle(element).fontFamily);
+  const lineWidths = () =>
+    page.locator(".claim").evaluate((claim) => {
+      const range = new Range();
+      range.selectNodeContents(claim);
+      // An inner element repeats the boxes of its text.
+      return [...new Set([...range.getClientRects()].map((line) => Math.round(line.width)))];
+    });
+
+  await page.goto(new URL("labs/#raft/election", await address()).href);
+  await until(() => page.evaluate(() => [...document.fonts].some((face) => face.status === "loaded")), "the typeface");
+  const before = await lineWidths();
+
+  goOn();
+  await sandboxOf(page);
+  assert.equal(await family(".claim"), await family(".sandbox"));
+  assert.deepEqual(await lineWidths(), before);
+});

@@ -3,6 +3,8 @@
 (() => {
   /** Readers' seeds are below this. The texts have an order of the choices for each (`SEEDS` in texts.rs). */
   const SEEDS = 24;
+  /** The text waits this long for its typeface, and then shows in a fallback. */
+  const TYPEFACE_MS = 300;
 
   /** The seed of this reader's order of choices. Without storage it is 0, so that a reload keeps the order. */
   function readerSeed() {
@@ -46,6 +48,16 @@
     if (!response.ok) throw new Error(path);
     return new DOMParser().parseFromString(await response.text(), "text/html");
   }
+
+  /** Installs the program's typeface ahead of the program, so that the lines keep their breaks when it takes over. */
+  async function loadTypeface() {
+    const response = await fetch("text/typeface.json");
+    for (const { family, woff2, ...descriptors } of await response.json()) {
+      document.fonts.add(new FontFace(family, new Uint8Array(woff2), descriptors));
+    }
+  }
+  /** @type {Promise<void> | undefined} */
+  let typeface;
 
   /** What says that the program is coming, or why it did not: start.js writes into it. */
   const line = () => document.getElementById("starting-line");
@@ -95,7 +107,9 @@
     const [, id, step] = /^([a-z0-9-]+\/[a-z0-9-]+)(?:\/(\d+))?$/.exec(asked) ?? [];
     // The program explains addresses that name no lab.
     if (asked && !labs.includes(id)) return;
+    typeface ??= loadTypeface().catch(() => {});
     const text = await read(id ?? "course");
+    await Promise.race([typeface, new Promise((done) => setTimeout(done, TYPEFACE_MS))]);
     // The program may have come meanwhile, or the reader have gone on.
     if (!place.isConnected || location.hash.replace(/^#\/?/, "") !== asked) return;
     line().textContent = "The simulator is on its way…";

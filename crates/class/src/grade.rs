@@ -281,7 +281,7 @@ fn check_program(
     registry: &[ProtocolEntry],
     seed: u64,
 ) -> (Mark, Option<Scenario>) {
-    let entry = registry.iter().find(|entry| entry.name == lightcone_sim::program::NAME);
+    let entry = registry.iter().find(|entry| entry.is_program());
     let Some((problem, entry)) = Problem::named(name).zip(entry) else { return (Mark::Missing, None) };
     match Check::new(&problem, source, entry, seed, GRADING_WORK).finish() {
         Outcome::Passed(_) => (Mark::Right, Some(problem.scenario(entry, source))),

@@ -175,7 +175,7 @@ mod tests {
             "crates/protocols/src/consensus/raft/log.rs",
             "crates/protocols/src/lib.rs",
             "tests/bench/run.cjs",
-            "web/src/app.rs",
+            "web/src/routes/app.rs",
             "README.md",
         ];
         let changes = packages.changes(&files.map(PathBuf::from));

@@ -4,12 +4,11 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_web::hooks::media::use_dark;
-use lightcone_web::hooks::store::use_own_store;
-use lightcone_web::lab::place::{OPENED, Place};
-use lightcone_web::parts::retry::Retry;
-use lightcone_web::store::Store;
-use lightcone_web::store::preferences::Preferences;
+use lightcone_web::base::hooks::store::use_own_store;
+use lightcone_web::base::parts::retry::Retry;
+use lightcone_web::base::store::Store;
+use lightcone_web::routes::lab::place::{OPENED, Place};
+use lightcone_web::state::preferences::{Preferences, use_dark};
 use web_sys::DragEvent;
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The reader's preferences, which the labs share with their sandbox.
 
-use lightcone_web::hooks::store::{Handle, use_store};
-use lightcone_web::store::Store;
-use lightcone_web::store::preferences::Preferences;
+use lightcone_web::base::hooks::store::{Handle, use_store};
+use lightcone_web::base::store::Store;
+use lightcone_web::state::preferences::Preferences;
 use yew::prelude::*;
 
 #[hook]

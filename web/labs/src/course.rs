@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use lightcone_labs::{Lab, Summary, course, read};
-use lightcone_web::lab::place::Place;
-use lightcone_web::lab::{code, text};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::routes::lab::text;
+use lightcone_web::state::code;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

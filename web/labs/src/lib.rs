@@ -22,7 +22,7 @@ mod viewport;
 pub mod way;
 
 use gloo::utils::document;
-use lightcone_web::failure::{Apology, show_failures};
+use lightcone_web::routes::failure::{Apology, show_failures};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 

@@ -1,9 +1,9 @@
 //! The page from which the reader came to a lab: the list of labs, the short course, their homework, or a lecture's outline.
 
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::keep;
-use lightcone_web::lab::place::Place;
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::site::{self, Area};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::keep;
 use yew::prelude::*;
 
 use crate::home::short;

@@ -8,8 +8,8 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::Reflect;
-use lightcone_web::keep;
-use lightcone_web::lab::place::OPENED;
+use lightcone_web::routes::lab::place::OPENED;
+use lightcone_web::state::keep;
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 

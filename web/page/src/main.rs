@@ -4,20 +4,16 @@
 mod golden;
 
 use lightcone_protocols::chunk;
-use lightcone_web::address;
-use lightcone_web::app::App;
-use lightcone_web::embed;
-use lightcone_web::failure;
-use lightcone_web::lab::place;
-use lightcone_web::lazy;
+use lightcone_web::base::{lazy, style};
 use lightcone_web::player::notes::{self, NotesPage, NotesProps};
-use lightcone_web::style;
-use lightcone_web::welcome;
+use lightcone_web::routes::app::App;
+use lightcone_web::routes::lab::place;
+use lightcone_web::routes::{address, embed, failure, welcome};
 use yew::platform::spawn_local;
 
 lazy::chunk! {
     static LABS: labs(()) -> () = |()| {
-        lightcone_web::diagram::scene::load();
+        lightcone_web::sandbox::diagram::scene::load();
         lightcone_web_labs::begin();
     };
 }

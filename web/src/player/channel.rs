@@ -12,8 +12,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{BroadcastChannel, MessageEvent};
 use yew::prelude::*;
 
-use crate::dom;
-use crate::player::Order;
+use crate::base::dom;
+use crate::state::lecture::Order;
 
 /// The contents of the presenter window.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -1,57 +1,43 @@
 //! The player: executes the commands (`Order`s) from clickers, keys, buttons and the presenter window.
 //!
-//! [`obey`] moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
+//! `obey` moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
 //!
-//! A [`Player`] moves through beats that each have their own scene: a presented lab, a lecture, or an embedded lab.
-//! Editing such a scene starts a detour, during which commands go to [`obey`] until the presenter returns to the beat.
+//! A [`Player`] moves through numbered [`Stops`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
+//! [`Events`] of an embedded run.
 
+mod beats;
 pub mod channel;
-pub mod choices;
-pub mod mine;
+mod events;
 pub mod notes;
 pub mod stage;
-pub mod state;
 
 use std::rc::Rc;
 
-use lightcone_formats::link::Document;
-use lightcone_lectures::{Beat, Content};
-use serde::{Deserialize, Serialize};
-use yew::Callback;
+use yew::{Callback, Html, html};
 
+pub use self::beats::Beats;
 use self::channel::{NOT_OPENED, open_window};
-use self::state::Lecture;
-use crate::actions::Actions;
-use crate::dom;
-use crate::store::Store;
-use crate::store::work::WorkAction;
+pub use self::events::Events;
+use self::stage::STAGE;
+use crate::base::dom;
+use crate::base::lazy::Lazy;
+use crate::state::actions::Actions;
+use crate::state::lecture::{Lecture, Order};
+use crate::state::offer::{Offer, StageProps};
+use crate::state::work::{Work, WorkAction};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
-    /// The presenter window asks for the current state.
-    #[serde(rename = "Tell")]
-    ReportState,
-    Step,
-    StepBack,
-    /// A clicker's key: forward if `true`. In a run it goes from highlight to highlight.
-    Highlight(bool),
-    /// Plays or pauses.
-    Play,
-    ToStart,
-    /// Toggles the dark screen.
-    Black,
-    /// Toggles the red pointer dot.
-    Laser,
-    /// Opens the presenter window.
-    Notes,
-    /// Starts or ends the presentation.
-    Present,
-    /// Returns from a detour, or else ends the presentation.
-    Back,
+/// The offer that every route adds to: the sandbox's keys and buttons move through the run on the screen.
+pub fn offer() -> Offer {
+    Offer { player: Callback::from(|(actions, order)| obey(&actions, order)), ..Offer::default() }
+}
+
+/// The presenter of whichever run is on the screen.
+pub fn presenter() -> Callback<StageProps, Html> {
+    Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> })
 }
 
 /// Carries out an order on the run that is on the screen.
-pub fn obey(actions: &Actions, order: Order) {
+fn obey(actions: &Actions, order: Order) {
     let (lecture, work) = (*actions.lecture.get(), &actions.work);
     match order {
         Order::ReportState => {}
@@ -88,57 +74,67 @@ fn toggle_presenting(actions: &Actions) {
     dom::full_screen(!on);
 }
 
-/// Plays a list of beats in a sandbox. Clones share their position, and are equal.
-#[derive(Clone)]
-pub struct Player {
+/// The places at which a player stops, counted from 0.
+pub trait Stops {
+    /// At least 1.
+    fn count(&self, work: &Work) -> usize;
+
+    /// The stop that is on the screen, or the last one that the playhead has passed.
+    fn index(&self, work: &Work) -> usize;
+
+    /// Puts a stop on the screen. `index` is less than the count.
+    fn show(&self, actions: &Actions, index: usize);
+
+    /// Whether the reader's edits survive `show`. If not, a move past either end does nothing, so that one press too
+    /// many loses no work.
+    fn keeps_edits(&self) -> bool;
+}
+
+/// Moves a sandbox from stop to stop. Clones share their position, and are equal.
+pub struct Player<S: ?Sized = Beats> {
     pub actions: Actions,
-    /// Never empty.
-    pub beats: Rc<[Beat]>,
-    /// The index of the current beat.
-    pub position: Store<usize>,
-    pub scene: Callback<Beat, Option<Document>>,
+    pub stops: Rc<S>,
 }
 
-impl PartialEq for Player {
-    fn eq(&self, other: &Player) -> bool {
-        self.position == other.position
-    }
-}
-
-impl Player {
-    pub fn beat(&self) -> &Beat {
-        &self.beats[*self.position.get()]
+impl<S: Stops + ?Sized> Player<S> {
+    pub fn count(&self) -> usize {
+        self.stops.count(&self.actions.work.get())
     }
 
-    /// Shows the beat at this index, or the last one. Its scene replaces any edits.
+    pub fn index(&self) -> usize {
+        self.stops.index(&self.actions.work.get())
+    }
+
+    pub fn is_at_end(&self) -> bool {
+        self.index() + 1 == self.count()
+    }
+
+    /// Shows the stop at this index, or the last one.
     pub fn go(&self, index: usize) {
-        self.position.set(index.min(self.beats.len() - 1));
-        if let Some(scene) = self.scene.emit(self.beat().clone()) {
-            self.actions.open_scene(&scene);
+        let last = self.count() - 1;
+        if index <= last || !self.is_at_end() || self.stops.keeps_edits() {
+            self.stops.show(&self.actions, index.min(last));
         }
     }
 
     pub fn advance(&self, is_forward: bool) {
-        let next = self.position.get().checked_add_signed(if is_forward { 1 } else { -1 });
-        if let Some(next) = next.filter(|&next| next < self.beats.len()) {
-            self.go(next);
+        let index = self.index();
+        if is_forward {
+            self.go(index + 1);
+        } else if index > 0 || self.stops.keeps_edits() {
+            self.go(index.saturating_sub(1));
         }
     }
+}
 
-    pub fn is_on_detour(&self) -> bool {
-        !matches!(self.beat().content, Content::Words { .. }) && self.actions.is_scene_edited()
+impl<S: ?Sized> Clone for Player<S> {
+    fn clone(&self) -> Self {
+        Player { actions: self.actions.clone(), stops: self.stops.clone() }
     }
+}
 
-    pub fn obey(&self, order: Order) {
-        let is_on_detour = self.is_on_detour();
-        match order {
-            Order::Step | Order::Highlight(true) if !is_on_detour => self.advance(true),
-            Order::StepBack | Order::Highlight(false) if !is_on_detour => self.advance(false),
-            Order::ToStart => self.go(0),
-            Order::Present | Order::Back if self.actions.lecture.get().black => self.obey(Order::Black),
-            Order::Back if is_on_detour => self.go(*self.position.get()),
-            Order::Present | Order::Back => toggle_presenting(&self.actions),
-            _ => obey(&self.actions, order),
-        }
+impl<S: ?Sized> PartialEq for Player<S> {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.stops, &other.stops)
     }
 }

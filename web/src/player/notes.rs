@@ -7,14 +7,13 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use crate::hooks::keys::{Command, Pressed, command};
-use crate::hooks::media::use_dark;
-use crate::icons::Sign;
-use crate::lazy::{self, Lazy};
-use crate::parts::button::Button;
-use crate::player::Order;
+use crate::base::icons::Sign;
+use crate::base::lazy::{self, Lazy};
+use crate::base::parts::button::Button;
 use crate::player::channel::{Channel, PresenterState};
-use crate::store::preferences::Preferences;
+use crate::sandbox::hooks::keys::{Command, Pressed, command};
+use crate::state::lecture::Order;
+use crate::state::preferences::{Preferences, use_dark};
 
 /// Returns the channel number from a URL such as `?notes=17`, or `None` if this is not a presenter window.
 pub fn number() -> Option<u64> {

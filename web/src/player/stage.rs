@@ -10,29 +10,18 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::actions::{Pop, use_actions};
-use crate::hooks::store::Handle;
-use crate::icons::Sign;
-use crate::lazy;
-use crate::parts::button::Button;
+use crate::base::icons::Sign;
+use crate::base::lazy;
+use crate::base::parts::button::Button;
 use crate::player::channel::{PresenterState, use_channel};
-use crate::player::state::Lecture;
-use crate::player::{self, Order};
-use crate::store::gesture;
-use crate::store::run::protocol;
-use crate::store::work::{Work, WorkAction};
-use crate::top::teach;
-use crate::transport::NEXT_HIGHLIGHT;
-use crate::transport::caption::Caption;
-use crate::words;
-
-#[derive(Clone, Properties, PartialEq)]
-pub struct StageProps {
-    pub work: Handle<Work>,
-    pub lecture: Lecture,
-    pub caption: Caption,
-    pub lesson: Option<String>,
-}
+use crate::sandbox::top::teach;
+use crate::sandbox::transport::NEXT_HIGHLIGHT;
+use crate::state::actions::{Pop, use_actions};
+use crate::state::lecture::{Lecture, Order};
+use crate::state::offer::StageProps;
+use crate::state::run::protocol;
+use crate::state::work::Work;
+use crate::state::{gesture, words};
 
 lazy::chunk! {
     /// The audience's caption, the full-screen overlays, and the channel to the presenter window.
@@ -43,7 +32,7 @@ lazy::chunk! {
 fn Stage(props: &StageProps) -> Html {
     let StageProps { work, lecture, caption, lesson } = props;
     let (actions, lecture) = (&use_actions(), *lecture);
-    let obey = use_callback(actions.clone(), |order, actions| player::obey(actions, order));
+    let obey = use_callback(actions.clone(), |order, actions| actions.order(order));
     use_channel(lecture.window, lecture.window.map(|_| presenter_state(work, lecture)), obey.clone());
     let trouble = use_trouble(work, lecture.on);
     if !lecture.on {
@@ -62,9 +51,9 @@ fn Stage(props: &StageProps) -> Html {
             // Buttons for presenters without a keyboard.
             <div class="row caption-keys" role="group" aria-label="Lecture">
                 <span hidden={is_recorded(&work.scenario)}>{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().class("quiet").html() }</span>
-                { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).class("quiet").html() }
-                { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).class("quiet").html() }
-                { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
+                { Button::new(Sign::StepBack, "Step back", actions.ordering(Order::StepBack)).class("quiet").html() }
+                { Button::new(Sign::Step, "Step", actions.ordering(Order::Step)).class("quiet").html() }
+                { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).hint("Page Down").class("quiet").html() }
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
             </div>
             // Allows switching lessons without leaving the presentation.

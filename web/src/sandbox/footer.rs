@@ -3,31 +3,31 @@
 use yew::prelude::*;
 
 use super::holds_all;
-use crate::actions::use_actions;
-use crate::hooks::computing::use_computing;
-use crate::hooks::html::use_html;
-use crate::hooks::playback::use_playback;
-use crate::hooks::store::use_store;
-use crate::lab::place::is_labs;
-use crate::lazy::Lazy;
-use crate::player::stage::{STAGE, StageProps};
-use crate::popped::Overlay;
-use crate::top::bar::slim_buttons;
-use crate::top::chrome::Chrome;
-use crate::top::teach::use_scenes;
-use crate::transport::caption::use_caption;
-use crate::transport::verbs::verbs;
-use crate::transport::{HealthData, Transport, keys, speeds, transport};
-use crate::words;
+use crate::base::hooks::html::use_html;
+use crate::base::hooks::store::use_store;
+use crate::sandbox::hooks::computing::use_computing;
+use crate::sandbox::hooks::playback::use_playback;
+use crate::sandbox::popped::Overlay;
+use crate::sandbox::top::bar::slim_buttons;
+use crate::sandbox::top::chrome::Chrome;
+use crate::sandbox::top::teach::use_scenes;
+use crate::sandbox::transport::caption::use_caption;
+use crate::sandbox::transport::verbs::verbs;
+use crate::sandbox::transport::{HealthData, Transport, keys, speeds, transport};
+use crate::state::actions::use_actions;
+use crate::state::offer::StageProps;
+use crate::state::words;
 
 #[derive(Properties, PartialEq)]
 pub struct FooterProps {
     pub chrome: Chrome,
     pub lesson: Option<String>,
+    /// The route's replacement for the transport and the announcement.
+    pub own_transport: Option<Html>,
 }
 
 #[component]
-pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
+pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Html {
     let actions = use_actions();
     let (work, pop) = (use_store(&actions.work), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
@@ -35,10 +35,14 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
     use_computing(&work);
     use_scenes(&actions, &work);
     let caption = use_caption(&work, &notable);
-    let stage = if (lecture.on || lecture.window.is_some()) && !is_labs() {
-        let with =
-            StageProps { work: work.clone(), lecture, caption: caption.clone(), lesson: lesson.clone() };
-        html! { <Lazy key="stage" part={STAGE.with(with)} /> }
+    let presenter = actions.offer.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
+    let stage = if let Some(presenter) = presenter {
+        presenter.emit(StageProps {
+            work: work.clone(),
+            lecture,
+            caption: caption.clone(),
+            lesson: lesson.clone(),
+        })
     } else {
         html! { <div key="stage" hidden=true /> }
     };
@@ -53,6 +57,10 @@ pub fn Footer(FooterProps { chrome, lesson }: &FooterProps) -> Html {
                 </>
             }
         });
+    if let Some(transport) = own_transport {
+        return html! { <>{ transport.clone() }<Overlay /></> };
+    }
+
     let shown = Transport {
         caption,
         now: work.now,

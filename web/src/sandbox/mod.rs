@@ -1,38 +1,58 @@
 //! The sandbox: the diagram with its bar, panels, transport and menus.
 //!
 //! A route creates [`Actions`] and mounts [`Sandbox`]. It gives commands by calling the actions, and observes the sandbox by
-//! subscribing to their stores. An embedded run mounts only the [`Views`](views::Views) and the menus.
+//! subscribing to their stores.
 
+pub mod chart;
+pub mod choices;
+pub mod commands;
+pub mod diagram;
+pub mod find;
 mod footer;
+pub mod hooks;
+pub mod import;
 pub mod open;
+pub mod panels;
+pub mod parts;
+pub mod pictures;
+pub mod pointing;
+pub mod popped;
+pub mod program;
+pub mod rule;
+pub mod sketch;
+pub mod top;
+pub mod topics;
+pub mod transport;
 pub mod views;
+
+use std::rc::Rc;
 
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use self::choices::choices;
+use self::commands::use_commands;
+use self::diagram::inbox::HasInboxes;
+use self::diagram::other::Elsewhere;
 use self::footer::Footer;
-use self::views::Views;
-use crate::actions::{Actions, ImportTarget, use_actions};
-use crate::commands::use_commands;
-use crate::diagram::inbox::HasInboxes;
-use crate::diagram::other::Elsewhere;
-use crate::hooks::measure::use_size;
-use crate::hooks::media::{NARROW_PX, hall_px, use_dark};
-use crate::hooks::store::{use_store, use_store_by};
-use crate::hooks::throttle::use_throttled;
-use crate::lab::place::is_labs;
-use crate::panels::explore::use_written;
-use crate::panels::side::{SideProps, panels};
-use crate::player::choices::choices;
-use crate::store::gesture;
-use crate::store::work::Work;
-use crate::top::banner::banners;
-use crate::top::bar::Bar;
-use crate::top::chrome::Chrome;
-use crate::top::options::order;
-use crate::top::teach::{teach, use_lesson};
-use crate::transport::progress::progress;
-use crate::{chart, dom, program, rule, sketch};
+use self::hooks::throttle::use_throttled;
+use self::panels::explore::use_written;
+use self::panels::side::{SideProps, panels};
+use self::pictures::Views;
+use self::top::banner::banners;
+use self::top::bar::Bar;
+use self::top::chrome::{Chrome, use_panel_list};
+use self::top::options::order;
+use self::top::teach::{teach, use_lesson};
+use self::transport::progress::progress;
+use crate::base::dom;
+use crate::base::hooks::measure::use_size;
+use crate::base::hooks::media::{NARROW_PX, hall_px};
+use crate::base::hooks::store::{use_store, use_store_by};
+use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::gesture;
+use crate::state::preferences::use_dark;
+use crate::state::work::Work;
 
 /// The factor by which the key `t` enlarges the text of a presentation.
 const LARGER: f64 = 1.25;
@@ -40,30 +60,52 @@ const LARGER: f64 = 1.25;
 #[derive(Properties, PartialEq)]
 pub struct SandboxProps {
     pub actions: Actions,
+    #[prop_or_default]
+    pub embedding: Option<Rc<Embedding>>,
+}
+
+/// Makes the sandbox a figure in another page: it has no bar or panels, and leaves keys and dropped files to the route.
+/// Unlike the route's offer, these values change while the sandbox is mounted.
+#[derive(PartialEq)]
+pub struct Embedding {
+    pub class: Classes,
+    pub dark: bool,
+    pub narrow: bool,
+    pub text_px: f64,
+    /// Whether to show the pseudocode if the document does not say.
+    pub wants_rule: bool,
+    /// Whether a lab's charts replace the protocol's default ones.
+    pub has_own_charts: bool,
+    /// The step on the screen, from 1.
+    pub step: usize,
+    /// Replaces the sandbox's transport and banners.
+    pub transport: Html,
 }
 
 /// The sandbox's root component. Fills its positioned parent, and handles keyboard shortcuts for the whole page.
 #[component]
-pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
-    // Outside the labs the sandbox fills the window, so the first render need not wait for a measurement.
-    let size = use_size(&actions.root).or_else(|| (!is_labs()).then(dom::window_size));
-    use_commands(actions);
-    sketch::use_paste(&actions.open);
+pub fn Sandbox(SandboxProps { actions, embedding }: &SandboxProps) -> Html {
+    // If the sandbox fills the window, the first render need not wait for a measurement.
+    let size = use_size(&actions.root).or_else(|| actions.offer.fills_window.then(dom::window_size));
+    use_commands(actions, embedding.is_none());
+    sketch::use_paste(actions);
     let ondrop = use_callback(actions.clone(), |event: DragEvent, actions| {
         let files = event.data_transfer().and_then(|data| data.files());
         let name = files.as_ref().and_then(|files| files.get(0)).map(|file| file.name().to_lowercase());
-        // The labs open their own kinds of files.
-        if !(is_labs() && name.is_some_and(|name| name.ends_with(".md") || name.ends_with(".lecture"))) {
+        let is_for_route = |name: String| actions.offer.own_files.iter().any(|ending| name.ends_with(ending));
+        if !name.is_some_and(is_for_route) {
             event.prevent_default();
             event.stop_propagation();
             actions.take(files, ImportTarget::Here);
         }
     });
+    let ondragover = Callback::from(|event: DragEvent| event.prevent_default());
+    let (ondragover, ondrop) = embedding.is_none().then_some((ondragover, ondrop)).unzip();
     html! {
         <ContextProvider<Actions> context={actions.clone()}>
-            <div class="sandbox" ref={actions.root.clone()} ondragover={|event: DragEvent| event.prevent_default()} {ondrop}>
+            <div class="sandbox" ref={actions.root.clone()} {ondragover} {ondrop}>
                 if let Some(size) = size {
-                    <Layout narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, dom::is_hosted())} />
+                    <Layout embedding={embedding.clone()} narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, actions.offer.is_hosted)} />
                 }
             </div>
         </ContextProvider<Actions>>
@@ -72,6 +114,7 @@ pub fn Sandbox(SandboxProps { actions }: &SandboxProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct LayoutProps {
+    embedding: Option<Rc<Embedding>>,
     narrow: bool,
     spare_columns: u8,
     /// The text size for a presentation.
@@ -85,7 +128,7 @@ fn holds_all(work: &Work) -> bool {
 /// Arranges the sandbox's parts. Stepping does not re-render this component, because the parts that show the playhead
 /// have their own subscriptions.
 #[component]
-fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html {
+fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &LayoutProps) -> Html {
     let actions = use_actions();
     let work = use_store_by(&actions.work, |work| {
         (
@@ -100,35 +143,46 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
         (use_store(&actions.pick), use_store(&actions.pop), use_store(&actions.lecture));
     let elsewhere = use_state_eq(|| None::<Elsewhere>);
     let onelsewhere = use_callback(elsewhere.setter(), |elsewhere, set| set.set(elsewhere));
-    let (dark, is_hosted) = (use_dark(preferences.shade), dom::is_hosted());
-    let lesson = look.lesson.clone().filter(|_| !is_hosted);
+    let dark = use_dark(preferences.shade);
+
+    let embedding = embedding.as_deref();
+    let is_embedded = embedding.is_some();
+    let dark = embedding.map_or(dark, |embedding| embedding.dark);
+    let narrow = embedding.map_or(narrow, |embedding| embedding.narrow);
+    let is_hosted = actions.offer.is_hosted;
+    let lesson = look.lesson.clone().filter(|_| !is_hosted && !is_embedded);
     use_lesson(&actions, &lesson);
-    use_written(&look);
+    use_panel_list(&actions);
 
     let is_bare = lecture.on || (look.bare && is_hosted);
     // A selection made by the lab, rather than the reader, opens no panel, because the lab's text is about the diagram.
     let is_lab_pick = is_hosted && *pick == look.opens.pick;
     let is_looking = pick.is_some() && !is_lab_pick;
-    let chrome = Chrome::new(&work, &look, &preferences, is_looking || elsewhere.is_some());
-    // The labs draw their own slides around the sandbox.
-    let has_stage = lecture.on && !is_labs();
+    let chrome = if is_embedded {
+        Chrome::default()
+    } else {
+        Chrome::new(&actions.offer, &work, &look, &preferences, is_looking || elsewhere.is_some())
+    };
+    let has_stage = lecture.on && actions.offer.presenter.is_some();
     let is_choosing = is_bare
         && (has_stage || (chrome.is_slim && chrome.shows("next")))
         && holds_all(&work)
         && !chrome.has_inboxes;
-    let has_own_charts = is_hosted || look.lesson.is_some();
+    let has_own_charts =
+        embedding.map_or(is_hosted || look.lesson.is_some(), |embedding| embedding.has_own_charts);
     // The pseudocode shares a column with a few panels, but gives way to all of them.
     // In a presentation's large type, it also gives way to waiting messages and to a lab's text.
     let has_room = spare_columns > u8::from(if is_bare { chrome.has_inboxes } else { chrome.only.is_none() });
     let is_cramped = narrow || (is_bare && !has_room);
     let has_editor = chrome.has_editor == Some(true) && !is_bare && work.branches.shown().is_none();
-    let has_rule =
-        !has_editor && rule::is_wanted(&work, &look, is_cramped, has_room && rule::is_usual(&work, &look));
+    let is_rule_usual = has_room && rule::is_usual(&actions.offer, &work, &look);
+    let wants_rule = embedding.map_or(is_rule_usual, |embedding| embedding.wants_rule);
+    let has_rule = !has_editor && rule::is_wanted(&work, &look, is_cramped, wants_rule);
     let has_side = !is_bare && chrome.only.as_ref().is_none_or(|only| !only.is_empty());
     let class = classes!(
         "page",
         if dark { "dark" } else { "light" },
-        preferences.large.then_some("large"),
+        (preferences.large || (is_bare && !is_embedded)).then_some("large"),
         chrome.classes(),
         is_looking.then_some("looking"),
         is_choosing.then_some("choosing"),
@@ -137,35 +191,41 @@ fn Layout(&LayoutProps { narrow, spare_columns, hall_px }: &LayoutProps) -> Html
         has_rule.then_some("ruled"),
         (has_rule && (is_choosing || (has_side && spare_columns < 2))).then_some("rule-above"),
         is_hosted.then_some("framed"),
-        is_bare.then_some("presenting large"),
+        is_bare.then_some("presenting"),
+        embedding.map(|embedding| embedding.class.clone()),
         // These are classes because `:has()` would restyle the whole page whenever a mark is added or removed.
         (has_stage && lecture.laser).then_some("pointing"),
         (has_stage && lecture.window.is_some()).then_some("noted"),
-        work.computing().filter(|computing| computing.is_awaited).map(|_| "awaiting"),
-        views::compared(&work, &look, &preferences).0.map(|_| "comparing"),
+        work.computing().filter(|computing| computing.is_awaited && !is_embedded).map(|_| "awaiting"),
+        pictures::compared(&work, &look, &preferences).0.map(|_| "comparing"),
         lesson.as_ref().map(|_| "teaching"),
         chart::wanted(&work, &look, has_own_charts).map(|_| "charted"),
     );
     let hall_px = hall_px * if preferences.large { LARGER } else { 1.0 };
     let text_px = if is_bare { hall_px } else { preferences.text_px() };
-    let style = if has_stage { format!("font-size: {hall_px}px") } else { String::new() };
+    let text_px = embedding.map_or(text_px, |embedding| embedding.text_px);
+    let style = if has_stage || is_embedded { format!("font-size: {text_px}px") } else { String::new() };
     html! {
-        <div {class} ~style={style}>
-            if !chrome.is_slim {
-                <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} chrome={chrome.clone()} pop={(*pop).clone()} />
+        <div {class} ~style={style} data-step={embedding.map(|embedding| embedding.step.to_string())}>
+            if !is_embedded {
+                if !chrome.is_slim {
+                    <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} chrome={chrome.clone()} pop={(*pop).clone()} />
+                }
+                { teach(&actions, &lesson, &work) }
+                { banners(&actions, &work) }
             }
-            { teach(&actions, &lesson, &work) }
-            { banners(&actions, &work) }
-            <@{if is_labs() { "div" } else { "main" }} class="main">
+            <@{if actions.offer.fills_window { "main" } else { "div" }} class="main">
                 <>{ program::editor(has_editor) }</>
                 <ContextProvider<HasInboxes> context={HasInboxes(chrome.has_inboxes)}>
-                    <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} />
+                    <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} steady={actions.offer.restarts_scenes} />
                 </ContextProvider<HasInboxes>>
-                { progress(&actions, work.computing()) }
-                <Aside {narrow} {is_lab_pick} {is_choosing} elsewhere={(*elsewhere).clone()} only={chrome.only.clone()} />
+                if !is_embedded {
+                    { progress(&actions, work.computing()) }
+                    <Aside {narrow} {is_lab_pick} {is_choosing} elsewhere={(*elsewhere).clone()} only={chrome.only.clone()} />
+                }
                 { has_rule.then(rule::place) }
             </@>
-            <Footer {chrome} {lesson} />
+            <Footer {chrome} {lesson} own_transport={embedding.map(|embedding| embedding.transport.clone())} />
         </div>
     }
 }
@@ -186,6 +246,7 @@ fn Aside(props: &AsideProps) -> Html {
     let (work, look, pick) =
         (use_throttled(&actions.work), use_store(&actions.look), use_store(&actions.pick));
     let preferences = use_store(&actions.preferences);
+    use_written(&actions, &look);
     let side = panels(SideProps {
         work: work.clone(),
         preferences: preferences.latest(),

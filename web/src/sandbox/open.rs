@@ -13,16 +13,17 @@ use serde_json::Value;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::actions::Actions;
-use crate::hooks::media::{NARROW, STILL, matches};
-use crate::store::look::{Look, LookAction};
-use crate::store::opening::{Opening, Scenes};
-use crate::store::pick::Pick;
-use crate::store::preferences::Preferences;
-use crate::store::run::{fitted, is_same_run, protocol};
-use crate::store::work::{Work, WorkAction};
-use crate::store::{Store, Subscription};
-use crate::{embed, link, words};
+use crate::base::hooks::media::{NARROW, STILL, matches};
+use crate::base::store::{Store, Subscription};
+use crate::state::actions::Actions;
+use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
+use crate::state::opening::{Opening, Scenes};
+use crate::state::pick::Pick;
+use crate::state::preferences::Preferences;
+use crate::state::run::{fitted, is_same_run, protocol};
+use crate::state::work::{Work, WorkAction};
+use crate::state::{link, words};
 
 /// The page says "Loading" after this many ms.
 const SLOW_MS: u32 = 300;
@@ -39,9 +40,6 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
     let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
     let mut work = Work::open(number, document.scenario.clone(), now, document.quiz)?;
-    if embed::is_requested() {
-        work.gone = number;
-    }
     if let Some(wild) = wild {
         let (wild, end) = (words::clock(wild.at), words::clock(end));
         work.complain(format!(
@@ -89,18 +87,24 @@ pub(crate) fn not_opened(what: &str, why: &str) -> String {
 
 impl Actions {
     /// Creates the stores of a sandbox that shows this document, and ignores the reader's requests to open others.
-    pub fn new((work, look): (Work, Look)) -> Actions {
+    pub fn new((work, look): (Work, Look), offer: Offer) -> Actions {
         Actions {
             pick: Store::new(picked(&work, &look)),
             work: Store::new(work),
             look: Store::new(look),
-            preferences: Store::new(Preferences::recall()),
+            preferences: Store::new(if offer.has_storage {
+                Preferences::recall()
+            } else {
+                Preferences::default()
+            }),
+            offer: Rc::new(offer),
             lecture: Store::default(),
             pop: Store::default(),
             chosen: Store::default(),
             phrases: Store::default(),
             onpoint: Store::default(),
             scenes: Store::default(),
+            requests: Default::default(),
             shown: Default::default(),
             root: NodeRef::default(),
             open: Callback::noop(),
@@ -109,11 +113,11 @@ impl Actions {
     }
 
     /// Creates the stores of a sandbox for a lab or a lecture. Until the first scene opens, they hold an empty run with number 0.
-    pub fn for_scenes(preferences: Store<Preferences>) -> Actions {
+    pub fn for_scenes(preferences: Store<Preferences>, offer: Offer) -> Actions {
         let empty = link::first().and_then(|first| {
             Work::open(0, Scenario { until: Ns::ms(1), ..first.scenario }, None, false).ok()
         });
-        let actions = Actions::new((empty.expect("the default scenario is valid"), Look::default()));
+        let actions = Actions::new((empty.expect("the default scenario is valid"), Look::default()), offer);
         let actions = Actions { preferences, ..actions };
         let previous = Rc::new(RefCell::new(None));
         let back = {
@@ -156,7 +160,7 @@ impl Actions {
             self.pop.set(None);
         }
         let pick = picked(&work, &look);
-        // Replace the document first, because `address::record` stores each look under the current document.
+        // Replace the document first, because a route may store each look under the current document.
         self.work.dispatch(WorkAction::Replace(Box::new(work)));
         self.look.dispatch(LookAction::Replace(Box::new(look)));
         self.pick.set(pick);
@@ -262,17 +266,18 @@ impl Actions {
         if let Some(Value::Array(panels)) = document.view.get_mut("panels").filter(|_| matches(NARROW)) {
             panels.retain(|panel| panel != "event");
         }
-        // Reuse the current run if possible, except in an embed, where a step must look the same regardless of how the
-        // reader reached it.
-        if let Some(moved) = self.moved(&document).filter(|_| !embed::is_requested()) {
+        if let Some(moved) = self.moved(&document).filter(|_| !self.offer.restarts_scenes) {
             return self.replace(moved);
         }
         let (actions, number) = (self.clone(), self.work.get().number + 1);
-        self.load(
-            Opening::Document(Box::new(document)),
-            number,
-            Callback::from(move |started| actions.replace(started)),
-        );
+        let then = Callback::from(move |(mut work, look): (Work, Look)| {
+            if actions.offer.restarts_scenes {
+                // Count the scene as a jump, so that the diagram does not keep its scroll position.
+                work.gone = number;
+            }
+            actions.replace((work, look));
+        });
+        self.load(Opening::Document(Box::new(document)), number, then);
     }
 
     /// Whether the last document that was asked for is on the screen.

@@ -8,9 +8,9 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_web::lab::stage::solved;
-use lightcone_web::store::run::Run;
-use lightcone_web::store::work::{Fault, Intervention, Work, WorkAction};
+use lightcone_web::routes::lab::stage::solved;
+use lightcone_web::state::run::Run;
+use lightcone_web::state::work::{Fault, Intervention, Work, WorkAction};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;
 

@@ -8,9 +8,9 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Condition, PendingWhat};
 use lightcone_sim::time::Ns;
-use lightcone_web::store::gesture;
-use lightcone_web::store::run::protocol;
-use lightcone_web::store::work::{Fault, Intervention, Work, WorkAction};
+use lightcone_web::state::gesture;
+use lightcone_web::state::run::protocol;
+use lightcone_web::state::work::{Fault, Intervention, Work, WorkAction};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;
 

@@ -110,6 +110,11 @@ impl ProtocolEntry {
         }
     }
 
+    /// Whether each scenario carries this protocol as source text. A placeholder knows that too.
+    pub fn is_program(&self) -> bool {
+        self.name == crate::program::NAME
+    }
+
     /// A placeholder for a protocol whose code is not loaded. Has only names, and fails to start.
     pub const fn elsewhere(name: &'static str, title: &'static str, chapter: &'static str) -> ProtocolEntry {
         const MISSING: &str = "the code of this protocol has not been loaded";

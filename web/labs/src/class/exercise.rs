@@ -5,9 +5,9 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use lightcone_class::{Blank, Exercise, Form, Practice, sheet};
 use lightcone_diagram::Theme;
-use lightcone_web::dom;
-use lightcone_web::hooks::media::{NARROW, use_media};
-use lightcone_web::icons::{Sign, icon};
+use lightcone_web::base::dom;
+use lightcone_web::base::hooks::media::{NARROW, use_media};
+use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use lightcone_class::{Cell, Grader, Grades, Item, Mark, Subject, Upload};
-use lightcone_web::dom;
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
-use lightcone_web::lab::stage;
+use lightcone_web::base::dom;
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::routes::lab::stage;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -10,12 +10,14 @@ use gloo::utils::window;
 use js_sys::{decode_uri_component, encode_uri_component};
 use lightcone_class::program::NAMES;
 use lightcone_class::{Assignment, CAVEAT, Grader, MAX_BYTES, Part, Upload};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::{code, place};
-use lightcone_web::parts::button::Button;
-use lightcone_web::site::{self, Area};
-use lightcone_web::top::share::link::copy;
-use lightcone_web::{dom, keep};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::parts::button::Button;
+use lightcone_web::base::site::Area;
+use lightcone_web::routes::bar::site_bar;
+use lightcone_web::routes::lab::place;
+use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::state::{code, keep};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -189,7 +191,7 @@ pub fn Homework(props: &Props) -> Html {
     };
     html! {
         <>
-            { site::bar(Some(if is_student { Area::Learn } else { Area::Teach }), html! {
+            { site_bar(Some(if is_student { Area::Learn } else { Area::Teach }), html! {
                 <span hidden={!is_student}><button type="button" class="button quiet" onclick={set}>{ "For lecturers" }</button></span>
             }) }
             <main class="home-main homework">

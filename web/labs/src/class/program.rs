@@ -5,8 +5,8 @@ use lightcone_class::program::{NAMES, Problem};
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::lab::code;
-use lightcone_web::{dom, link};
+use lightcone_web::base::dom;
+use lightcone_web::state::{code, link};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -6,9 +6,10 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_class::{Grader, HandIn, Item, Mark, Subject, tidy};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
-use lightcone_web::{dom, program};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::sandbox::program;
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 

@@ -9,10 +9,11 @@ mod thumbnail;
 
 use lightcone_labs::{Summary, find_labs, find_protocols};
 use lightcone_protocols::all;
-use lightcone_web::hooks::media::{NARROW, use_media};
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::hooks::media::{NARROW, use_media};
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::site::Area;
+use lightcone_web::routes::bar::site_bar;
 use web_sys::{Event, HtmlInputElement, InputEvent};
 use yew::prelude::*;
 
@@ -57,7 +58,7 @@ pub fn Home(props: &Props) -> Html {
     };
     html! {
         <div class="home">
-            { site::bar(Some(Area::Learn), html! { <a class="button quiet" href="#homework">{ "Homework" }</a> }) }
+            { site_bar(Some(Area::Learn), html! { <a class="button quiet" href="#homework">{ "Homework" }</a> }) }
             <main class="home-main">
                 <div class="strange" role="status">
                     { props.strange.as_ref().map(|id| html! { <p>{ format!("There is no lab “{}” here. Choose one from the list.", short(id)) }</p> }) }

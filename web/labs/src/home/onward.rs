@@ -1,8 +1,8 @@
 //! The reader's next action: start, continue, or retry missed questions.
 
 use lightcone_labs::Summary;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::progress::{Progress, today};

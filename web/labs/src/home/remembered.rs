@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::file::futures::read_as_text;
-use lightcone_web::dom;
-use lightcone_web::icons::{Sign, icon};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;

@@ -1,10 +1,11 @@
 //! The short course: fifteen labs as one path.
 
 use lightcone_labs::{SHORT_COURSE, Summary};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::keep;
-use lightcone_web::lab::place::Place;
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::site::Area;
+use lightcone_web::routes::bar::site_bar;
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::keep;
 use yew::prelude::*;
 
 use crate::course::summary_of;
@@ -56,7 +57,7 @@ pub fn page(progress: &Progress) -> Html {
     };
     html! {
         <div key="short" class="home">
-            { site::bar(Some(Area::Learn), Html::default()) }
+            { site_bar(Some(Area::Learn), Html::default()) }
             <main class="home-main short-course">
                 <h1>{ "A short course in distributed systems" }</h1>
                 <p class="home-lead">{ "Fifteen labs lead from a single message to Paxos, Raft and an outage that feeds itself. You need to know how to program, and nothing else. This browser remembers where you stop." }</p>

@@ -9,9 +9,9 @@ use lightcone_labs::{Room, Scenes};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_web::hooks::media::use_dark;
-use lightcone_web::hooks::media::{STILL, use_media};
-use lightcone_web::lab::code;
+use lightcone_web::base::hooks::media::{STILL, use_media};
+use lightcone_web::state::code;
+use lightcone_web::state::preferences::use_dark;
 use yew::prelude::*;
 
 use crate::appearance::use_preferences;

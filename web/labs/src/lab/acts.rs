@@ -5,8 +5,8 @@ use std::rc::Rc;
 use lightcone_labs::Choice;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::actions::Actions;
-use lightcone_web::lab::stage;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -1,10 +1,14 @@
 //! Shows a step part by part: each press adds text, and plays the run to the next pause.
 
+use std::rc::Rc;
+
 use gloo::utils::window;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::lab::stage;
-use lightcone_web::store::Store;
+use lightcone_lectures::Beat;
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::base::store::Store;
+use lightcone_web::player::{Beats, Player};
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -16,13 +20,13 @@ const FOOT_PX: i32 = 64;
 
 #[derive(Clone, PartialEq)]
 pub struct BuildUp {
-    sandbox: Actions,
-    known: LoadedLab,
+    /// Has a beat for each pause, and one for the whole text.
+    player: Player,
     pub step: usize,
     /// The number of text blocks before each pause.
     pauses: Vec<usize>,
-    /// The index of the latest part, or `None` if the step is shown all at once.
-    part: Store<Option<usize>>,
+    /// Whether the reader skips the pauses, backwards too.
+    is_skipped: Store<bool>,
     divider: NodeRef,
 }
 
@@ -32,17 +36,21 @@ pub fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: 
     let build_up = use_memo((known.clone(), step), |_| {
         let pauses: Vec<usize> = known.lab.steps[step].pauses().iter().map(|pause| pause.blocks).collect();
         let has_run = window().location().hash().is_ok_and(|hash| hash.contains('?'));
-        let part = Store::new((!pauses.is_empty() && !is_seen && !has_run).then_some(0));
-        BuildUp {
-            sandbox: sandbox.clone(),
-            known: known.clone(),
-            step,
-            pauses,
-            part,
-            divider: NodeRef::default(),
-        }
+        let is_skipped = is_seen || has_run;
+
+        let beats = Beat::of_lab(&known.id, &known.lab, step..step + 1);
+        let parts = Beats {
+            beats: beats[..=pauses.len()].into(),
+            position: Store::new(if is_skipped { pauses.len() } else { 0 }),
+            scene: Callback::from(|beat: Beat| {
+                beat.in_lab().map(|beat| stage::until(&beat.lab, beat.step, beat.pause))
+            }),
+        };
+        let player = Player { actions: sandbox.clone(), stops: Rc::new(parts) };
+        BuildUp { player, step, pauses, is_skipped: Store::new(is_skipped), divider: NodeRef::default() }
     });
-    let part = *use_store(&build_up.part);
+    use_store(&build_up.is_skipped);
+    let part = *use_store(&build_up.player.stops.position);
     use_effect_with((build_up.divider.clone(), part), |(divider, _)| {
         divider.cast::<Element>().iter().for_each(Element::scroll_into_view);
     });
@@ -52,26 +60,21 @@ pub fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: 
 impl BuildUp {
     /// The index of the pause at which the text ends, or `None` if all of it is shown.
     pub fn pause(&self) -> Option<usize> {
-        self.part.get().filter(|&part| part < self.pauses.len())
+        self.player.beat().in_lab()?.pause
     }
 
     pub fn previous(&self) -> Option<usize> {
-        (*self.part.get())?.checked_sub(1)
+        self.player.index().checked_sub(1).filter(|_| !*self.is_skipped.get())
     }
 
     /// Moves by one part. Returns `false` if the step has none in that direction.
     pub fn advance(&self, is_forward: bool) -> bool {
-        let part = if is_forward { self.pause().map(|pause| pause + 1) } else { self.previous() };
+        let has_part = if is_forward { !self.player.is_at_end() } else { self.previous().is_some() };
         // Scroll first, so that the picture does not run ahead of the reader.
-        if part.is_some() && !(is_forward && page_down(FOOT_PX)) {
-            self.show(part);
+        if has_part && !(is_forward && page_down(FOOT_PX)) {
+            self.player.advance(is_forward);
         }
-        part.is_some()
-    }
-
-    fn show(&self, part: Option<usize>) {
-        self.part.set(part);
-        self.sandbox.open_scene(&stage::until(&self.known.lab, self.step, self.pause()));
+        has_part
     }
 
     /// Renders the line above the latest part, if that begins after so many blocks.
@@ -82,13 +85,16 @@ impl BuildUp {
 
     /// Renders the button that skips the pauses, or returns to the first.
     pub fn switch(&self) -> Option<Html> {
-        let parts = self.pauses.len() + 1;
+        let parts = self.player.count();
         let (count, label, part) = match self.pause() {
-            Some(pause) => (format!("Part {} of {parts} · ", pause + 1), "Show the whole step", None),
-            None => (String::new(), "Replay this step part by part", Some(0)),
+            Some(pause) => (format!("Part {} of {parts} · ", pause + 1), "Show the whole step", parts - 1),
+            None => (String::new(), "Replay this step part by part", 0),
         };
         let build_up = self.clone();
-        let onclick = move |_: MouseEvent| build_up.show(part);
+        let onclick = move |_: MouseEvent| {
+            build_up.is_skipped.set(part > 0);
+            build_up.player.go(part);
+        };
         (parts > 1).then(|| html! { <p class="small build-up">{ count }<button type="button" class="spot" {onclick}>{ label }</button></p> })
     }
 }

@@ -6,9 +6,9 @@ use lightcone_diagram::chart::Cause;
 use lightcone_labs::{Beat, Step, StepChart};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use lightcone_web::chart::{CHART, LiveChartProps, Playhead};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lazy::Lazy;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::lazy::Lazy;
+use lightcone_web::render::chart::{CHART, LiveChartProps, Playhead};
 use yew::prelude::*;
 
 use crate::lab::controls::Controls;

@@ -9,11 +9,12 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Control, Lab, Report};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::actions::Actions;
-use lightcone_web::chart::cause_document;
-use lightcone_web::lab::{code, stage};
-use lightcone_web::store::look::Look;
-use lightcone_web::store::run::Run;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::sandbox::chart::cause_document;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::code;
+use lightcone_web::state::look::Look;
+use lightcone_web::state::run::Run;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

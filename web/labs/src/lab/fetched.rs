@@ -1,7 +1,7 @@
 //! A lab of the course, fetched when it is opened.
 
 use lightcone_labs::Summary;
-use lightcone_web::parts::retry::Retry;
+use lightcone_web::base::parts::retry::Retry;
 use yew::prelude::*;
 
 use crate::course::{Fetched, use_lab};

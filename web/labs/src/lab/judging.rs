@@ -2,7 +2,7 @@
 
 use lightcone_class::Edits;
 use lightcone_formats::link::Document;
-use lightcone_web::actions::Actions;
+use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -2,11 +2,12 @@
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::{body, document, document_element};
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::latest::use_latest;
-use lightcone_web::player::Order;
+use lightcone_web::base::hooks::latest::use_latest;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::lecture::Order;
+use lightcone_web::state::requests::Request;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, KeyboardEvent};
+use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// Maps a key to a command. In a presentation, a clicker's keys move between beats, while j, k and l still control the
@@ -69,25 +70,10 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> b
         return false;
     }
     let presenting = sandbox.lecture.get().on;
-    let has_answered = !presenting && !sandbox.preferences.get().keyless && answer(event);
+    let answer = |number| sandbox.requests.send(Request::Answer(number));
+    let has_answered =
+        !presenting && !sandbox.preferences.get().keyless && event.key().parse().is_ok_and(answer);
     has_answered || meaning(&event.key(), presenting).map(|order| obey.emit(order)).is_some()
-}
-
-/// Clicks the choice with the key's number. Returns whether an open question consumed the key. A question consumes all
-/// digits, so that a typo does not switch the sandbox's view.
-fn answer(event: &KeyboardEvent) -> bool {
-    let choice = |number: u8| {
-        let button = document().query_selector(&format!(".choice[aria-keyshortcuts='{number}']")).ok()??;
-        button.dyn_into::<HtmlElement>().ok().filter(|button| button.offset_parent().is_some())
-    };
-    let Ok(number) = event.key().parse() else { return false };
-    if choice(1).is_none() {
-        return false;
-    }
-    if let Some(button) = choice(number) {
-        button.click();
-    }
-    true
 }
 
 /// Whether the key edits the focused field. A slider takes only the arrow keys, Home and End.

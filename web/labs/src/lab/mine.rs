@@ -3,10 +3,10 @@
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_formats::link::Document;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::latest::use_latest;
-use lightcone_web::store::pick::Pick;
-use lightcone_web::{keep, link};
+use lightcone_web::base::hooks::latest::use_latest;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::pick::Pick;
+use lightcone_web::state::{keep, link};
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

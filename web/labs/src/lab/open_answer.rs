@@ -1,13 +1,13 @@
 //! The answer to a question without a list of choices: the reader types it, or points at it in the diagram.
 
 use lightcone_labs::{AnswerKind, Choice, Prediction, Scenes};
-use lightcone_web::actions::Actions;
-use lightcone_web::diagram::click::Click;
-use lightcone_web::hooks::reveal::{reveal, use_reveal};
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::lab::{code, stage};
-use lightcone_web::pointing::Phrases;
-use lightcone_web::store::pick::Pick;
+use lightcone_web::base::hooks::reveal::{reveal, use_reveal};
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::code;
+use lightcone_web::state::pick::Pick;
+use lightcone_web::state::pointer::{Click, Phrases};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 

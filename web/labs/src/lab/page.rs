@@ -4,12 +4,12 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Explained, SHORT_COURSE, Summary, explained, linked};
 use lightcone_lectures::Beat;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::media::{NARROW, use_media};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
-use lightcone_web::lab::stage;
-use lightcone_web::player::Order;
+use lightcone_web::base::hooks::media::{NARROW, use_media};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::lecture::Order;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -8,12 +8,12 @@ use lightcone_diagram::focus::find;
 use lightcone_formats::link::Document;
 use lightcone_labs::{Block, Inline, Target};
 use lightcone_sim::order::Key;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::lab::stage;
-use lightcone_web::pointing;
-use lightcone_web::store::look::Look;
-use lightcone_web::store::run::Run;
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::look::Look;
+use lightcone_web::state::pointer;
+use lightcone_web::state::run::Run;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -38,10 +38,10 @@ pub fn use_phrases(sandbox: &Actions, known: &LoadedLab, step: usize) -> Phrases
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
     use_effect_with((sandbox.phrases.clone(), all.clone(), step), |(store, all, _)| {
         let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
-        store.set(pointing::Phrases { subjects, ..Default::default() });
+        store.set(pointer::Phrases { subjects, ..Default::default() });
     });
     let onpoint = use_callback(sandbox.phrases.clone(), |in_text, store| {
-        store.set(pointing::Phrases { in_text, ..(*store.get()).clone() });
+        store.set(pointer::Phrases { in_text, ..(*store.get()).clone() });
     });
     let lit = use_store(&sandbox.phrases).in_diagram;
     let onchoose = use_callback(

@@ -5,10 +5,12 @@ use std::rc::Rc;
 
 use gloo::utils::document_element;
 use lightcone_labs::{AnswerKind, Choice, Prediction as Question, Term};
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::stage;
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::requests::{Request, use_requests};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -42,11 +44,7 @@ pub fn Prediction(props: &Props) -> Html {
     // Whether the question was due for review when this component mounted.
     let reviewed = use_state_eq(|| is_due);
     let latest = use_reveal(props.done.answers(step, today).to_vec(), |before, now| before != now);
-    let Some(question) = known.lab.steps.get(step).and_then(|step| step.prediction.as_ref()) else {
-        return html! { <div class="ask"></div> };
-    };
-    let place = |answer: &String| question.choice_of(answer);
-    let chosen: Vec<usize> = props.done.answers(step, today).iter().filter_map(place).collect();
+
     let right = {
         let (answers, known) = (answers.clone(), known.clone());
         Rc::new(move |choice: usize| {
@@ -54,19 +52,29 @@ pub fn Prediction(props: &Props) -> Html {
             answers.as_ref().and_then(|answers| answers.get(choice).copied())
         })
     };
+    let choose = props.onanswer.reform({
+        let right = right.clone();
+        move |(place, text)| (text, right(place).unwrap_or(false))
+    });
+    let question = known.lab.steps.get(step).and_then(|step| step.prediction.as_ref());
+    let list = use_number_keys(&props.sandbox, question.filter(|_| !knows), choose.clone());
+
+    let Some(question) = question else {
+        return html! { <div class="ask"></div> };
+    };
+    let place = |answer: &String| question.choice_of(answer);
+    let chosen: Vec<usize> = props.done.answers(step, today).iter().filter_map(place).collect();
     html! {
         <section class="ask prediction" aria-label="Prediction">
             <h3>{ "What do you think?" }</h3>
             <p class="question">{ explained(&question.question, &props.terms) }</p>
             if question.kind() == AnswerKind::Choice {
-                <ol class="choices">
+                <ol ref={list} class="choices">
                     { for (1_usize..).zip(question.shuffled(reader_seed())).map(|(number, (place, choice))| {
                         let shortcut = (!knows && number < 10).then(|| number.to_string());
                         let is_right = chosen.contains(&place).then(|| right(place)).flatten();
-                        let onclick = {
-                            let (right, onanswer, text) = (right.clone(), props.onanswer.clone(), choice.text.clone());
-                            Callback::from(move |_: MouseEvent| onanswer.emit((text.clone(), right(place).unwrap_or(false))))
-                        };
+                        let text = choice.text.clone();
+                        let onclick = choose.reform(move |_| (place, text.clone()));
                         html! { <li ref={if chosen.last() == Some(&place) { latest.clone() } else { NodeRef::default() }} key={place.to_string()} class={sort(is_right)}>
                             <button type="button" class="choice" aria-keyshortcuts={shortcut} aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
                                 <span class="choice-number" aria-hidden="true">{ number }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
@@ -84,6 +92,29 @@ pub fn Prediction(props: &Props) -> Html {
             { (*reviewed && !is_due).then(|| html! { <a class="button review-on" href="#">{ left(props.left) }</a> }) }
         </section>
     }
+}
+
+/// Lets the digits answer an open question while the returned list of its choices is visible. The question takes all digits,
+/// so that a typo does not switch the sandbox's view.
+#[hook]
+fn use_number_keys(sandbox: &Actions, open: Option<&Question>, choose: Callback<(usize, String)>) -> NodeRef {
+    let list = use_node_ref();
+    let shuffled = open.into_iter().flat_map(|question| question.shuffled(reader_seed()));
+    let choices: Vec<_> = shuffled.map(|(place, choice)| (place, choice.text.clone())).collect();
+
+    let node = list.clone();
+    let handler = move |request| {
+        let Request::Answer(number) = request else { return false };
+        if choices.is_empty() || node.cast::<HtmlElement>().and_then(|list| list.offset_parent()).is_none() {
+            return false;
+        }
+        if let Some(choice) = number.checked_sub(1).and_then(|index| choices.get(index)) {
+            choose.emit(choice.clone());
+        }
+        true
+    };
+    use_requests(&sandbox.requests, Rc::new(handler));
+    list
 }
 
 /// The per-reader seed for shuffling a question's choices. `first.js` generates and stores it.

@@ -2,8 +2,9 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_web::lab::place::Place;
-use lightcone_web::player::{Order, Player};
+use lightcone_web::player::Player;
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -78,8 +79,8 @@ fn step_of(player: &Player) -> Option<usize> {
 
 /// Moves the player to a step's first beat. Outside a presentation, only the presenter window shows that beat.
 fn present_step(player: &Player, step: usize) {
-    let index = player.beats.partition_point(|beat| beat.in_lab().is_some_and(|beat| beat.step < step));
-    if player.actions.lecture.get().on { player.go(index) } else { player.position.set(index) }
+    let index = player.beats().partition_point(|beat| beat.in_lab().is_some_and(|beat| beat.step < step));
+    if player.actions.lecture.get().on { player.go(index) } else { player.stops.position.set(index) }
 }
 
 fn place_of(player: &Player) -> String {

@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 
 use lightcone_labs::{Block, Inline, Step, Target, Term};
 use lightcone_sim::time::Ns;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::lab::phrases::Phrase;

@@ -1,30 +1,45 @@
 //! Mounts the sandbox in a lab or a lecture.
 
+use std::rc::Rc;
+
 use lightcone_labs::{Beat as Part, Practice};
 use lightcone_lectures::Beat;
 use lightcone_sim::time::Ns;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::{use_store, use_store_by};
-use lightcone_web::lab::code;
-use lightcone_web::player::Player;
-use lightcone_web::sandbox::Sandbox;
-use lightcone_web::store::Store;
+use lightcone_web::base::hooks::store::{use_store, use_store_by};
+use lightcone_web::base::store::Store;
+use lightcone_web::player::{self, Beats, Player};
+use lightcone_web::routes::restored;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::code;
+use lightcone_web::state::offer::Offer;
 use yew::prelude::*;
 
 use crate::appearance::use_preferences;
 use crate::class;
+
+fn offer() -> Offer {
+    Offer {
+        is_hosted: true,
+        has_storage: true,
+        arranges_views: true,
+        own_files: &[".md", ".lecture"],
+        ..player::offer()
+    }
+}
 
 /// Creates a sandbox's stores and a player of these beats. Renders again when the beat, the scene or the run changes.
 #[hook]
 pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
-        actions: Actions::for_scenes(preferences),
-        beats: beats().into(),
-        position: Store::default(),
-        scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
+        actions: Actions::for_scenes(preferences, offer()),
+        stops: Rc::new(Beats {
+            beats: beats().into(),
+            position: Store::default(),
+            scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
+        }),
     });
-    use_store(&player.position);
+    use_store(&player.stops.position);
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_store_by(&player.actions.work, |work| {
@@ -62,7 +77,7 @@ pub fn mounted(sandbox: &Actions, exercise: Option<(Practice, usize, Option<Part
     html! {
         <section class={classes!("stage-frame", exercise.map(|_| "practising"))} aria-label="Sandbox">
             if work.number > 0 || work.trouble.is_some() {
-                <Sandbox actions={sandbox.clone()} />
+                { restored::sandbox(sandbox.clone()) }
             }
             <div>{ exercise.map(|(practice, key, part)| class::practice(practice, key, part)) }</div>
         </section>

@@ -2,15 +2,15 @@
 
 use lightcone_formats::link::Document;
 use lightcone_lectures::Item;
-use lightcone_web::actions::Actions;
-use lightcone_web::dom;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::{OPENED, Place};
-use lightcone_web::parts::button::Button;
-use lightcone_web::player::mine::Add;
-use lightcone_web::top::share::embed::{Code, Shown};
-use lightcone_web::top::share::link::copy;
-use lightcone_web::top::share::slides::{SaveSlides, Source};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::parts::button::Button;
+use lightcone_web::routes::lab::place::{OPENED, Place};
+use lightcone_web::sandbox::top::share::embed::{Code, Shown};
+use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::sandbox::top::share::mine::Add;
+use lightcone_web::sandbox::top::share::slides::{SaveSlides, Source};
+use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
 use crate::course::{LoadedLab, summary_of};
@@ -25,7 +25,7 @@ pub struct Props {
 }
 
 pub fn with_run(place: &Place, run: &Document) -> String {
-    format!("{}?{}", place.fragment(), lightcone_web::link::fragment(run))
+    format!("{}?{}", place.fragment(), lightcone_web::state::link::fragment(run))
 }
 
 /// The Share button and its popover. Hidden for a lab opened from a file, which has no URL to share.
@@ -36,7 +36,7 @@ pub fn Share(props: &Props) -> Html {
     let update = use_force_update();
     let solution = solved
         .as_ref()
-        .map(|sandbox| lightcone_web::link::document(&sandbox.work.get(), &sandbox.look.get()));
+        .map(|sandbox| lightcone_web::state::link::document(&sandbox.work.get(), &sandbox.look.get()));
     let status = use_state_eq(|| "");
     let field = use_node_ref();
     if *known.id == *OPENED {

@@ -1,11 +1,11 @@
 //! Decides which run the sandbox shows when the reader comes to a step.
 
 use lightcone_formats::link::Document;
-use lightcone_web::actions::Actions;
-use lightcone_web::hooks::store::use_own_store;
-use lightcone_web::lab::place::take_attached;
-use lightcone_web::lab::stage;
-use lightcone_web::store::run::is_same_run;
+use lightcone_web::base::hooks::store::use_own_store;
+use lightcone_web::routes::lab::place::take_attached;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use lightcone_web::state::run::is_same_run;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -58,7 +58,7 @@ pub fn use_stage(
         let (done, today) = (progress.of(&known.id), today());
         let (knows, is_due) = (done.knows(*step, today), done.is_due(*step, today));
         // A run from a link is judged, but is not the reader's own work.
-        let shared = take_attached().and_then(|run| lightcone_web::link::from_link(&run).ok());
+        let shared = take_attached().and_then(|run| lightcone_web::state::link::from_link(&run).ok());
         if let Some(shared) = shared.filter(|run| run.scenario.is_same_world(lab.scenario_of(*step))) {
             helped.set(true);
             return sandbox.open_scene(&shared);

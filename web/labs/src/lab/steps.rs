@@ -1,7 +1,7 @@
 //! Lab navigation: back, next, and a dot for each step.
 
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::Place;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

@@ -7,8 +7,8 @@ use gloo::timers::callback::Timeout;
 use lightcone_diagram::chart::Cause;
 use lightcone_labs::{Cell, Table as Contents};
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::chart::PlotView;
-use lightcone_web::lab::code;
+use lightcone_web::render::chart::PlotView;
+use lightcone_web::state::code;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;

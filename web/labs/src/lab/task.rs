@@ -1,8 +1,8 @@
 //! A step's task: an action to perform, or a challenge with a goal to reach.
 
 use lightcone_labs::{Task as Assignment, TaskKind, Term};
-use lightcone_web::hooks::reveal::use_reveal;
-use lightcone_web::icons::{Sign, icon};
+use lightcone_web::base::hooks::reveal::use_reveal;
+use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
 use crate::lab::prose::{explained, marked};

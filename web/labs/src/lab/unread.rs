@@ -1,6 +1,6 @@
 //! Tells the reader that a step's text goes on below the edge, and scrolls there.
 
-use lightcone_web::icons::{Sign, icon};
+use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
 use crate::progress::Ask;

@@ -6,8 +6,8 @@ use lightcone_class::MAX_EVENTS;
 use lightcone_labs::{Judge, Lab, Task};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::lab::code;
-use lightcone_web::store::run::Run;
+use lightcone_web::state::code;
+use lightcone_web::state::run::Run;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -55,7 +55,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use lightcone_web::lab::stage::solved;
+    use lightcone_web::routes::lab::stage::solved;
 
     #[wasm_bindgen_test(unsupported = test)]
     fn every_task_is_open_at_first_and_done_by_its_solution() {

@@ -6,7 +6,7 @@ use lightcone_lectures::{Beat, Item, Lecture};
 use lightcone_protocols::{chunk, find};
 use lightcone_sim::recorded;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_web::lab::code;
+use lightcone_web::state::code;
 
 use crate::course::{self, LoadedLab};
 use crate::source::describe_refusal;

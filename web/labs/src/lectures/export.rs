@@ -6,11 +6,12 @@ use gloo::file::Blob;
 use gloo::timers::future::TimeoutFuture;
 use lightcone_lectures::handout::{self, Page};
 use lightcone_lectures::{Item, Lecture};
-use lightcone_web::icons::Sign;
-use lightcone_web::parts::button::Button;
-use lightcone_web::top::share::link::copy;
-use lightcone_web::top::share::slides::{FetchedItem, Pending, SaveSlides, Source, file_stem};
-use lightcone_web::{dom, link};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::Sign;
+use lightcone_web::base::parts::button::Button;
+use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::sandbox::top::share::slides::{FetchedItem, Pending, SaveSlides, Source, file_stem};
+use lightcone_web::state::link;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -13,10 +13,11 @@ use std::rc::Rc;
 use gloo::utils::window;
 use lightcone_labs::BadLab;
 use lightcone_lectures::{Item, Lecture, ROUTE, course, is_lecture};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lazy::{self, Lazy};
-use lightcone_web::player::mine::{self, MINE};
-use lightcone_web::site::{self, Area};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::lazy::{self, Lazy};
+use lightcone_web::base::site::Area;
+use lightcone_web::routes::bar::site_bar;
+use lightcone_web::sandbox::top::share::mine::{self, MINE};
 use yew::prelude::*;
 
 use crate::source::Refused;
@@ -132,7 +133,7 @@ fn refusal(why: &str) -> Html {
 fn framed(content: Html) -> Html {
     html! {
         <div class="home">
-            { site::bar(Some(Area::Teach), Html::default()) }
+            { site_bar(Some(Area::Teach), Html::default()) }
             <main class="home-main lectures">{ content }</main>
         </div>
     }

@@ -5,10 +5,11 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_lectures::{Beat, Lecture};
-use lightcone_web::player::state::Lecture as Audience;
-use lightcone_web::player::{Order, Player};
-use lightcone_web::store::Store;
-use lightcone_web::{dom, keep};
+use lightcone_web::base::dom;
+use lightcone_web::base::store::Store;
+use lightcone_web::player::Player;
+use lightcone_web::state::keep;
+use lightcone_web::state::lecture::{Lecture as Audience, Order};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -96,7 +97,7 @@ fn start((player, address): (Player, AttrValue)) -> EventListener {
 
 /// Returns the `Spot` of each beat, in ascending order.
 fn spots(player: &Player) -> impl Iterator<Item = Spot> {
-    player.beats.iter().scan(None, |before: &mut Option<(Spot, bool)>, beat| {
+    player.beats().iter().scan(None, |before: &mut Option<(Spot, bool)>, beat| {
         let spot = match *before {
             None => (0, 0, 0),
             Some(((slide, ..), _)) if beat.press == 0 => (slide + 1, 0, 0),
@@ -109,7 +110,7 @@ fn spots(player: &Player) -> impl Iterator<Item = Spot> {
 }
 
 fn spot_of(player: &Player) -> Spot {
-    spots(player).nth(*player.position.get()).unwrap_or_default()
+    spots(player).nth(player.index()).unwrap_or_default()
 }
 
 fn place_of(player: &Player) -> String {

@@ -1,7 +1,7 @@
 //! The glossary: the definitions that labs show at a term's first use, each with the labs that are about it.
 
 use lightcone_labs::{Summary, Term, course, glossary};
-use lightcone_web::site::manual::{GLOSSARY, anchor, href};
+use lightcone_web::base::site::manual::{GLOSSARY, anchor, href};
 use yew::prelude::*;
 
 use super::element_id;

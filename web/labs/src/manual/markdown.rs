@@ -1,8 +1,8 @@
 //! Renders a page of the manual as elements. Links between the repository's files become links within the site.
 
 use gloo::utils::document;
-use lightcone_web::lab::text::beside_labs;
-use lightcone_web::site::manual::{GLOSSARY, Manual, Page, Section, href, parse};
+use lightcone_web::base::fetch::beside_labs;
+use lightcone_web::base::site::manual::{GLOSSARY, Manual, Page, Section, href, parse};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use yew::prelude::*;
 

@@ -4,12 +4,17 @@ mod glossary;
 mod markdown;
 
 use gloo::utils::document;
-use lightcone_web::hooks::media::{NARROW, matches, use_dark, use_media};
-use lightcone_web::lazy::{self, Lazy};
-use lightcone_web::parts::retry::Retry;
-use lightcone_web::site::manual::{CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual};
-use lightcone_web::site::{self, Area};
-use lightcone_web::{dom, style};
+use lightcone_web::base::hooks::media::{NARROW, matches, use_media};
+use lightcone_web::base::lazy::{self, Lazy};
+use lightcone_web::base::parts::retry::Retry;
+use lightcone_web::base::site::Area;
+use lightcone_web::base::site::manual::{
+    CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual,
+};
+use lightcone_web::base::{dom, style};
+use lightcone_web::routes::bar::site_bar;
+use lightcone_web::state::preferences::use_dark;
+use web_sys::Element;
 use yew::prelude::*;
 
 use self::markdown::{Renderer, moved_to, page_name};
@@ -54,6 +59,7 @@ fn Reader(Props { route }: &Props) -> Html {
         reveal(id);
         move || document().set_title(&before)
     });
+    let details = use_node_ref();
     let body = match &fetched {
         _ if name == GLOSSARY => glossary::page(section),
         None => html! { <p role="status">{ "Loading the manual…" }</p> },
@@ -69,11 +75,11 @@ fn Reader(Props { route }: &Props) -> Html {
     };
     html! {
         <div class="home">
-            { site::bar(Some(Area::Manual), Html::default()) }
+            { site_bar(Some(Area::Manual), Html::default()) }
             <div class="manual">
-                <details key="contents" class="manual-contents" open={!narrow}>
+                <details key="contents" ref={details.clone()} class="manual-contents" open={!narrow}>
                     <summary>{ "Contents" }</summary>
-                    { manual.map(|manual| contents(manual, name)) }
+                    { manual.map(|manual| contents(manual, name, details.clone())) }
                 </details>
                 // The key gives each page fresh frames: a frame that changes its address would add to the history.
                 <main key={format!("{name} {dark}")} class="manual-page" tabindex="-1">{ body }</main>
@@ -102,7 +108,7 @@ fn title<'a>(manual: &'a Manual, name: &str) -> Option<&'a str> {
     if name == GLOSSARY { Some("Glossary") } else { Some(manual.page(name)?.title()) }
 }
 
-fn contents(manual: &Manual, open: &str) -> Html {
+fn contents(manual: &Manual, open: &str, details: NodeRef) -> Html {
     let sections = |name: &str| {
         manual.page(name).into_iter().flat_map(|page| &page.sections).filter(|section| section.level == 2)
     };
@@ -119,9 +125,9 @@ fn contents(manual: &Manual, open: &str) -> Html {
     };
     let group = |section: &Section| html! { <><h2>{ section.heading.clone() }</h2><ul>{ for section.links.iter().filter_map(entry) }</ul></> };
     // On a phone the list stands above the text, so a choice folds it.
-    let onclick = |_| {
-        if matches(NARROW) {
-            dom::press(".manual-contents summary");
+    let onclick = move |_| {
+        if let Some(details) = details.cast::<Element>().filter(|_| matches(NARROW)) {
+            let _ = details.remove_attribute("open");
         }
     };
     html! { <nav aria-label="Contents" {onclick}>{ for sections(CONTENTS).map(group) }</nav> }

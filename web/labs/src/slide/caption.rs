@@ -3,11 +3,11 @@
 use lightcone_labs::{Beat, Lab, Prediction, Step, Task, TaskKind};
 use lightcone_lectures::{LabBeat, intro};
 use lightcone_sim::order::Key;
-use lightcone_web::hooks::store::use_store;
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::{code, stage};
-use lightcone_web::store::run::Run;
-use lightcone_web::words;
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::run::Run;
+use lightcone_web::state::{code, words};
 use yew::prelude::*;
 
 use super::fit::use_fit;

@@ -2,7 +2,7 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_web::hooks::layout::use_layout_effect;
+use lightcone_web::base::hooks::layout::use_layout_effect;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

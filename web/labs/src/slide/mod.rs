@@ -5,13 +5,13 @@ mod fit;
 
 use lightcone_lectures::{Beat, Content};
 use lightcone_sim::order::Key;
-use lightcone_web::hooks::store::{use_store, use_store_by};
-use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::code;
+use lightcone_web::base::hooks::store::{use_store, use_store_by};
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::player::Player;
 use lightcone_web::player::channel::{NOT_OPENED, PresenterState, use_channel};
 use lightcone_web::player::stage::over_all;
-use lightcone_web::player::{Order, Player};
-use lightcone_web::transport::caption::Caption;
+use lightcone_web::state::code;
+use lightcone_web::state::lecture::{Caption, Order};
 use yew::prelude::*;
 
 use self::caption::LabSlide;
@@ -29,8 +29,7 @@ pub struct SlideProps {
 
 impl SlideProps {
     fn onward(&self) -> Option<Html> {
-        let is_last = *self.player.position.get() + 1 == self.player.beats.len();
-        self.onward.clone().filter(|_| is_last && !self.player.is_on_detour())
+        self.onward.clone().filter(|_| self.player.is_at_end() && !self.player.is_on_detour())
     }
 }
 
@@ -50,7 +49,7 @@ pub fn classes(player: &Player) -> Option<Classes> {
 #[component]
 pub fn Slide(props: &SlideProps) -> Html {
     let (player, beat) = (&props.player, props.player.beat());
-    use_store(&player.position);
+    use_store(&player.stops.position);
     use_store(&player.actions.lecture);
     let work = use_store(&player.actions.work);
     let text = match &beat.content {
@@ -131,13 +130,14 @@ pub fn use_presenter_window(
     place: fn(&Player) -> String,
     obey: Callback<Order>,
 ) {
-    let (lecture, index) = (*player.actions.lecture.get(), *player.position.get());
+    let lecture = *player.actions.lecture.get();
+    let index = player.index();
     let detour = use_detour(player);
     let notes =
         use_memo((lecture.window, index), |(window, _)| window.map(|_| player.beat().notes(&code::loaded())));
     let presenter_state = (*notes).clone().map(|prose| {
         let (place, now) = (place(player), sentence(player.beat()));
-        let (place, now, next) = match (detour, player.beats.get(index + 1)) {
+        let (place, now, next) = match (detour, player.beats().get(index + 1)) {
             (Some(detour), _) => (
                 format!("detour from {place}"),
                 detour.text.to_string(),
@@ -148,7 +148,7 @@ pub fn use_presenter_window(
             (None, Some(next)) => (place, now, sentence(next)),
         };
         PresenterState {
-            title: player.beats[0].label.clone(),
+            title: player.beats()[0].label.clone(),
             place,
             now,
             next,

@@ -32,6 +32,9 @@ pub(crate) fn make(path: &str) -> Option<String> {
         let (id, name) = figure.rsplit_once('/')?;
         return figures::for_page(&lab(id)?, all(), Some(name)).ok()?.pop().map(|(_, svg)| svg);
     }
+    if path == "labs/text/typeface.json" {
+        return Some(texts::typeface());
+    }
     match between("labs/text/", ".html") {
         Some("course") => Some(texts::list()),
         Some(id) => Some(texts::steps(id, &lab(id)?)),

@@ -6,8 +6,10 @@
 use std::path::Path;
 
 use lightcone_diagram::escape_markup;
+use lightcone_diagram::typeface::{FACES, NAME};
 use lightcone_labs::{self as labs, Block, CHAPTERS, Inline, Lab, Step, Target, TaskKind, course};
 use lightcone_sim::registry::ProtocolEntry;
+use serde_json::{Value, json};
 
 use crate::failure::{Code, Failure};
 
@@ -18,11 +20,19 @@ const SEEDS: u32 = 24;
 
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
     put(&folder.join("course.html"), list())?;
+    put(&folder.join("typeface.json"), typeface())?;
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
         put(&folder.join(format!("{id}.html")), steps(&id, &lab))?;
     }
     Ok(Code::Fine)
+}
+
+/// The faces that hold ASCII, as the arguments of `FontFace`. The others are twice as large, and come with the program.
+pub(super) fn typeface() -> String {
+    let basic = FACES.iter().filter(|face| face.range.starts_with("U+20-"));
+    let faces = basic.map(|face| json!({ "family": NAME, "weight": face.weight, "unicodeRange": face.range, "woff2": face.woff2 }));
+    Value::from_iter(faces).to_string()
 }
 
 pub(super) fn list() -> String {

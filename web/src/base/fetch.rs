@@ -1,0 +1,30 @@
+//! Downloads the site's text files.
+
+use gloo::utils::{document, window};
+use js_sys::{Reflect, global};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::Response;
+
+/// The JavaScript global that maps lab ids to texts in a single-file build.
+const AT_HAND: &str = "LIGHTCONE_LABS";
+
+/// Returns the bundled texts of a single-file build.
+pub fn at_hand() -> Option<js_sys::Object> {
+    Reflect::get(&global(), &AT_HAND.into()).ok()?.dyn_into().ok()
+}
+
+/// The address of a file in the folder that holds this build's labs and manual.
+pub fn beside_labs(path: &str) -> String {
+    let folder = document().document_element().and_then(|page| page.get_attribute("data-course"));
+    format!("{}/{path}", folder.unwrap_or_default())
+}
+
+pub async fn fetched(address: &str) -> Result<String, String> {
+    const SILENT: &str = "there is no connection to its host";
+    let response = JsFuture::from(window().fetch_with_str(address)).await.map_err(|_| SILENT)?;
+    let response =
+        response.dyn_into::<Response>().ok().filter(Response::ok).ok_or("there is no such file")?;
+    let text = JsFuture::from(response.text().map_err(|_| SILENT)?).await;
+    text.ok().and_then(|text| text.as_string()).ok_or(SILENT.to_owned())
+}

@@ -1,0 +1,12 @@
+//! The browser, chunks, styles and small widgets. Nothing here knows about runs.
+
+pub mod dom;
+pub mod fetch;
+pub mod hooks;
+pub mod icons;
+pub mod lazy;
+pub mod memory;
+pub mod parts;
+pub mod site;
+pub mod store;
+pub mod style;

@@ -1,0 +1,160 @@
+//! The manual's text: the pages of `docs/`, which the build puts into one file (`crates/xtask/src/manual.rs`).
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lightcone_labs::has_all_words;
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::fetch::{at_hand, beside_labs, fetched};
+
+/// The manual's route in the labs' page. `manual/using/all-keys` is a section of a page.
+pub const ROUTE: &str = "manual";
+/// The name of the page that lists the others.
+pub const CONTENTS: &str = "readme";
+pub const GLOSSARY: &str = "glossary";
+const EXCERPT_WORDS: usize = 18;
+
+#[derive(PartialEq)]
+pub struct Manual {
+    pages: Vec<Page>,
+}
+
+#[derive(PartialEq)]
+pub struct Page {
+    /// The file's name in lower case, without `.md`.
+    pub name: String,
+    pub markdown: String,
+    /// One for each heading. The first has the page's title.
+    pub sections: Vec<Section>,
+}
+
+#[derive(Default, PartialEq)]
+pub struct Section {
+    pub level: usize,
+    pub heading: String,
+    /// The targets of the section's links, as written.
+    pub links: Vec<String>,
+    text: String,
+}
+
+pub(crate) struct Found {
+    pub title: String,
+    pub excerpt: String,
+    pub href: String,
+}
+
+pub fn parse(markdown: &str) -> Parser<'_> {
+    Parser::new_ext(markdown, Options::ENABLE_TABLES)
+}
+
+/// A heading's anchor, as GitHub makes it, but in ASCII.
+pub fn anchor(heading: &str) -> String {
+    let mut anchor = heading.to_lowercase().replace(' ', "-");
+    anchor.retain(|sign| sign.is_ascii_alphanumeric() || matches!(sign, '-' | '_'));
+    anchor
+}
+
+/// The address of a page's section, or of the page if `heading` is empty.
+pub fn href(page: &str, heading: &str) -> String {
+    super::in_labs(format!("{ROUTE}/{page}/{}", anchor(heading)).trim_end_matches('/'))
+}
+
+impl Page {
+    fn read((name, markdown): (String, String)) -> Page {
+        let mut sections = Vec::new();
+        let mut in_heading = false;
+        for event in parse(&markdown) {
+            if let Event::Start(Tag::Heading { level, .. }) = event {
+                in_heading = true;
+                sections.push(Section { level: level as usize, ..Section::default() });
+            }
+            let Some(section) = sections.last_mut() else { continue };
+            match event {
+                Event::End(TagEnd::Heading(_)) => in_heading = false,
+                Event::Text(text) | Event::Code(text) if in_heading => section.heading.push_str(&text),
+                Event::Text(text) | Event::Code(text) => section.text.push_str(&text),
+                Event::Start(Tag::Link { dest_url, .. }) => section.links.push(dest_url.into_string()),
+                Event::SoftBreak | Event::End(TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell) => {
+                    section.text.push(' ')
+                }
+                _ => {}
+            }
+        }
+        Page { name, markdown, sections }
+    }
+
+    pub fn title(&self) -> &str {
+        self.sections.first().map_or(&self.name, |section| &section.heading)
+    }
+}
+
+impl Manual {
+    pub fn page(&self, name: &str) -> Option<&Page> {
+        self.pages.iter().find(|page| page.name == name)
+    }
+
+    /// Returns the sections that have all words. Those with the words in their heading come first.
+    pub(crate) fn find(&self, words: &str) -> Vec<Found> {
+        let Some(first) = words.split_whitespace().next().filter(|_| words.len() > 1) else {
+            return Vec::new();
+        };
+        let sections =
+            self.pages.iter().flat_map(|page| page.sections.iter().map(move |section| (page, section)));
+        let (named, others): (Vec<_>, Vec<_>) = sections
+            .filter(|(_, section)| has_all_words(words, [section.heading.as_str(), &section.text]))
+            .partition(|(_, section)| has_all_words(words, [section.heading.as_str()]));
+        let found = |(page, section): (&Page, &Section)| Found {
+            title: match section.level {
+                1 => section.heading.clone(),
+                _ => format!("{} › {}", page.title(), section.heading),
+            },
+            excerpt: excerpt(&section.text, first),
+            href: href(&page.name, &section.heading),
+        };
+        named.into_iter().chain(others).map(found).collect()
+    }
+}
+
+fn excerpt(text: &str, around: &str) -> String {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let place = words.iter().position(|word| has_all_words(around, [*word]));
+    let start = place.unwrap_or(0).saturating_sub(EXCERPT_WORDS / 3);
+    let end = words.len().min(start + EXCERPT_WORDS);
+    let dots = |is_cut| if is_cut { "…" } else { "" };
+    format!("{}{}{}", dots(start > 0), words[start..end].join(" "), dots(end < words.len()))
+}
+
+/// The manual or the reason why it is missing. `None` while it loads.
+type Fetched = Option<Result<Rc<Manual>, String>>;
+
+thread_local! {
+    static LOADED: RefCell<Option<Rc<Manual>>> = const { RefCell::new(None) };
+}
+
+async fn fetch() -> Result<Rc<Manual>, String> {
+    if dom::is_saved_file() || at_hand().is_some() {
+        return Err("a page on a disk or in a sandboxed frame cannot fetch it".to_owned());
+    }
+    let json = fetched(&beside_labs("manual.json")).await?;
+    let pages: Vec<(String, String)> = serde_json::from_str(&json).map_err(|bad| bad.to_string())?;
+    let manual = Rc::new(Manual { pages: pages.into_iter().map(Page::read).collect() });
+    LOADED.set(Some(manual.clone()));
+    Ok(manual)
+}
+
+/// Fetches the manual once. Also returns a retry callback.
+#[hook]
+pub fn use_manual() -> (Fetched, Callback<MouseEvent>) {
+    let fetched = use_state(|| LOADED.with_borrow(Clone::clone).map(Ok));
+    let set = fetched.setter();
+    use_effect_with(fetched.is_none(), move |&is_wanted| {
+        if is_wanted {
+            spawn_local(async move { set.set(Some(fetch().await)) });
+        }
+    });
+    ((*fetched).clone(), Callback::from(move |_| fetched.set(None)))
+}

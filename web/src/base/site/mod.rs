@@ -1,0 +1,57 @@
+//! The site's addresses, the links between its areas, and the manual's text.
+
+pub mod manual;
+
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::icons::{Sign, icon};
+
+/// The fragment of the default sandbox.
+pub const SANDBOX: &str = "#raft";
+/// The query that asks for the welcome in a tab that has a stored run.
+pub(crate) const WELCOME: &str = "?welcome";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Area {
+    Learn,
+    Teach,
+    Sandbox,
+    Manual,
+}
+
+/// The address of a route of the labs' page, from any page.
+pub fn in_labs(route: &str) -> String {
+    format!("{}#{route}", dom::labs())
+}
+
+pub fn links(here: Option<Area>) -> Html {
+    let areas = [
+        (Area::Learn, "Learn", in_labs("")),
+        (Area::Teach, "Teach", in_labs("lectures")),
+        (Area::Sandbox, "Sandbox", dom::home() + SANDBOX),
+        (Area::Manual, "Manual", in_labs(manual::ROUTE)),
+    ];
+    let link = |(area, name, href): (Area, &'static str, String)| {
+        let is_here = here == Some(area);
+        // Within the sandbox, its link would replace the reader's run.
+        let href = (!is_here || area != Area::Sandbox).then_some(href);
+        html! { <a {href} aria-current={is_here.then_some("page")}>{ name }</a> }
+    };
+    html! {
+        <nav class="site-links" aria-label="Site">
+            <a class="site-brand" href={dom::home() + WELCOME}>{ "Lightcone" }</a>
+            { for areas.into_iter().map(link) }
+        </nav>
+    }
+}
+
+/// The same links behind one button, where a diagram needs the room.
+pub fn menu(here: Area) -> Html {
+    html! {
+        <details class="site-menu">
+            <summary class="button quiet" title="Learn, Teach, Sandbox, Manual" aria-label="Site menu">{ icon(Sign::Menu) }</summary>
+            { links(Some(here)) }
+        </details>
+    }
+}

@@ -1,0 +1,78 @@
+//! Stops within one run: a first moment, and each event after it. They follow the reader's edits.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+
+use super::{Stops, obey};
+use crate::state::actions::Actions;
+use crate::state::gesture;
+use crate::state::lecture::Order;
+use crate::state::run::Run;
+use crate::state::work::Work;
+
+/// The maximum number of stops. The rest of the run can be reached by playing.
+const MOST: usize = 10_000;
+
+pub struct Events {
+    first: Key,
+    cache: RefCell<Option<Rc<Moments>>>,
+}
+
+struct Moments {
+    run: Run,
+    /// The playhead's position at each stop. Never empty.
+    keys: Vec<Key>,
+    /// Whether the network holds all messages and something is pending. Releasing it is one more stop.
+    is_held: bool,
+}
+
+impl Events {
+    pub fn starting_at(first: Key) -> Events {
+        Events { first, cache: RefCell::default() }
+    }
+
+    fn moments(&self, work: &Work) -> Rc<Moments> {
+        let mut cache = self.cache.borrow_mut();
+        cache.take_if(|moments| moments.run != work.run);
+        cache.get_or_insert_with(|| Rc::new(Moments::of(work, self.first))).clone()
+    }
+}
+
+impl Moments {
+    fn of(work: &Work, first: Key) -> Moments {
+        let session = work.run.session();
+        let end = work.origin.until.max(first.at);
+        let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
+        let keys: Vec<Key> = std::iter::successors(Some(first), next).take(MOST).collect();
+
+        let last = keys.last().copied().unwrap_or(first);
+        let is_held = gesture::holds_all(&*session, last) && !gesture::pending(&*session, last).is_empty();
+        Moments { run: work.run.clone(), keys, is_held }
+    }
+}
+
+impl Stops for Events {
+    fn count(&self, work: &Work) -> usize {
+        let moments = self.moments(work);
+        moments.keys.len() + usize::from(moments.is_held)
+    }
+
+    fn index(&self, work: &Work) -> usize {
+        self.moments(work).keys.partition_point(|&key| key <= work.now).saturating_sub(1)
+    }
+
+    fn show(&self, actions: &Actions, index: usize) {
+        let moments = self.moments(&actions.work.get());
+        let last = moments.keys.len() - 1;
+        actions.go(moments.keys[index.min(last)]);
+        if index > last {
+            obey(actions, Order::Step);
+        }
+    }
+
+    fn keeps_edits(&self) -> bool {
+        true
+    }
+}

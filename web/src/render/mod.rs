@@ -1,0 +1,8 @@
+//! Draws scenes, as SVG or on a canvas, and charts.
+
+pub mod canvas;
+pub mod chart;
+pub mod cut;
+pub mod epoch;
+pub mod layer;
+pub mod target;

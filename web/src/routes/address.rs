@@ -1,0 +1,274 @@
+//! Keeps the sandbox's document in the URL, for copying, reloading and the browser's history.
+//!
+//! A step or an edit replaces the address a moment later. Opening another document pushes a history entry. Earlier documents
+//! stay in memory with their undo histories, for Back and Forward.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
+use gloo::utils::{document, history, window};
+use lightcone_formats::link::{Document, from_json, to_json};
+use lightcone_protocols::chunk;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Map;
+use wasm_bindgen::JsValue;
+use yew::Callback;
+use yew::platform::spawn_local;
+
+use crate::base::dom;
+use crate::base::store::Subscription;
+use crate::player;
+use crate::routes::welcome;
+use crate::sandbox::open::{not_opened, ready};
+use crate::state::actions::Actions;
+use crate::state::look::Look;
+use crate::state::offer::Offer;
+use crate::state::opening::Opening;
+use crate::state::work::branches::Branches;
+use crate::state::work::{History, Work};
+use crate::state::{keep, link};
+
+/// The address is written this many ms after the last change.
+const LATER: u32 = 250;
+/// The storage key of the highest document number in this tab.
+const COUNT: &str = "lightcone.count";
+/// The storage key that records which document (by number) last rewrote its URL. See `number_at_start`.
+const REPLACED: &str = "lightcone.replaced";
+
+thread_local! {
+    /// Global, because a window has only one URL and the panic hook needs access to it.
+    static ADDRESS: RefCell<Address> = RefCell::default();
+}
+
+#[derive(Default)]
+struct Address {
+    /// Every document that was opened on this page, by number, as it was left.
+    documents: Map<u32, (Rc<Work>, Rc<Look>)>,
+    current: u32,
+    highest: u32,
+    /// The undo history that was last stored, and its document's number.
+    history: Option<(u32, History)>,
+    branches: Option<Branches>,
+    timer: Option<Timeout>,
+    subscriptions: Vec<Subscription>,
+}
+
+/// Whether this tab has had a run in its sandbox.
+pub(crate) fn has_stored_run() -> bool {
+    keep::get(COUNT).is_some()
+}
+
+fn next_number() -> u32 {
+    let stored = keep::get(COUNT).and_then(|count| count.parse().ok()).unwrap_or(0);
+    ADDRESS.with_borrow_mut(|address| {
+        address.highest = address.highest.max(stored) + 1;
+        keep::set(COUNT, &address.highest.to_string());
+        address.highest
+    })
+}
+
+/// Opens the document of the address, and keeps the address up to date from then on. The protocol's code must be loaded.
+pub fn start() -> Option<Actions> {
+    let offer = Offer {
+        is_hosted: dom::is_framed(),
+        fills_window: true,
+        has_storage: true,
+        presenter: Some(player::presenter()),
+        oncopy: Callback::from(|()| flush()),
+        ..player::offer()
+    };
+    let actions = Actions::new(first_document()?, offer);
+
+    let on_change = {
+        let actions = actions.clone();
+        move || record(actions.work.get(), actions.look.get())
+    };
+    on_change();
+    let subscriptions = vec![actions.work.subscribe(on_change.clone()), actions.look.subscribe(on_change)];
+    ADDRESS.with_borrow_mut(|address| address.subscriptions = subscriptions);
+    EventListener::new(&window(), "pagehide", |_| flush()).forget();
+    EventListener::new(&document(), "visibilitychange", |_| flush()).forget();
+    let stores = actions.clone();
+    EventListener::new(&window(), "popstate", move |_| navigate(&stores)).forget();
+    let stores = actions.clone();
+    let open = Callback::from(move |opening| stores.open_for_reader(opening, next_number(), push));
+    Some(Actions { open, back: Callback::from(|()| dom::back()), ..actions })
+}
+
+/// Records the current document, and schedules a URL update if the change affects its link.
+fn record(work: Rc<Work>, look: Rc<Look>) {
+    ADDRESS.with_borrow_mut(|address| {
+        let is_same = address.documents.get(&address.current).is_some_and(|(old, old_look)| {
+            (old.number, old.now, old.quiz, &old.scenario, old_look)
+                == (work.number, work.now, work.quiz, &work.scenario, &look)
+        });
+        if !is_same {
+            address.timer = Some(Timeout::new(LATER, flush));
+        }
+        address.current = work.number;
+        address.documents.insert(work.number, (work, look));
+    });
+}
+
+/// Adds a history entry for a document that is about to open.
+fn push(work: &Work, look: &Look) {
+    flush();
+    let url = format!("#{}", write_down(work, look));
+    let _ = history().push_state_with_url(&work.number.into(), "", Some(&url));
+}
+
+/// Restores the undo history and branches from session storage, if `is_kept`.
+fn remembering((mut work, look): (Work, Look), is_kept: bool) -> (Work, Look) {
+    if is_kept {
+        work.remember(keep::history(work.number));
+        work.branches = keep::branches(work.number);
+        fetch_ahead(&work);
+    }
+    (work, look)
+}
+
+/// Prefetches protocol code that undo, redo or switching branches may need.
+fn fetch_ahead(work: &Work) {
+    let History { past, future } = work.history();
+    let scenarios = past.iter().chain(&**future).map(|moment| &moment.scenario);
+    let mut scenarios = scenarios.chain(work.branches.list.iter().map(|branch| &branch.scenario));
+    if let Some(wanted) = scenarios.find(|scenario| !chunk::is_here(scenario)).cloned() {
+        spawn_local(async move {
+            let _ = chunk::fetch(&wanted).await;
+        });
+    }
+}
+
+/// Returns the scenario in the URL at startup. Until its protocol's code is loaded, the result is reliable only for
+/// choosing which code to fetch.
+pub fn scenario_at_start() -> Option<Scenario> {
+    let fragment = dom::fragment();
+    let kept = number_at_start().and_then(|number| recall(number, &fragment));
+    let document = kept.or_else(|| (fragment.len() > 1).then(|| link::from_link(&fragment).ok())?)?;
+    Some(document.scenario)
+}
+
+/// Starts the document that the address asks for. If that fails, starts the default document with an error banner.
+fn first_document() -> Option<(Work, Look)> {
+    let fragment = dom::fragment();
+    let kept = number_at_start().and_then(|number| Some((number, recall(number, &fragment)?)));
+    let (number, found) = match kept.clone() {
+        Some((number, document)) => (number, Ok(document)),
+        None if fragment.len() > 1 => (next_number(), link::from_link(&fragment)),
+        None => (next_number(), link::first().ok_or_else(|| "There is no protocol here.".to_owned())),
+    };
+    let is_kept = kept.is_some();
+    let opened =
+        found.and_then(|document| ready(number, &document)).map(|opened| remembering(opened, is_kept));
+    let (work, look) = opened
+        .or_else(|bad| {
+            let first = link::first().ok_or(bad.clone())?;
+            let (mut work, look) = ready(number, &first)?;
+            work.complain(not_opened("This link", &bad));
+            Ok::<_, String>((work, look))
+        })
+        .ok()?;
+    let _ = history_replace(number, &fragment);
+    Some((work, look))
+}
+
+fn state_number() -> Option<u32> {
+    history().state().ok()?.as_f64().map(|number| number as u32)
+}
+
+/// The number of the document that the page starts with. Chromium forgets the history's state if the address is replaced
+/// while a reload is under way.
+fn number_at_start() -> Option<u32> {
+    state_number().or_else(|| keep::get(REPLACED).filter(|_| dom::is_reloaded())?.parse().ok())
+}
+
+/// The stored document with this number, if it matches the fragment.
+fn recall(number: u32, fragment: &str) -> Option<Document> {
+    let kept = keep::document(number)?;
+    kept.is_at(fragment.trim_start_matches('#')).then(|| from_json(kept.file()).ok()).flatten()
+}
+
+fn history_replace(number: u32, fragment: &str) -> Result<(), JsValue> {
+    let url =
+        if fragment.is_empty() { dom::base() } else { format!("#{}", fragment.trim_start_matches('#')) };
+    history().replace_state_with_url(&JsValue::from(number), "", Some(&url))
+}
+
+/// Saves a document in session storage, and returns its URL fragment. If that would be too long for a link, returns
+/// only the protocol's name.
+fn write_down(work: &Work, look: &Look) -> String {
+    let document = link::address_document(work, look);
+    let mut fragment = link::fragment(&document);
+    if link::is_too_long(&fragment) {
+        fragment = work.scenario.protocol.clone();
+    }
+    keep::keep_document(work.number, &fragment, dom::fragment().trim_start_matches('#'), &to_json(&document));
+    fragment
+}
+
+/// Writes the current document into the address at once. Does nothing on a route that keeps no document there.
+pub fn flush() {
+    ADDRESS.with(|address| {
+        // After a panic the value may still be borrowed.
+        if let Ok(mut address) = address.try_borrow_mut() {
+            write(&mut address);
+        }
+    });
+}
+
+fn write(address: &mut Address) {
+    address.timer = None;
+    let Some((work, look)) = address.documents.get(&address.current) else { return };
+    let fragment = write_down(work, look);
+    let is_own = state_number() == Some(work.number);
+    if dom::fragment().trim_start_matches('#') != fragment || !is_own {
+        // If the history entry is not this document's, as after a link that failed to open, clear the key so that a
+        // reload retries the link.
+        keep::set(REPLACED, &if is_own { work.number.to_string() } else { String::new() });
+        let _ = history_replace(work.number, &fragment);
+    }
+    let is_kept =
+        |(number, history): &(u32, History)| *number == work.number && history.is_same(work.history());
+    if !address.history.as_ref().is_some_and(is_kept) {
+        keep::keep_history(work.number, work.history());
+        address.history = Some((work.number, work.history().clone()));
+    }
+    // Branches rarely change, and an unchanged list keeps its pointer.
+    let is_kept = |kept: &Branches| Rc::ptr_eq(&kept.list, &work.branches.list) && *kept == work.branches;
+    if !work.branches.list.is_empty() && !address.branches.as_ref().is_some_and(is_kept) {
+        keep::keep_branches(work.number, &work.branches);
+        address.branches = Some(work.branches.clone());
+    }
+}
+
+/// Handles Back, Forward, and an address that was changed by hand.
+fn navigate(actions: &Actions) {
+    if welcome::is_requested() {
+        // Forget the documents, or leaving the page would write one into the welcome's address.
+        drop(ADDRESS.take());
+        let _ = window().location().reload();
+        return;
+    }
+    let (fragment, number) = (dom::fragment(), state_number());
+    if let Some((work, look)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {
+        let mut work = (*work).clone();
+        (work.playing, work.awaited) = (false, None);
+        return actions.replace((work, (*look).clone()));
+    }
+    let stored = number.and_then(|number| recall(number, &fragment));
+    let is_kept = stored.is_some();
+    let opening =
+        stored.map_or_else(|| Opening::Link(fragment.clone()), |stored| Opening::Document(Box::new(stored)));
+    if let Some(moved) = opening.document().ok().and_then(|document| actions.moved(&document)) {
+        let _ = history_replace(moved.0.number, &fragment);
+        return actions.replace(moved);
+    }
+    let (stores, number) = (actions.clone(), number.unwrap_or_else(next_number));
+    let then = Callback::from(move |started| {
+        let _ = history_replace(number, &fragment);
+        stores.replace(remembering(started, is_kept));
+    });
+    actions.load(opening, number, then);
+}

@@ -1,0 +1,109 @@
+//! The content of an embedded frame: a lab, or a run that starts at its link's playhead.
+
+use lightcone_diagram::MIN_TEXT_PX;
+use lightcone_formats::link::Document;
+use lightcone_protocols::chunk;
+use lightcone_sim::time::Ns;
+
+use crate::routes::embed::lesson::{LESSON, Lesson};
+use crate::routes::lab::place::Place;
+use crate::routes::lab::text;
+use crate::sandbox::open::ready;
+use crate::state::look::{Look, ViewKind};
+use crate::state::work::Work;
+use crate::state::{code, link};
+
+const LAB: &str = "lab/";
+/// The largest text in a diagram, in px.
+const LARGEST: f64 = 48.0;
+
+pub enum Content {
+    Run(Box<Document>),
+    /// A lab, by its id.
+    Lab(String, Lesson),
+}
+
+impl Content {
+    /// Loads the content that a fragment or a whole address names. Also returns the requested step, from 0.
+    pub async fn fetch(address: &str) -> Result<(Content, usize), String> {
+        // The fragment may contain another `#`, in the name of a message.
+        let whole = if address.contains("://") { address.split_once('#') } else { None };
+        let (page, fragment) = whole.unwrap_or(("", address));
+        // Also accept URLs of the labs page, whose fragments have no `lab/` prefix.
+        let is_labs =
+            page.split('?').next().is_some_and(|page| page.trim_end_matches("index.html").ends_with("labs/"));
+        let lab = if is_labs { Some(fragment) } else { fragment.strip_prefix(LAB) };
+        match lab.map(Place::parse) {
+            Some(Place::Lab { id, step }) => {
+                let lesson =
+                    lesson(&id).await.map_err(|why| format!("The lab {id} could not be opened: {why}."))?;
+                let step = step.min(lesson.beats.len() - 1);
+                Ok((Content::Lab(id, lesson), step))
+            }
+            Some(Place::Home) => Err("This address names no lab.".to_owned()),
+            None => Ok((Content::Run(Box::new(run(fragment).await?)), 0)),
+        }
+    }
+
+    pub fn title(&self) -> String {
+        match self {
+            Content::Run(document) => {
+                let name = &document.scenario.protocol;
+                crate::state::run::protocol(name).map_or(name.as_str(), |entry| entry.title).to_owned()
+            }
+            Content::Lab(_, lesson) => lesson.beats[0].label.clone(),
+        }
+    }
+
+    /// The time at which a step's picture ends, if the lab names one.
+    pub fn end_of(&self, step: usize) -> Option<Ns> {
+        let Content::Lab(_, lesson) = self else { return None };
+        lesson.beats[step].in_lab()?.source().look.to
+    }
+
+    /// Opens a step's document. `number` is its sequence number among the documents that this frame has loaded.
+    pub fn open(&self, number: u32, step: usize, view: Option<ViewKind>) -> Result<(Work, Look), String> {
+        let document = match self {
+            Content::Run(document) => (**document).clone(),
+            Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
+        };
+        let (mut work, look) = ready(number, &document)?;
+        work.gone = number;
+        work.playing = false;
+        Ok((work, shaped(look, view)))
+    }
+}
+
+fn shaped(look: Look, view: Option<ViewKind>) -> Look {
+    Look { bare: true, sight: view.unwrap_or(look.sight), ..look }
+}
+
+/// The smallest font size in a frame of this size. It grows with the frame, to be legible when projected.
+pub fn text_px((width, height): (f64, f64)) -> f64 {
+    (width / 71.0).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
+}
+
+pub fn is_narrow((width, height): (f64, f64)) -> bool {
+    width < 760.0 && height > width * 1.2
+}
+
+/// Parses a link, and loads its protocol's code.
+async fn run(fragment: &str) -> Result<Document, String> {
+    let read = || match fragment {
+        "" => link::first().ok_or_else(|| "There is no protocol here.".to_owned()),
+        _ => link::from_link(fragment),
+    };
+    let bad = |why: String| format!("This link could not be opened: {}.", why.trim_end_matches('.'));
+    chunk::fetch(&read().map_err(bad)?.scenario).await.map_err(|why| bad(why.to_string()))?;
+    // Parse again: the result is reliable only once the protocol's code is loaded.
+    read().map_err(bad)
+}
+
+async fn lesson(id: &str) -> Result<Lesson, String> {
+    if !id.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '/' | '-' | '_')) {
+        return Err("this is not a valid lab name".to_owned());
+    }
+    let text = text::of_course(id).await?;
+    code::fetch(&text).await.map_err(|why| why.to_string())?;
+    LESSON.fetch().await.map_err(|why| why.to_string())?(&(id.to_owned(), text))
+}

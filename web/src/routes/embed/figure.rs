@@ -1,0 +1,68 @@
+//! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
+
+use lightcone_diagram::{Caption, Flow, Frame, Layout, View, lit, svg_with_caption};
+
+use crate::routes::embed::content::{is_narrow, text_px};
+use crate::sandbox::diagram::plan::space;
+use crate::state::look::Look;
+use crate::state::work::Work;
+
+/// The size of the smallest text, in px, as in the figures of labs.
+const TEXT_PX: f64 = 14.0;
+const LANE_GAP_PX: f64 = 40.0;
+/// The greatest width, in px. Paper would shrink the text of a wider picture too much.
+const MAX_WIDTH_PX: f64 = 960.0;
+/// The room for one line of the caption, in px.
+const CAPTION_PX: f64 = 34.0;
+/// The least zoom. Below it, too many marks overlap.
+const MIN_ZOOM: f64 = 0.15;
+/// The share of the time axis that lies before the playhead.
+const PAST: f64 = 0.7;
+/// A run with fewer events is stretched to fill the picture.
+const SHORT_RUN: usize = 1_000;
+/// A run with more events gets no picture, because laying it out would block the page.
+const MAX_EVENTS: usize = 100_000;
+
+/// Draws the run around its playhead as an SVG sized to match `frame_size`, with a caption below.
+pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption<'_>) -> Option<String> {
+    let events = work.run.events();
+    if events > MAX_EVENTS {
+        return None;
+    }
+    let flow = match (look.turned, is_narrow(frame_size)) {
+        (true, _) => look.view.flow,
+        (false, true) => Flow::TopToBottom,
+        (false, false) => Flow::LeftToRight,
+    };
+    let mut view = View {
+        flow,
+        text_px: TEXT_PX,
+        lane_gap_px: LANE_GAP_PX,
+        hide_future: work.hides(),
+        overview: false,
+        ..look.view.clone()
+    };
+    let session = work.run.session();
+    let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
+    let space = space(picture_size(frame_size), flow, zoom);
+    if events < SHORT_RUN {
+        view.stretch = Layout::stretch(&*session, &view, space);
+    }
+    let lay = if view.focus.is_some() { Layout::framed } else { Layout::new };
+    let layout = lay(&*session, &view, space);
+
+    let length = (space.along_px - layout.pinned()).max(1.0);
+    let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
+    let start = layout.clear_edge(start.max(0.0)).max(0.0);
+    let window = layout.window().unwrap_or((start, start + length));
+    let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(work.now) });
+    scene.layers.extend(view.request.and_then(|request| lit::layer(&layout, &*session, request)));
+    Some(svg_with_caption(&scene, window, caption))
+}
+
+/// The picture's size without the caption, chosen so that its text matches the frame's text size once it is scaled to
+/// fit.
+fn picture_size((width, height): (f64, f64)) -> (f64, f64) {
+    let scale = TEXT_PX / text_px((width, height));
+    ((width * scale).min(MAX_WIDTH_PX), height * scale - CAPTION_PX)
+}

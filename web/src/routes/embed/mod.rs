@@ -1,0 +1,45 @@
+//! The embedded view for slides, books and notebooks: the diagram and a few buttons, in an iframe whose URL has
+//! `?embed`. docs/frames.md describes its options and its messages to and from the host page.
+//!
+//! `content` loads the run or lab, and `view` mounts the sandbox with a player of its steps. An embed never
+//! writes to its URL or to browser storage, and never takes the focus by itself. The module is a lazily loaded chunk.
+
+mod content;
+mod figure;
+mod frame;
+mod hold;
+mod host;
+mod keys;
+mod lesson;
+mod message;
+mod options;
+mod report;
+mod row;
+mod view;
+
+use gloo::utils::window;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::lazy::{self, Lazy, LazyProps};
+
+lazy::chunk! {
+    static EMBED: embed(()) = |()| {
+        crate::sandbox::diagram::scene::load();
+        html! { <frame::Frame /> }
+    };
+}
+
+pub fn is_requested() -> bool {
+    let is_it = |word: &str| word.trim_start_matches('?').starts_with("embed");
+    window().location().search().is_ok_and(|search| search.split('&').any(is_it))
+}
+
+/// Loads and mounts the embedded view. The placeholder in index.html stays up meanwhile.
+pub fn start() {
+    spawn_local(async {
+        // `Lazy` displays the error if the fetch fails.
+        let _ = EMBED.fetch().await;
+        yew::Renderer::<Lazy>::with_props(LazyProps { part: EMBED.with(()) }).render();
+    });
+}

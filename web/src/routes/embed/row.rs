@@ -1,0 +1,90 @@
+//! The row below the diagram: a few buttons, the step, and a caption.
+
+use lightcone_sim::order::Key;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::fetch::at_hand;
+use crate::base::icons::{Sign, icon};
+use crate::base::parts::button::Button;
+use crate::routes::embed::content::Content;
+use crate::routes::embed::options::Options;
+use crate::routes::embed::view::Ask;
+use crate::state::link;
+use crate::state::look::Look;
+use crate::state::work::Work;
+
+/// Above this many steps, the total is not shown.
+const MANY: usize = 99;
+
+pub struct Row<'a> {
+    /// (current step from 1, number of steps)
+    pub place: (usize, usize),
+    pub now: Key,
+    pub playing: bool,
+    pub can_undo: bool,
+    /// The caption's heading and text. Either may be empty.
+    pub words: (String, AttrValue),
+    /// An error to show instead of the caption.
+    pub trouble: Option<AttrValue>,
+    pub options: &'a Options,
+}
+
+/// `whole` returns the URL for the "Open the whole page" link.
+pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) -> Html {
+    let Row { place: (step, steps), now, playing, can_undo, words: (heading, text), trouble, options } =
+        shown;
+    let is_bad = trouble.is_some();
+    let text = trouble.unwrap_or(text);
+    let press = |ask: Ask| {
+        let obey = obey.clone();
+        Callback::from(move |_: MouseEvent| obey.emit(ask))
+    };
+    let (sign, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    // The URL encodes the current run, so build it on click.
+    let onclick = Callback::from(move |event: MouseEvent| {
+        if let Some(anchor) =
+            event.target_dyn_into::<web_sys::Element>().and_then(|target| target.closest("a").ok()?)
+        {
+            let _ = anchor.set_attribute("href", &whole.emit(()));
+        }
+    });
+    // Hide the total when it is large, as when every event is a step.
+    let place = if steps > MANY { step.to_string() } else { format!("{step} of {steps}") };
+    html! {
+        <footer class="embed-row" data-now={now.to_string()}>
+            <div class="embed-keys" role="group" aria-label="Steps" hidden={!options.controls}>
+                { Button::new(Sign::StepBack, "Back", press(Ask::Previous)).hint("←").class("quiet").disabled(step <= 1).html() }
+                { Button::new(sign, label, press(Ask::Play(None))).hint("Space").class("quiet").html() }
+                { Button::new(Sign::Step, "Forward", press(Ask::Next)).hint("→").class("quiet").disabled(step >= steps).html() }
+                <output class="embed-place" aria-label="Step">{ place }</output>
+                <span hidden={!can_undo}>{ Button::new(Sign::Undo, "Undo", press(Ask::Undo)).hint("Ctrl+Z").class("quiet").html() }</span>
+            </div>
+            <div class="embed-words" hidden={!options.caption && !is_bad} aria-live="polite">
+                <b hidden={heading.is_empty() || is_bad}>{ heading }</b>
+                <span class={is_bad.then_some("wrong")}>{ text }</span>
+            </div>
+            <div class="embed-end" hidden={!options.controls}>
+                { Button::new(Sign::Fit, "Full screen", press(Ask::FillScreen)).hint("v").class("quiet").html() }
+                <a class="button quiet embed-whole" href={dom::page()} target="_blank" rel="noopener"
+                    title="Open the whole page" aria-label="Open the whole page" {onclick}>{ icon(Sign::Go) }</a>
+            </div>
+        </footer>
+    }
+}
+
+/// Returns the URL of the full page: the labs page for an unedited lab, and otherwise the sandbox with the current run.
+pub fn whole(content: &Content, step: usize, work: &Work) -> String {
+    let page = dom::page();
+    match content {
+        Content::Lab(id, _) if !work.can_undo() && at_hand().is_none() => {
+            let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
+            format!("{folder}/labs/#{id}/{}", step + 1)
+        }
+        Content::Lab(..) => format!("{page}#{}", link::fragment(&link::document(work, &Look::default()))),
+        Content::Run(document) => {
+            let look = Look::from_map(&document.view);
+            format!("{page}#{}", link::fragment(&link::document(work, &look)))
+        }
+    }
+}

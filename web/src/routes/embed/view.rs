@@ -1,0 +1,251 @@
+//! Mounts the sandbox with a row of buttons, and passes the commands of the reader and the host page to the player.
+
+use std::rc::Rc;
+
+use lightcone_diagram::Caption;
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::dom::{self, window_size};
+use crate::base::hooks::measure::use_size;
+use crate::base::hooks::store::{Handle, use_store};
+use crate::base::store::Store;
+use crate::player::{self, Beats, Events, Player, Stops};
+use crate::routes::embed::content::{Content, is_narrow, text_px};
+use crate::routes::embed::figure::figure;
+use crate::routes::embed::frame::{Opened, RequestHandler};
+use crate::routes::embed::hold::{use_hold, use_swipes};
+use crate::routes::embed::host::HostChannel;
+use crate::routes::embed::keys::use_frame_keys;
+use crate::routes::embed::message::Notice;
+use crate::routes::embed::options::{Keys, Options};
+use crate::routes::embed::report::{Answer, Now, use_reporting};
+use crate::routes::embed::row::{Row, row, whole};
+use crate::sandbox::{Embedding, Sandbox, chart};
+use crate::state::actions::Actions;
+use crate::state::lecture::{Lecture, Order};
+use crate::state::look::ViewKind;
+use crate::state::offer::Offer;
+use crate::state::words;
+use crate::state::work::{Work, WorkAction};
+
+/// A command from a key, a button or the host page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ask {
+    /// Goes to a step, counted from 1 and clamped to the last.
+    GoTo(usize),
+    Next,
+    Previous,
+    /// Plays (`true`), pauses (`false`) or toggles (`None`).
+    Play(Option<bool>),
+    Undo,
+    Redo,
+    /// Toggles full screen.
+    FillScreen,
+    ReportState,
+    Figure,
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub opened: Rc<Opened>,
+    pub class: Classes,
+    pub dark: bool,
+    pub options: Rc<Options>,
+    pub keys: Keys,
+    pub host: HostChannel,
+    pub handler: RequestHandler,
+}
+
+#[component]
+pub fn View(props: &Props) -> Html {
+    let Props { opened, options, host, .. } = props;
+    let content = &opened.content;
+    let player = use_memo((), |()| mount(opened, options.view));
+    let actions = &player.actions;
+    let (work, pick, pop) = (use_store(&actions.work), use_store(&actions.pick), use_store(&actions.pop));
+    let look = use_store(&actions.look);
+    let measured = use_size(&actions.root);
+    let size = measured.unwrap_or_else(window_size);
+
+    let index = player.index();
+    let step = index + 1;
+    let count = player.count();
+    let until = work.origin.until.max(opened.first.0.now.at);
+    use_end(&work, content.end_of(index).map_or(until, |end| end.min(until)), until);
+
+    let answers = use_mut_ref(Vec::<Answer>::new);
+    let request_count = use_state_eq(|| 0_u32);
+    let obey = use_callback((*player).clone(), obey);
+    {
+        let (obey, answers, count) = (obey.clone(), answers.clone(), request_count.setter());
+        let counter = Rc::new(std::cell::Cell::new(*request_count));
+        let (work, look, host, words) =
+            (work.clone(), look.clone(), host.clone(), caption_of(content, index, &work));
+        *props.handler.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
+            if ask == Ask::Figure {
+                let caption = Caption { heading: &words.0, text: &words.1 };
+                let too_large = || Notice::Error { text: TOO_LARGE.to_owned(), of: "figure".to_owned() };
+                let svg = figure(&work.latest(), &look.latest(), window_size(), caption);
+                return host.send(&svg.map_or_else(too_large, |svg| Notice::Figure { svg }), id.as_ref());
+            }
+            obey.emit(ask);
+            answers.borrow_mut().push((ask, id));
+            counter.set(counter.get().wrapping_add(1));
+            count.set(counter.get());
+        }));
+    }
+    let now = Now { step, steps: count, playing: work.playing, at: work.now.at };
+    use_reporting(host, opened, now, (*request_count, answers), measured.is_some());
+
+    let is_open = pop.is_some() || pick.is_some();
+    let close = {
+        let (pop, pick) = (pop.store(), pick.store());
+        Callback::from(move |()| {
+            pop.set(None);
+            pick.set(None);
+        })
+    };
+    use_frame_keys(props.keys, host, obey.clone(), is_open.then_some(close));
+    let held = use_hold();
+    use_swipes(props.keys, host, held);
+
+    let below = Row {
+        place: (step, count),
+        now: work.now,
+        playing: work.playing,
+        can_undo: work.can_undo(),
+        words: caption_of(content, index, &work),
+        trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
+        options,
+    };
+    let whole = {
+        let (opened, work) = (opened.clone(), work.clone());
+        Callback::from(move |()| whole(&opened.content, index, &work))
+    };
+
+    let has_own_charts = matches!(content, Content::Lab(..));
+    let charts = chart::wanted(&work, &look, has_own_charts);
+    // A sketch has clocks and labels between its lanes, so allow two extra rows.
+    let rows = work.run.nodes().len() + 2 * usize::from(work.run.session().trace().is_sketch());
+    // Charts take a third of the frame.
+    let height = wanted_height(size.0, rows) * if charts.is_some() { 3 } else { 2 } / 2;
+    use_wanting(host, size.0, height);
+
+    let embedding = Embedding {
+        class: classes!(props.class.clone(), held.then_some("held")),
+        dark: props.dark,
+        narrow: is_narrow(size),
+        text_px: text_px(size),
+        wants_rule: options.rule,
+        has_own_charts,
+        step,
+        transport: row(below, &obey, whole),
+    };
+    html! { <Sandbox actions={actions.clone()} embedding={Rc::new(embedding)} /> }
+}
+
+/// Creates the stores, and the player of a run's events or a lab's steps. `view` overrides the view of each step.
+fn mount(opened: &Opened, view: Option<ViewKind>) -> Player<dyn Stops> {
+    let offer = Offer {
+        is_hosted: dom::is_framed(),
+        fills_window: true,
+        arranges_views: true,
+        restarts_scenes: true,
+        ..player::offer()
+    };
+    let actions = Actions::new(opened.first.clone(), offer);
+    actions.lecture.set(Lecture { on: true, ..Lecture::default() });
+
+    let stops: Rc<dyn Stops> = match &opened.content {
+        Content::Run(_) => Rc::new(Events::starting_at(opened.first.0.now)),
+        Content::Lab(_, lesson) => {
+            let scene = lesson.scene;
+            let scene = Callback::from(move |beat| {
+                let mut document = scene(&beat)?;
+                document.view.extend(view.map(|view| ("as".to_owned(), view.name().into())));
+                Some(document)
+            });
+            Rc::new(Beats { beats: lesson.beats.clone(), position: Store::new(opened.step), scene })
+        }
+    };
+    Player { actions, stops }
+}
+
+/// Returns the heading and text of a lab's step, or a description of a run's latest event.
+fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue) {
+    match content {
+        Content::Lab(_, lesson) => {
+            let (heading, text) = lesson.captions[step].clone();
+            (heading, text.into())
+        }
+        Content::Run(_) => {
+            let text = words::happened(&*work.run.session(), &work.scenario, work.now);
+            (String::new(), text.into())
+        }
+    }
+}
+
+/// The preferred height in px of the diagram and its button row.
+fn wanted_height(width: f64, lanes: usize) -> u32 {
+    // Derive the font size from the width alone, or resizing to this height would increase it again.
+    let text = text_px((width, f64::INFINITY));
+    ((lanes as f64 * 3.7 + 9.0) * text).round() as u32
+}
+
+#[hook]
+fn use_wanting(host: &HostChannel, width: f64, height: u32) {
+    use_effect_with((host.clone(), width.round() as u32, height), |(host, width, height)| {
+        host.send(&Notice::Resize { width: *width, height: *height }, None);
+    });
+}
+
+/// Pauses playback at `end`. If resumed, playback continues to `until`.
+#[hook]
+fn use_end(work: &Handle<Work>, end: Ns, until: Ns) {
+    let now = work.now.at;
+    let before = use_mut_ref(|| now);
+    let has_come = before.replace(now) < end && now >= end;
+    let over = if has_come { Some(end) } else { (now >= until).then_some(until) };
+    use_effect_with(over.filter(|_| work.playing), {
+        let work = work.store();
+        move |over| {
+            if let Some(over) = *over {
+                work.dispatch(WorkAction::Pause);
+                work.dispatch(WorkAction::Go(Key::end_of(over)));
+            }
+        }
+    });
+}
+
+const TOO_LARGE: &str = "This run is too large for a figure.";
+const NO_FULL_SCREEN: &str =
+    "The page around this diagram does not allow full screen: its frame needs allow=\"fullscreen\".";
+
+fn obey(ask: Ask, player: &Player<dyn Stops>) {
+    let actions = &player.actions;
+    let dispatch = |action| actions.work.dispatch(action);
+    if !matches!(ask, Ask::ReportState | Ask::Figure) {
+        dispatch(WorkAction::Dismiss);
+    }
+    if matches!(ask, Ask::GoTo(_) | Ask::Next | Ask::Previous) {
+        actions.pop.set(None);
+        actions.pick.set(None);
+    }
+
+    match ask {
+        Ask::GoTo(step) => player.go(step.saturating_sub(1)),
+        Ask::Next | Ask::Previous => player.advance(ask == Ask::Next),
+        Ask::Play(wanted) if wanted != Some(actions.work.get().playing) => actions.order(Order::Play),
+        Ask::Undo => dispatch(WorkAction::Undo),
+        Ask::Redo => dispatch(WorkAction::Redo),
+        Ask::FillScreen => {
+            let is_allowed = dom::full_screen(!dom::fills_screen());
+            if !is_allowed {
+                dispatch(WorkAction::Complain(NO_FULL_SCREEN.to_owned()));
+            }
+        }
+        Ask::Play(_) | Ask::ReportState | Ask::Figure => {}
+    }
+}

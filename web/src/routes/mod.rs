@@ -1,0 +1,10 @@
+//! Each route reads its address and mounts the parts. The routes of the labs are in `web/labs`.
+
+pub mod address;
+pub mod app;
+pub mod bar;
+pub mod embed;
+pub mod failure;
+pub mod lab;
+pub mod restored;
+pub mod welcome;

@@ -1,0 +1,97 @@
+//! The welcome's live run, with its caption and the faults to try.
+
+use lightcone_sim::order::Key;
+use yew::prelude::*;
+
+use super::runs::{FAULTS, HEALTHY, Trial};
+use crate::base::dom;
+use crate::base::hooks::store::use_store;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::commands;
+use crate::sandbox::hooks::computing::use_computing;
+use crate::sandbox::hooks::keys::{Command, use_keys, use_letting_go};
+use crate::sandbox::hooks::playback::use_playback;
+use crate::sandbox::pictures::Views;
+use crate::sandbox::top::banner::banners;
+use crate::sandbox::transport::caption::use_caption;
+use crate::state::actions::{Actions, use_actions};
+use crate::state::lecture::Order;
+use crate::state::opening::Opening;
+use crate::state::work::WorkAction;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub narrow: bool,
+    pub dark: bool,
+}
+
+#[component]
+pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
+    let actions = use_actions();
+    let (work, preferences) = (use_store(&actions.work), use_store(&actions.preferences));
+    let trial = use_state_eq(|| &HEALTHY);
+    let notable = use_playback(&work, preferences.speed, actions.shown.clone());
+    use_computing(&work);
+    let oncommand = use_callback(actions.clone(), obey);
+    use_keys(Some(oncommand), preferences.keyless);
+    use_letting_go(&actions.root);
+    let of_event = use_caption(&work, &notable).text;
+    let caption = match work.can_undo() {
+        false if work.stop.is_some() => trial.opening.into(),
+        false if work.now == Key::end_of(trial.to) => trial.outcome.into(),
+        _ => of_event,
+    };
+    let fault = |fault: &'static Trial| {
+        let is_on = *trial == fault;
+        let (actions, trial) = (actions.clone(), trial.setter());
+        let next = if is_on { &HEALTHY } else { fault };
+        let onclick = Callback::from(move |_: MouseEvent| {
+            trial.set(next);
+            match next.document() {
+                Ok(document) => actions.open_scene(&document),
+                Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
+            }
+        });
+        html! { <button type="button" class="button" aria-pressed={is_on.to_string()} {onclick}>{ fault.label }</button> }
+    };
+    let key = |sign, label: &'static str, hint: &'static str, order| {
+        Button::new(sign, label, actions.ordering(order)).hint(hint).class("quiet").html()
+    };
+    let (sign, label) = if work.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let text_px = if narrow { 12.0 } else { 14.0 };
+    html! {
+        <section class="demo" aria-label="A live run of Raft">
+            { banners(&actions, &work) }
+            <div class="main"><Views {text_px} {narrow} {dark} is_bare=true has_own_charts=true steady=true /></div>
+            <p class="demo-caption" aria-live={if work.playing { "off" } else { "polite" }}>{ caption }</p>
+            <div class="demo-buttons">
+                <span>{ "Try:" }</span>
+                { for FAULTS.iter().map(fault) }
+                <span class="demo-keys">
+                    { key(Sign::StepBack, "Step back", "←", Order::StepBack) }
+                    { key(sign, label, "Space", Order::Play) }
+                    { key(Sign::Step, "Step", "→", Order::Step) }
+                </span>
+            </div>
+        </section>
+    }
+}
+
+fn obey(command: Command, actions: &Actions) {
+    match command {
+        Command::Search => dom::focus(".site-search input"),
+        // These need the whole window, so the run moves to the sandbox.
+        Command::Present
+        | Command::Notes
+        | Command::Aside
+        | Command::Choose
+        | Command::Branch
+        | Command::Before => {
+            if let Some(document) = actions.document() {
+                actions.open.emit(Opening::Document(Box::new(document)));
+            }
+        }
+        _ => commands::obey(actions, command),
+    }
+}

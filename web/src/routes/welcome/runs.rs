@@ -1,0 +1,116 @@
+//! The welcome's runs: one write to three Raft servers, undisturbed or with one fault.
+
+use lightcone_formats::link::Document;
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use serde_json::json;
+
+use crate::state::link;
+
+#[derive(Debug, PartialEq)]
+pub struct Trial {
+    pub label: &'static str,
+    /// A script entry, as JSON.
+    fault: Option<&'static str>,
+    focus: &'static [&'static str],
+    from: Ns,
+    pub to: Ns,
+    /// The caption while the run plays.
+    pub opening: &'static str,
+    /// The caption at `to`.
+    pub outcome: &'static str,
+}
+
+pub static HEALTHY: Trial = Trial {
+    label: "No fault",
+    fault: None,
+    focus: &["\"write x=2\"", "\"append x=2\"", "\"ok 2\"", "to c1"],
+    from: Ns::ms(618),
+    to: Ns::ms(694),
+    opening: "A client asks the leader, B, to write x=2.",
+    outcome: "Once two of three servers have x=2, the leader commits it.",
+};
+
+pub static FAULTS: [Trial; 3] = [
+    Trial {
+        label: "Crash the leader",
+        fault: Some(r#"{"at": "720ms", "do": "crash", "node": "B"}"#),
+        focus: &["crash B", "timer C", "RequestVote from C", "to C", "role C"],
+        from: Ns::ms(710),
+        to: Ns::ms(1_092),
+        opening: "The leader, B, crashes just after the write.",
+        outcome: "B is silent, so C times out and wins an election. C still has x=2.",
+    },
+    Trial {
+        label: "Cut the network",
+        fault: Some(r#"{"at": "615ms", "do": "partition", "groups": [["A", "C"], ["B", "c1"]]}"#),
+        focus: &["partition", "\"write x=2\"", "\"append x=2\""],
+        from: Ns::ms(612),
+        to: Ns::ms(670),
+        opening: "The leader, B, is cut off from the other two servers.",
+        outcome: "Only B has x=2, so B cannot commit it. The client waits.",
+    },
+    Trial {
+        label: "Lose a message",
+        fault: Some(r#"{"at": "645ms", "do": "drop", "message": "B#11"}"#),
+        opening: "The leader's message to C gets lost.",
+        outcome: "C missed x=2. A and B are a majority, so B commits it anyway.",
+        to: Ns::ms(696),
+        ..HEALTHY
+    },
+];
+
+impl Trial {
+    /// The run as a scene that plays up to its outcome.
+    pub fn document(&self) -> Result<Document, String> {
+        let write = |at, op| json!({ "at": at, "do": "op", "client": "c1", "op": op, "node": "B" });
+        let mut script = vec![write("420ms", "put x 1"), write("620ms", "put x 2")];
+        if let Some(fault) = self.fault {
+            script.push(serde_json::from_str(fault).map_err(|bad| bad.to_string())?);
+        }
+        // Heartbeats are rare, so that none crosses the write.
+        let params = json!({
+            "noop": false, "heartbeat_interval": "200ms", "client_timeout": "1s",
+            "election_timeout_min": "300ms", "election_timeout_max": "600ms",
+        });
+        let scenario = json!({
+            "version": 1, "protocol": "raft", "nodes": 3, "seed": 6, "until": "4s", "params": params,
+            "workload": { "clients": 1, "ops": [] }, "script": script,
+        });
+        let mut document = link::from_file(&scenario.to_string())?;
+        document.playhead = Some(Key::end_of(self.from));
+        let view = [
+            ("focus", json!({ "on": self.focus, "from": self.from, "to": self.to })),
+            ("state", json!(["log"])),
+            ("plays", json!(format!("{}ns", self.to.0))),
+        ];
+        document.view.extend(view.map(|(name, value)| (name.to_owned(), value)));
+        Ok(document)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lightcone_sim::landmarks::Landmark;
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+    use crate::state::work::Work;
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn each_run_shows_what_its_caption_says() {
+        // The nodes that get an answer, lose a message, and become leader within the scene.
+        let expected = [["c1", "", ""], ["", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
+        for (trial, expected) in std::iter::once(&HEALTHY).chain(&FAULTS).zip(expected) {
+            let scenario = trial.document().expect("a document").scenario;
+            let work = Work::open(1, scenario, None, false).expect("a run");
+            let session = work.run.session();
+            let found = [Landmark::Answer, Landmark::Loss, Landmark::Leader].map(|landmark| {
+                let next = session.trace().next_landmark(Key::end_of(trial.from), landmark);
+                next.filter(|(_, key)| key.at <= trial.to)
+                    .map_or(String::new(), |(id, _)| id.node.to_string())
+            });
+            assert_eq!(found, expected, "{}", trial.label);
+        }
+    }
+}

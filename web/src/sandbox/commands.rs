@@ -1,0 +1,259 @@
+//! Keyboard commands and their targets.
+
+use gloo::utils::document;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::landmarks::Landmark;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::Trace;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::hooks::store::use_store;
+use crate::sandbox::choices::focus_choice;
+use crate::sandbox::diagram::menu::crash_or_recover;
+use crate::sandbox::hooks::keys::{Command, use_keys, use_letting_go};
+use crate::sandbox::panels::jump::jump;
+use crate::sandbox::top::chrome::toggle_panels;
+use crate::sandbox::transport::verbs::choose;
+use crate::sandbox::views::sights::offered;
+use crate::state::actions::{Actions, Pop};
+use crate::state::lecture::{Lecture, Order};
+use crate::state::look::LookAction;
+use crate::state::pick::Pick;
+use crate::state::preferences::PreferencesAction;
+use crate::state::requests::Request;
+use crate::state::search::SearchAction;
+use crate::state::words;
+use crate::state::work::{Intervention, Work, WorkAction};
+
+#[hook]
+pub fn use_commands(actions: &Actions, has_keys: bool) {
+    let keyless = use_store(&actions.preferences).keyless;
+    let run = use_callback(actions.clone(), |command, actions| obey(actions, command));
+    use_keys(has_keys.then_some(run), keyless);
+    use_letting_go(&actions.root);
+}
+
+pub(crate) fn obey(actions: &Actions, command: Command) {
+    let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
+    // A route that draws its own presentation also handles its keys, so act as if nothing were being presented.
+    let Lecture { on: presenting, black: dark, .. } =
+        if actions.offer.presenter.is_none() { Lecture::default() } else { *actions.lecture.get() };
+    let order = |order| actions.order(order);
+    let dispatch = |action| actions.work.dispatch(action);
+    let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
+    // The import sheet hides the run, so ignore commands for it.
+    if matches!(pop, Some(Pop::Files(..))) && !matches!(command, Command::Escape | Command::Large) {
+        return;
+    }
+    if matches!(command, Command::Partition | Command::Crash) && is_recorded(&work.scenario) {
+        return dispatch(WorkAction::Complain(words::unchangeable(&work.scenario).to_owned()));
+    }
+    match command {
+        // While the screen is blanked, the first press only unblanks it.
+        Command::Space | Command::Step | Command::StepBack | Command::Click(_) | Command::Highlight(_)
+            if dark =>
+        {
+            order(Order::Black);
+        }
+        Command::Space if presenting => order(Order::Step),
+        Command::Blank if presenting => order(Order::Black),
+        Command::Laser if presenting => order(Order::Laser),
+        Command::Laser => {}
+        Command::Notes | Command::Present if actions.offer.presenter.is_none() => {}
+        Command::Notes => order(Order::Notes),
+        Command::Present => order(Order::Present),
+        Command::Play | Command::Space | Command::Blank => order(Order::Play),
+        Command::Step => order(Order::Step),
+        Command::StepBack => order(Order::StepBack),
+        Command::Click(on) if !presenting => {
+            order(if on { Order::Step } else { Order::StepBack });
+        }
+        Command::Click(on) | Command::Highlight(on) => order(Order::Highlight(on)),
+        Command::Veil => {
+            dispatch(if work.hides() { WorkAction::Reveal } else { WorkAction::Veil(true) });
+        }
+        Command::ToStart => order(Order::ToStart),
+        Command::ToEnd => dispatch(WorkAction::ToEnd),
+        Command::Faster => actions.preferences.dispatch(PreferencesAction::Faster(true)),
+        Command::Slower => actions.preferences.dispatch(PreferencesAction::Faster(false)),
+        Command::Undo => dispatch(WorkAction::Undo),
+        Command::Redo => dispatch(WorkAction::Redo),
+        Command::Branch => dispatch(WorkAction::Branch),
+        Command::Over if work.branches.shown().is_some() => {
+            actions.preferences.dispatch(PreferencesAction::TurnOver)
+        }
+        Command::Over => {}
+        Command::Help => toggle(Pop::Help),
+        Command::Share => toggle(Pop::Share),
+        Command::Partition => toggle(Pop::Partition(None, None)),
+        Command::Crash => crash(actions, work, pick, pop),
+        Command::See(sight) => {
+            let is_offered = offered(sight, &*work.run.session()) == sight;
+            if is_offered {
+                actions.look.dispatch(LookAction::See(sight));
+            }
+        }
+        Command::Large => actions.preferences.dispatch(PreferencesAction::Enlarge),
+        Command::Aside => toggle_panels(actions),
+        Command::Choose => choose(actions, work),
+        Command::Choice(is_down) => focus_choice(is_down),
+        Command::Fit => actions.look.dispatch(LookAction::Fit),
+        Command::GoToPick => {
+            // Release the borrow of the session before moving: a borrowed session cannot be computed further.
+            let key = picked_event(work, pick).map(|(_, key)| key);
+            if let Some(key) = key {
+                actions.go(key);
+            }
+        }
+        Command::Escape => {
+            // Each press dismisses one thing, from the open menu down to the presentation.
+            if pop.is_some() {
+                actions.pop.set(None);
+            } else if pick.is_some() {
+                actions.pick.set(None);
+            } else if dark {
+                order(Order::Black);
+            } else if actions.look.get().search.request.is_some() {
+                actions.look.dispatch(LookAction::Search(SearchAction::Light(None)));
+            } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
+                dispatch(WorkAction::Cancel);
+            } else if !actions.requests.send(Request::CancelHunt) && presenting {
+                order(Order::Present);
+            }
+        }
+        Command::Search => search(),
+        Command::Found(back) => {
+            actions.look.dispatch(LookAction::Search(SearchAction::Step(back)));
+            if actions.look.get().search.text.is_empty() {
+                actions.requests.send(Request::Difference { is_back: back });
+            }
+        }
+        Command::Trace => dispatch(WorkAction::Trace),
+        Command::Before => dispatch(WorkAction::CompareBefore),
+        Command::Agree => {
+            actions.requests.send(Request::Cut);
+        }
+        Command::ZoomIn => actions.look.dispatch(LookAction::Nearer(true)),
+        Command::ZoomOut => actions.look.dispatch(LookAction::Nearer(false)),
+        Command::Menu => menu(actions, work, pick),
+        Command::Jump if work.quiz => jump(actions, work, Landmark::Leader),
+        Command::Jump => toggle(Pop::Jump),
+        Command::NextLeader => jump(actions, work, Landmark::Leader),
+        Command::NextViolation => jump(actions, work, Landmark::Violation),
+        Command::NextHere => {
+            let here = pick.map(Pick::node).or_else(|| work.last_event().map(|id| id.node));
+            if let Some(node) = here {
+                jump(actions, work, Landmark::At(node));
+            }
+        }
+        Command::PickEffect | Command::PickCause => {
+            let next = {
+                let session = work.run.session();
+                let trace = session.trace();
+                let from = pick.or(trace.last_event(work.now).map(Pick::Event));
+                let next = if command == Command::PickEffect {
+                    from.and_then(|pick| pick.effect(trace))
+                } else {
+                    from.and_then(|pick| pick.cause(trace))
+                };
+                next.filter(|next| !work.hides() || next.happened(trace, work.now))
+            };
+            if next.is_some() {
+                actions.pick.set(next);
+            }
+        }
+        Command::PickHere | Command::PickNext | Command::PickBefore | Command::PickUp | Command::PickDown => {
+            if let Some(event) = pick_by_key(work, pick, command) {
+                actions.pick.set(Some(Pick::Event(event)));
+            }
+        }
+    }
+}
+
+/// Focuses the search field. A hidden toolbar cannot take the focus, so show it briefly; the focus then keeps it
+/// visible.
+fn search() {
+    let Ok(Some(toolbar)) = document().query_selector(".toolbar") else { return };
+    let _ = toolbar.set_attribute("data-called", "");
+    dom::focus(".search-field");
+    let _ = toolbar.remove_attribute("data-called");
+}
+
+/// Crashes or recovers the node whose menu is open or whose event is selected. Otherwise toggles the node chooser.
+fn crash(actions: &Actions, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
+    let node = match (pop, pick) {
+        (Some(Pop::Lane(node, ..)), _) => node,
+        (None, Some(Pick::Event(EventId { node, .. }))) if !node.is_client() => node,
+        (Some(Pop::Crash), _) => return actions.pop.set(None),
+        _ => return actions.pop.set(Some(Pop::Crash)),
+    };
+    let action = crash_or_recover(&*work.run.session(), work.now, node);
+    actions.pop.set(None);
+    actions.act(Intervention::Now(action));
+}
+
+/// Opens the menu of the selection, or else of the latest event's node, next to its mark.
+fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
+    let session = work.run.session();
+    let trace = session.trace();
+    let beside =
+        |mark: String| dom::middle(&format!("svg.body [data-target='{mark}']")).unwrap_or((360.0, 180.0));
+    let pop = match pick.or(trace.last_event(work.now).map(Pick::Event)) {
+        Some(Pick::Message(id)) => Some(Pop::Message(id, beside(format!("message {id}")))),
+        Some(Pick::Event(id)) => trace
+            .event(id)
+            .map(|event| Pop::Lane(id.node, beside(format!("event {id}")), pick.map(|_| event.at()))),
+        None => None,
+    };
+    drop(session);
+    actions.pop.set(pop);
+}
+
+fn picked_event(work: &Work, pick: Option<Pick>) -> Option<(EventId, Key)> {
+    let session = work.run.session();
+    let id = pick?.event(session.trace())?;
+    session.trace().event(id).map(|event| (id, event.key))
+}
+
+/// Returns the event that a key command selects, relative to the selection or else to the latest event.
+fn pick_by_key(work: &Work, pick: Option<Pick>, command: Command) -> Option<EventId> {
+    let picked = picked_event(work, pick).map(|(id, _)| id);
+    let session = work.run.session();
+    let trace = session.trace();
+    let here = trace.last_event(work.now);
+    let from = picked.or(here);
+    match command {
+        Command::PickNext => neighbour(trace, from, 1),
+        Command::PickBefore => neighbour(trace, from, -1),
+        Command::PickUp => across(&*session, from, -1),
+        Command::PickDown => across(&*session, from, 1),
+        _ => here,
+    }
+}
+
+/// Returns the event at offset `by` from `from` in the total order.
+fn neighbour(trace: &Trace, from: Option<EventId>, by: isize) -> Option<EventId> {
+    let order = trace.order();
+    let Some(key) = from.and_then(|id| trace.event(id)).map(|event| event.key) else {
+        return order.first().copied();
+    };
+    let place = trace.count_until(key).checked_sub(1)?.checked_add_signed(by)?;
+    order.get(place).copied()
+}
+
+/// The event of the next lane, up or down, that is nearest in time.
+fn across(session: &dyn Session, from: Option<EventId>, by: isize) -> Option<EventId> {
+    let trace = session.trace();
+    let from = from?;
+    let at = trace.event(from)?.key;
+    let node = trace.nodes().at(trace.nodes().index(from.node)?.checked_add_signed(by)?);
+    let lane = trace.lane(node)?;
+    let before = trace.node_count_until(node, at);
+    let candidates =
+        [before, before + 1].into_iter().filter(|&index| index > 0 && index as usize <= lane.events.len());
+    let distance = |index: &u32| lane.events[*index as usize - 1].at().0.abs_diff(at.at.0);
+    candidates.min_by_key(distance).map(|index| EventId { node, index })
+}

@@ -1,0 +1,209 @@
+//! A second diagram: another branch, or another log, with the differences highlighted in both.
+
+use std::rc::Rc;
+
+use lightcone_diagram::differences::{Differences, Stretch, Texts};
+use lightcone_diagram::overlay::Two;
+use lightcone_diagram::slower::slower;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::recorded::is_recorded;
+use yew::prelude::*;
+
+use crate::base::hooks::store::{Handle, use_own_store};
+use crate::base::icons::Sign;
+use crate::base::lazy;
+use crate::base::parts::button::Button;
+use crate::sandbox::diagram::compared::compared;
+use crate::sandbox::diagram::other::{Compared, Elsewhere, use_other, use_theirs, use_together};
+use crate::sandbox::diagram::pane::{LanesOf, Pane};
+use crate::sandbox::top::options::order;
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::look::Look;
+use crate::state::pick::Pick;
+use crate::state::requests::{Request, use_request};
+use crate::state::shown::Shown;
+use crate::state::words;
+use crate::state::work::Work;
+use crate::state::work::branches::Branch;
+
+/// The parts that only one of two compared runs has, for highlighting.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Lit {
+    pub name: AttrValue,
+    pub stretches: Rc<Vec<Stretch>>,
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct BesideProps {
+    /// The branch shown in the second diagram.
+    pub branch: Branch,
+    /// The active branch.
+    pub work: Handle<Work>,
+    pub look: Handle<Look>,
+    /// The size of the smallest text.
+    pub text_px: f64,
+    pub narrow: bool,
+    pub dark: bool,
+    /// The selection in the active branch.
+    pub pick: Option<Pick>,
+    /// Receives the parts that only the active branch has.
+    pub onlit: Callback<Option<Lit>>,
+    /// Receives the selection in the second diagram.
+    pub onelsewhere: Callback<Option<Elsewhere>>,
+}
+
+lazy::chunk! {
+    /// The second diagram. Its playhead is synchronised with the main one in both directions.
+    pub static BESIDE: beside(BesideProps) = |props| html! { <Beside ..props.clone() /> };
+}
+
+#[component]
+fn Beside(props: &BesideProps) -> Html {
+    let actions = use_actions();
+    let (branch, work) = (&props.branch, &props.work);
+    let other = use_other(branch, work);
+    let theirs = use_theirs(props.pick, &branch.name, &actions, &other, &props.onelsewhere);
+    let pop = use_own_store(|| None::<Pop>);
+    let shown = use_memo((), |()| Shown::default());
+    let texts = use_state_eq(|| None::<Texts>);
+    let found = use_memo((work.run.clone(), other.run.clone(), *texts), {
+        let (work, other) = (work.clone(), other.clone());
+        move |&(.., texts)| {
+            let (differences, texts) = read(&work, &other, "", |two| match texts {
+                Some(texts) => (Differences::of(two, texts), texts),
+                None => Differences::of_logs(two),
+            });
+            (Compared(Rc::new(differences)), texts)
+        }
+    });
+    let (differences, used) = (&found.0.0, found.1);
+    let slower = use_memo((work.run.clone(), other.run.clone()), {
+        let (work, other) = (work.clone(), other.clone());
+        move |_| read(&work, &other, "", slower)
+    });
+    let together = use_together(work, &other, Some(found.0.clone()));
+    let names = [work.branches.name().to_owned(), branch.name.clone()];
+    let lit = use_memo((found.0.clone(), names), |(found, names)| {
+        [0, 1].map(|run| Lit {
+            name: names[run].clone().into(),
+            stretches: Rc::new(found.0.only(run).collect()),
+        })
+    });
+    use_effect_with(lit.clone(), {
+        let onlit = props.onlit.clone();
+        move |lit| {
+            onlit.emit(Some(lit[0].clone()));
+            move || onlit.emit(None)
+        }
+    });
+    let place = use_state_eq(|| None::<usize>);
+    use_effect_with((work.scenario.clone(), other.scenario.clone(), used), {
+        let place = place.setter();
+        move |_| place.set(None)
+    });
+    let onstep = {
+        let (actions, differences, place, theirs) =
+            (actions.clone(), differences.clone(), place.setter(), theirs.store());
+        let narrow = props.narrow;
+        Callback::from(move |to: usize| {
+            let Some(difference) = differences.list().get(to) else { return };
+            place.set(Some(to));
+            together.emit(difference.at);
+            if narrow {
+                // Select nothing: the event panel would crowd out both diagrams.
+                return;
+            }
+            let event = |run: usize| difference.only[run].map(|only| Pick::Event(only.begin()));
+            actions.pick.set(event(0));
+            theirs.set(event(1).filter(|_| event(0).is_none()));
+        })
+    };
+    let steps = use_steps(&onstep, *place, differences.list().len());
+    let ontexts = {
+        let texts = texts.setter();
+        let next = if used == Texts::Whole { Texts::WithoutNumbers } else { Texts::Whole };
+        Callback::from(move |_: MouseEvent| texts.set(Some(next)))
+    };
+    let is_log = is_recorded(&work.scenario);
+    let numbers = Button::new(Sign::Eye, "Ignore numbers in what happened", ontexts).text("Ignore numbers");
+    let own = Actions { work: other.store(), pick: theirs.store(), pop: pop.store(), ..actions.clone() };
+    let lanes = is_log.then(|| lanes(&props.look, work, differences));
+    let summary = if work.hides() {
+        String::new()
+    } else {
+        read(work, &other, &branch.name, |two| {
+            let slower = slower.as_ref().as_ref().filter(|_| place.is_none());
+            let slower = slower.map(|slower| slower.sentence(two.names) + " ").unwrap_or_default();
+            slower + &sentence(differences, two, *place)
+        })
+    };
+    html! {
+        <div class="beside" role="region" aria-label={format!("Branch {}", branch.name)}>
+            <div class="beside-head">
+                <h2>{ branch.name.clone() }</h2>
+                <p class="small beside-words" role="status" title={summary.clone()}>{ summary.clone() }</p>
+                <span class="beside-steps" hidden={work.hides()}>
+                    { steps }
+                    if is_log { { numbers.class("quiet").pressed(used == Texts::WithoutNumbers).html() } }
+                </span>
+                { compared(&actions, (!is_log).then_some(false), branch.id, &branch.name) }
+            </div>
+            <ContextProvider<Actions> context={own}>
+                <Pane work={other.clone()} look={props.look.clone()} text_px={props.text_px} pick={*theirs} narrow={props.narrow} dark={props.dark} options_open=false shown={(*shown).clone()} lit={lit[1].clone()} {lanes} fixed=true />
+            </ContextProvider<Actions>>
+        </div>
+    }
+}
+
+fn read<T>(work: &Work, other: &Work, name: &str, then: impl FnOnce(Two<'_>) -> T) -> T {
+    let (first, second) = (work.run.session(), other.run.session());
+    then(Two { first: &*first, second: &*second, names: [work.branches.name(), name] })
+}
+
+/// The buttons and the keys that step through the differences.
+#[hook]
+fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
+    let step = |to: Option<usize>| to.filter(|&to| to < count).map(|to| onstep.reform(move |()| to));
+    let before = step(place.and_then(|place| place.checked_sub(1)));
+    let next = step(Some(place.map_or(0, |place| place + 1)));
+
+    let requests = use_actions().requests;
+    use_request(&requests, Request::Difference { is_back: true }, before.clone());
+    use_request(&requests, Request::Difference { is_back: false }, next.clone());
+
+    let button = |sign, label: &'static str, hint, step: Option<Callback<()>>| {
+        let onclick = step.clone().unwrap_or_default().reform(drop);
+        Button::new(sign, label, onclick).hint(hint).class("quiet").disabled(step.is_none())
+    };
+    html! {
+        <>
+            <span>{ button(Sign::Previous, "Previous difference", "X", before).html() }</span>
+            <span>{ button(Sign::Next, "Next difference", "x", next).worded().html() }</span>
+        </>
+    }
+}
+
+/// Describes the number of differences, and the one at `place` (by default the first).
+fn sentence(differences: &Differences, two: Two<'_>, place: Option<usize>) -> String {
+    let list = differences.list();
+    let place = place.filter(|&place| place < list.len());
+    let Some(difference) = list.get(place.unwrap_or(0)) else { return "The same to the end.".to_owned() };
+    let at = words::moment(two.first.trace(), difference.at[0].at);
+    let count = match (place, list.len()) {
+        (Some(place), all) => format!("Difference {} of {all}, at {at}", place + 1),
+        (None, 1) => format!("One difference, at {at}"),
+        (None, all) => format!("{all} differences, the first at {at}"),
+    };
+    format!("{count}. {}.", differences.sentence(two, difference))
+}
+
+/// Maps the first log's lane order, hidden lanes and groups onto the second log.
+fn lanes(look: &Look, work: &Work, differences: &Differences) -> LanesOf {
+    let partner = |node: NodeId| differences.partner(0, node);
+    let group = |group: &Vec<NodeId>| group.iter().copied().filter_map(partner).collect();
+    LanesOf {
+        order: order(look, work).into_iter().filter_map(partner).collect(),
+        hidden: look.view.hidden_nodes.iter().copied().filter_map(partner).collect(),
+        groups: look.view.groups.iter().map(group).collect(),
+    }
+}

@@ -1,0 +1,133 @@
+//! Handles clicks on the diagram: inspect a mark, open a menu, or jump to a moment.
+
+use lightcone_diagram::{Flow, Layout, Target};
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{Cause, Trace};
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::render::target;
+use crate::sandbox::diagram::grasp::snapped;
+use crate::state::actions::{Actions, Pop};
+use crate::state::look::LookAction;
+use crate::state::pick::Pick;
+use crate::state::pointer::Click;
+
+/// The hit radius of a mark in px, large enough for a finger.
+pub const NEAR: f64 = 14.0;
+
+/// Converts client coordinates to coordinates in the diagram's body.
+pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
+    let body = node.cast::<Element>()?.query_selector("svg.body").ok().flatten()?;
+    let bounds = body.get_bounding_client_rect();
+    Some((x - bounds.left(), y - bounds.top()))
+}
+
+pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
+    if let Some(onpoint) = &*actions.onpoint.get() {
+        return onpoint.emit(click);
+    }
+    match click {
+        Click::Pick(pick) => {
+            actions.pick.set(pick);
+            actions.look.dispatch(LookAction::Picked);
+        }
+        Click::Menu(node, when) => {
+            actions.pop.set(Some(Pop::Lane(
+                node,
+                (f64::from(event.client_x()), f64::from(event.client_y())),
+                when,
+            )));
+        }
+        Click::Message(id) => {
+            actions.pick.set(Some(Pick::Message(id)));
+            actions
+                .pop
+                .set(Some(Pop::Message(id, (f64::from(event.client_x()), f64::from(event.client_y())))));
+        }
+        Click::Go(now) => actions.go(now),
+        Click::Nothing => {}
+    }
+}
+
+/// Interprets a click from the mark under or near the pointer.
+pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &MouseEvent) -> Click {
+    let trace = session.trace();
+    let place = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
+    let target = target::under(event.target(), trace);
+    if let Some(Target::Lane(id)) = target
+        && let Some((x, y)) = place.filter(|_| !target::is_in_heads(event.target()))
+    {
+        // Event dots are small, so prefer a nearby one to the lane.
+        return match layout.nearest(session, x, y, NEAR / 2.0) {
+            Some(Target::Event(event)) => Click::Pick(Some(Pick::Event(event))),
+            _ => Click::Menu(id, Some(time_at(layout, (x, y)))),
+        };
+    }
+    // The playhead's line covers the event that it has just reached.
+    if target == Some(Target::Now) {
+        let near = place.and_then(|(x, y)| layout.nearest(session, x, y, NEAR));
+        return near.and_then(|near| click_on(trace, near)).unwrap_or(Click::Nothing);
+    }
+    let click = target.and_then(|target| click_on(trace, target));
+    click.or_else(|| Some(near_miss(session, layout, place?))).unwrap_or(Click::Nothing)
+}
+
+/// Interprets a click on a mark, regardless of the pointer's position.
+pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
+    let event_of = |node, index| Click::Pick(Some(Pick::Event(EventId { node, index })));
+    Some(match target {
+        Target::Event(id) => Click::Pick(Some(Pick::Event(id))),
+        Target::Message(id) | Target::Head(id) => Click::Pick(Some(Pick::Message(id))),
+        Target::Lane(id) => Click::Menu(id, None),
+        Target::Timer(id) => trace.timer(id).map_or(Click::Nothing, |timer| event_of(id.node, timer.event)),
+        Target::Op(id) => {
+            let op = trace.ops().find(|op| op.id == id);
+            op.map_or(Click::Nothing, |op| event_of(id.client, op.invoked))
+        }
+        Target::Entry(id) | Target::Begin(id) | Target::End(id) => {
+            let caused =
+                |&id_of: &EventId| trace.event(id_of).is_some_and(|event| event.cause == Cause::Entry(id));
+            let event = trace.order().iter().copied().find(caused)?;
+            Click::Pick(Some(Pick::Event(event)))
+        }
+        Target::Now => Click::Nothing,
+    })
+}
+
+/// Assigns a click that missed every mark to a nearby mark, a lane or the time axis.
+fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
+    let (along, across) = match layout.view().flow {
+        Flow::LeftToRight => (x, y),
+        Flow::TopToBottom => (y, x),
+    };
+    match layout.nearest(session, x, y, NEAR) {
+        Some(Target::Event(id)) => return Click::Pick(Some(Pick::Event(id))),
+        Some(Target::Message(id)) => return Click::Pick(Some(Pick::Message(id))),
+        _ => {}
+    }
+    let lane = layout.lane_at(across).and_then(|node| Some((node, (layout.lane_y(node)? - across).abs())));
+    match lane {
+        Some((node, away)) if away < NEAR => Click::Menu(node, Some(time_at(layout, (x, y)))),
+        // Outside the outermost lanes, a click moves the playhead.
+        Some((node, away)) if away > 24.0 && is_outermost(layout, node, across) => {
+            Click::Go(Key::end_of(layout.time_at(along)))
+        }
+        // The overview has nothing to select between lanes.
+        _ if layout.is_overview() => Click::Go(Key::end_of(layout.time_at(along))),
+        _ => Click::Pick(None),
+    }
+}
+
+fn time_at(layout: &Layout, (x, y): (f64, f64)) -> Ns {
+    snapped(layout, if layout.view().flow == Flow::LeftToRight { x } else { y })
+}
+
+fn is_outermost(layout: &Layout, node: NodeId, across: f64) -> bool {
+    let Some(lane) = layout.lane_y(node) else { return false };
+    let beyond = across + (across - lane) * 4.0;
+    layout.lane_at(beyond) == Some(node)
+}

@@ -1,0 +1,348 @@
+//! *Choose the next message*: the waiting messages stand at their receivers' lanes, as buttons.
+
+use std::rc::Rc;
+
+use lightcone_diagram::text::width;
+use lightcone_diagram::{Flow, Layer, Layout, Shape, Target};
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::scenario::Action;
+use lightcone_sim::session::{PendingItem, Session};
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::{lazy, style};
+use crate::render::epoch;
+use crate::sandbox::parts::pop::Sheet;
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::shown::Plan;
+use crate::state::work::{Intervention, Work};
+use crate::state::{gesture, words};
+
+/// The width for a button's text, the height of its lines, and its padding and margin, in text sizes. See `inbox.css`.
+const TEXT_WIDTH: f64 = 11.5;
+const LINE: f64 = 1.2;
+const PADDING: f64 = 0.75;
+/// The room for *Time out* above the first stack, and between two stacks, in text sizes.
+const HEADER: f64 = 2.4;
+const GAP: f64 = 0.5;
+/// The most messages that one lane shows unfolded.
+const MOST: usize = 8;
+
+/// The context that tells a pane whether to show the waiting messages.
+#[derive(Clone, Copy, PartialEq)]
+pub struct HasInboxes(pub bool);
+
+#[derive(PartialEq)]
+pub enum Waiting {
+    Lanes(Handle<Work>, Plan),
+    /// The menu of all messages to one node, and its position in the window.
+    Messages(Actions, Handle<Work>, NodeId, (f64, f64)),
+    Timers(Actions, Handle<Work>, (f64, f64)),
+}
+
+lazy::chunk! {
+    pub static INBOX: inbox(Waiting) = |waiting| {
+        style::adopt(include_str!(concat!(env!("OUT_DIR"), "/inbox.css")));
+        match waiting {
+            Waiting::Lanes(work, plan) => html! { <Inboxes work={work.clone()} plan={plan.clone()} /> },
+            Waiting::Messages(actions, work, node, at) => message_menu(actions, work, *node, *at),
+            Waiting::Timers(actions, work, at) => timer_menu(actions, work, *at),
+        }
+    };
+}
+
+/// Removes the arrows of held messages, since their buttons stand for them.
+pub fn hide_held(session: &dyn Session, layers: &mut [Layer]) {
+    let is_held = |shape: &Shape| match shape.target {
+        Some(Target::Message(id)) => session.trace().message(id).is_some_and(|message| message.is_held()),
+        _ => shape.class.starts_with("held-") || shape.class.starts_with("ghost"),
+    };
+    for layer in layers.iter_mut().filter(|layer| layer.shapes.iter().any(is_held)) {
+        Rc::make_mut(&mut layer.shapes).retain(|shape| !is_held(shape));
+    }
+}
+
+struct Message {
+    id: MsgId,
+    to: NodeId,
+    label: String,
+    /// Sender and receiver, as in `A→B`.
+    route: String,
+    is_cut: bool,
+    epoch: Option<u64>,
+}
+
+impl Message {
+    fn kind(&self) -> &str {
+        self.label.split(' ').next().unwrap_or_default()
+    }
+
+    /// The button's height, in text sizes.
+    fn height(&self) -> f64 {
+        let length = width(&self.label, 1.14) + width(&self.route, 1.0) + 0.3;
+        (length / TEXT_WIDTH).ceil() * LINE + PADDING
+    }
+}
+
+/// The waiting messages, oldest first.
+fn messages(work: &Work) -> Vec<Message> {
+    let session = work.run.session();
+    let messages = session.pending(work.now).into_iter().filter_map(|pending| {
+        let PendingItem::Message { id, to } = pending.what else { return None };
+        let is_cut = gesture::is_cut(&*session, id, work.now);
+        let route = format!("{}→{}", words::name(&work.scenario, id.node), words::name(&work.scenario, to));
+        Some(Message { id, to, label: pending.label, route, is_cut, epoch: pending.epoch })
+    });
+    let mut messages: Vec<_> = messages.collect();
+    messages.sort_by_key(|message| session.trace().message(message.id).map(|record| record.sent));
+    messages
+}
+
+/// Groups values by name, in the order in which the names first occur.
+fn grouped<'a, T>(values: impl Iterator<Item = (&'a str, T)>) -> Vec<(&'a str, Vec<T>)> {
+    let mut groups: Vec<(&str, Vec<T>)> = Vec::new();
+    for (name, value) in values {
+        match groups.iter_mut().find(|group| group.0 == name) {
+            Some(group) => group.1.push(value),
+            None => groups.push((name, vec![value])),
+        }
+    }
+    groups
+}
+
+/// The buttons at one lane. Lengths are in text sizes.
+struct Stack<'a> {
+    node: NodeId,
+    lane: f64,
+    top: f64,
+    messages: Vec<&'a Message>,
+    /// The number of oldest messages that share one button.
+    folded: usize,
+}
+
+impl Stack<'_> {
+    fn height(&self) -> f64 {
+        let shown: f64 = self.messages[self.folded..].iter().map(|message| message.height()).sum();
+        shown + if self.folded > 0 || self.messages.is_empty() { LINE + PADDING } else { 0.0 }
+    }
+}
+
+/// Returns a stack for each lane with waiting messages or an idle client, from top to bottom.
+fn stacks<'a>(layout: &Layout, work: &Work, messages: &'a [Message]) -> Vec<Stack<'a>> {
+    let (text, session) = (layout.view().text_px, work.run.session());
+    let most = if layout.view().flow == Flow::LeftToRight { MOST } else { 0 };
+    let stack = |node: NodeId| {
+        let messages: Vec<_> = messages.iter().filter(|message| message.to == node).collect();
+        let is_idle =
+            node.is_client() && session.trace().lane(node)?.ops.last().is_none_or(|op| op.returned.is_some());
+        let (lane, folded) = (layout.lane_y(node)? / text, messages.len().saturating_sub(most));
+        (is_idle || !messages.is_empty()).then_some(Stack { node, lane, top: 0.0, messages, folded })
+    };
+    let mut stacks: Vec<_> = work.run.nodes().iter().filter_map(stack).collect();
+    stacks.sort_by(|one, other| one.lane.total_cmp(&other.lane));
+    let mut end = layout.across() / text;
+    while let Some(crowded) = pack(&mut stacks, end) {
+        stacks[crowded].folded = (stacks[crowded].folded + 1).max(2);
+    }
+    // Centre each stack on its lane, as far as its neighbours allow.
+    for stack in stacks.iter_mut().rev() {
+        stack.top = (stack.lane - stack.height() / 2.0).min(end - stack.height()).max(stack.top);
+        end = stack.top - GAP;
+    }
+    stacks
+}
+
+/// Moves each stack as high as it can stand while touching its lane. If one is pushed off its lane or beyond `end`,
+/// returns the stack that must fold a message.
+fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
+    // The stacks from `first` on push each other.
+    let (mut free, mut first) = (HEADER, 0);
+    for place in 0..stacks.len() {
+        let stack = &mut stacks[place];
+        stack.top = free.max(stack.lane - stack.height() + GAP);
+        if stack.top > free {
+            first = place;
+        }
+        free = stack.top + stack.height() + GAP;
+        if stack.top > stack.lane || free > end + GAP {
+            let foldable = (first..=place).filter(|&it| stacks[it].folded.max(1) < stacks[it].messages.len());
+            if let Some(fullest) = foldable.max_by_key(|&it| stacks[it].messages.len() - stacks[it].folded) {
+                return Some(fullest);
+            }
+        }
+    }
+    None
+}
+
+#[derive(Properties, PartialEq)]
+struct InboxesProps {
+    work: Handle<Work>,
+    plan: Plan,
+}
+
+#[component]
+fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
+    let actions = use_actions();
+    let pointed = use_state_eq(Vec::<MsgId>::new);
+    let onpoint = use_callback(pointed.setter(), |ids: Vec<MsgId>, pointed| pointed.set(ids));
+    let (messages, text, now) = (messages(work), layout.view().text_px, layout.x_of(work.now.instant()));
+    let mut end = 0.0;
+    let lane = |stack: Stack<'_>| {
+        // Margins rather than positions, so that a stack that is taller than estimated covers no other.
+        let style = format!(
+            "--margin: {}em; --height: {}em; --lane: {}em",
+            stack.top - end,
+            stack.height(),
+            stack.lane
+        );
+        end = stack.top + stack.height();
+        html! {
+            <ul key={stack.node.to_string()} class="inbox" aria-label={format!("Waiting for {}", words::name(&work.scenario, stack.node))} ~style={style}>
+                { buttons(&actions, work, &stack, layout.view().flow, &onpoint) }
+            </ul>
+        }
+    };
+    let lanes: Html = stacks(layout, work, &messages).into_iter().map(lane).collect();
+    let ways: Html = messages
+        .iter()
+        .filter(|message| pointed.contains(&message.id))
+        .filter_map(|message| way(layout, work, message))
+        .collect();
+    // The diagram lies beneath, and must not take these for its own.
+    let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
+    let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
+    let style = format!(
+        "font-size: {text}px; --heads: {}px; --now: {now}px; --tail: {}px",
+        layout.gutter().ceil(),
+        layout.tail()
+    );
+    html! {
+        <div class="inboxes" ~style={style} role="group" aria-label="Waiting messages" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
+            <svg class="inbox-way" aria-hidden="true">{ ways }</svg>
+            <div class="inbox-column">
+                <div>{ lanes }</div>
+                <div class="inbox-timers">{ opener(&actions, "Time out…".to_owned(), Pop::Timers) }</div>
+            </div>
+        </div>
+    }
+}
+
+fn buttons(
+    actions: &Actions,
+    work: &Work,
+    stack: &Stack<'_>,
+    flow: Flow,
+    onpoint: &Callback<Vec<MsgId>>,
+) -> Html {
+    let node = stack.node;
+    if stack.messages.is_empty() {
+        return html! { <li>{ opener(actions, "Call…".to_owned(), move |at| Pop::Lane(node, at, None)) }</li> };
+    }
+    let (folded, shown) = stack.messages.split_at(stack.folded);
+    let kinds = grouped(folded.iter().map(|message| (message.kind(), ())));
+    let kinds =
+        kinds.iter().map(|(kind, all)| format!("{} {kind}", all.len())).collect::<Vec<_>>().join(", ");
+    let summary = match flow {
+        Flow::TopToBottom => format!("{}…", folded.len()),
+        _ if width(&kinds, 1.0) <= TEXT_WIDTH => format!("{kinds}…"),
+        _ => format!("{} {}…", folded.len(), if shown.is_empty() { "messages" } else { "more" }),
+    };
+    let fold = (!folded.is_empty()).then(|| {
+        let ids = || folded.iter().map(|message| message.id).collect::<Vec<_>>();
+        html! {
+            <li key="folded" title={kinds}
+                onpointerenter={pointing::<PointerEvent>(onpoint, ids())} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
+                onfocusin={pointing::<FocusEvent>(onpoint, ids())} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
+                { opener(actions, summary, move |at| Pop::Inbox(node, at)) }
+            </li>
+        }
+    });
+    fold.into_iter().chain(shown.iter().map(|message| card(actions, work, message, onpoint))).collect()
+}
+
+/// A listener that shows where these messages came from.
+fn pointing<E: 'static>(onpoint: &Callback<Vec<MsgId>>, ids: Vec<MsgId>) -> Callback<E> {
+    onpoint.reform(move |_: E| ids.clone())
+}
+
+/// A button that opens a menu below itself.
+fn opener(actions: &Actions, text: String, menu: impl Fn((f64, f64)) -> Pop + 'static) -> Html {
+    let pop = actions.pop.clone();
+    let onclick = Callback::from(move |event: MouseEvent| {
+        let bounds = event.target_unchecked_into::<web_sys::Element>().get_bounding_client_rect();
+        pop.set(Some(menu((bounds.left(), bounds.bottom()))));
+    });
+    html! { <button type="button" class="inbox-choice inbox-more" aria-haspopup="dialog" {onclick}>{ text }</button> }
+}
+
+fn choosing(actions: &Actions, choice: Intervention) -> Callback<MouseEvent> {
+    let actions = actions.clone();
+    Callback::from(move |_| {
+        actions.pop.set(None);
+        actions.act(choice.clone());
+    })
+}
+
+fn card(actions: &Actions, work: &Work, message: &Message, onpoint: &Callback<Vec<MsgId>>) -> Html {
+    let id = message.id;
+    let [from, to] = [id.node, message.to].map(|node| words::name(&work.scenario, node));
+    let name = format!("{} from {from} to {to}", message.label);
+    let title = if message.is_cut { "The link is cut, so this message cannot arrive" } else { "Deliver" };
+    let lose = choosing(actions, Intervention::Now(Action::Drop { message: id }));
+    html! {
+        <li key={id.to_string()} class={classes!("inbox-card", epoch::class(message.epoch))}
+            onpointerenter={pointing::<PointerEvent>(onpoint, vec![id])} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
+            onfocusin={pointing::<FocusEvent>(onpoint, vec![id])} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
+            <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={choosing(actions, Intervention::Deliver(id))}>
+                <span>{ &message.route }</span>{ " " }<b>{ &message.label }</b>
+            </button>
+            { Button::new(Sign::Cross, format!("Lose {name}"), lose).class("quiet").html() }
+        </li>
+    }
+}
+
+/// The line from where a message was sent to where it waits.
+fn way(layout: &Layout, work: &Work, message: &Message) -> Option<Html> {
+    let (sender, sent) = (message.id.node, work.run.session().trace().message(message.id)?.sent);
+    let (x, y) = (layout.x_on(sender, sent), layout.lane_y(sender)?);
+    let d = format!("M{x} {y}L{} {}", layout.x_of(work.now.instant()) + 8.0, layout.lane_y(message.to)?);
+    Some(html! { <path class={epoch::class(message.epoch)} {d} /> })
+}
+
+fn message_menu(actions: &Actions, work: &Work, node: NodeId, at: (f64, f64)) -> Html {
+    let messages = messages(work);
+    let own = messages.iter().filter(|message| message.to == node);
+    let kinds = grouped(own.map(|message| (message.kind(), card(actions, work, message, &Callback::noop()))));
+    menu(format!("Waiting for {}", words::name(&work.scenario, node)), at, kinds)
+}
+
+fn timer_menu(actions: &Actions, work: &Work, at: (f64, f64)) -> Html {
+    let session = work.run.session();
+    let mut pending = session.pending(work.now);
+    pending.sort_by_key(|pending| pending.what);
+    let timers = pending.iter().filter_map(|pending| {
+        let PendingItem::Timer(id) = pending.what else { return None };
+        let name = words::name(&work.scenario, id.node);
+        let role = session.trace().status(id.node, work.now).map(|status| session.role_words(status));
+        let button = html! {
+            <li class="inbox-card">
+                <button type="button" class="inbox-choice" aria-label={format!("Fire {} at {name}", pending.label)} onclick={choosing(actions, Intervention::Fire(id))}>
+                    <b>{ &name }</b>{ " " }<span>{ role }</span>
+                </button>
+            </li>
+        };
+        Some((pending.label.as_str(), button))
+    });
+    menu("Time out".to_owned(), at, grouped(timers))
+}
+
+fn menu(title: String, at: (f64, f64), groups: Vec<(&str, Vec<Html>)>) -> Html {
+    html! {
+        <Sheet {title} name="inbox" {at}>
+            <p hidden={!groups.is_empty()}>{ "Nothing is waiting." }</p>
+            { for groups.into_iter().map(|(name, buttons)| html! { <section><h3>{ name }</h3><ul>{ for buttons }</ul></section> }) }
+        </Sheet>
+    }
+}

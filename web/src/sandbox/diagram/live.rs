@@ -1,0 +1,35 @@
+//! The sandbox's default view: state at the lanes' ends, larger text, and the last event strongest.
+
+use lightcone_diagram::{AUTO_STATE, Flow, View};
+use lightcone_sim::recorded::is_recorded;
+use yew::prelude::*;
+
+use crate::sandbox::diagram::inbox::HasInboxes;
+use crate::sandbox::diagram::pane::PaneProps;
+use crate::state::actions::use_actions;
+
+/// A run with more nodes shows their state only on request.
+pub const MOST_NODES: usize = 32;
+const TEXT_PX: f64 = 14.0;
+/// The height in px that each lane, and each of the two margins, needs for `TEXT_PX`.
+const LANE_PX: f64 = 58.0;
+
+/// Makes the view live, unless an author has arranged it, it is fitted to the window, or the pane is one of two.
+#[hook]
+pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
+    let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true));
+    let offer = use_actions().offer;
+    let work = &props.work;
+    let is_arranged = *use_memo(work.number, |_| offer.arranges_views || props.look.opens.to.is_some());
+    let (nodes, compares) = (work.run.nodes().len(), props.fixed || work.branches.shown().is_some());
+    let is_framed = view.focus.is_some() || props.look.fitted.is_some();
+    if is_arranged || compares || is_framed || nodes > MOST_NODES || is_recorded(&work.scenario) {
+        return view;
+    }
+    let mut view = View { state: view.state.or_else(|| Some(vec![AUTO_STATE.to_owned()])), ..view };
+    view.hide_future |= has_inboxes;
+    if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (nodes + 2) as f64 * LANE_PX) {
+        view.text_px = view.text_px.max(TEXT_PX);
+    }
+    view
+}

@@ -1,0 +1,237 @@
+//! Keyboard navigation: the diagram is one Tab stop, arrow keys move between marks, and each mark is announced in a
+//! sentence.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::document;
+use lightcone_diagram::{Flow, Layout, Selected, Way};
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent};
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::lazy;
+use crate::sandbox::diagram::pane::selected;
+use crate::state::actions::{Pop, use_actions};
+use crate::state::pick::Pick;
+use crate::state::shown::Plan;
+use crate::state::work::Work;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    Go(Way),
+    Menu,
+}
+
+const ACTIVE: &str = "aria-activedescendant";
+
+/// Maps a key to a navigation step. Arrow keys follow the diagram's orientation.
+fn step(key: &str, flow: Flow) -> Option<Step> {
+    let way = match (key, flow) {
+        ("ArrowRight", Flow::LeftToRight) | ("ArrowDown", Flow::TopToBottom) => Way::On,
+        ("ArrowLeft", Flow::LeftToRight) | ("ArrowUp", Flow::TopToBottom) => Way::Back,
+        ("ArrowUp", Flow::LeftToRight) | ("ArrowLeft", Flow::TopToBottom) => Way::Up,
+        ("ArrowDown", Flow::LeftToRight) | ("ArrowRight", Flow::TopToBottom) => Way::Down,
+        ("Home", _) => Way::First,
+        ("End", _) => Way::Last,
+        ("Enter", _) => return Some(Step::Menu),
+        _ => return None,
+    };
+    Some(Step::Go(way))
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct SpokenProps {
+    /// The diagram's focusable scroll container.
+    pub node: NodeRef,
+    /// The DOM id of the description, which the container references in `aria-activedescendant`.
+    pub id: AttrValue,
+    pub flow: Flow,
+    /// The size of the lane heads and the state pictures along the time axis, in px.
+    pub gutter: f64,
+    pub words: AttrValue,
+    /// The selection's position in the diagram's body.
+    pub at: Option<(f64, f64)>,
+    /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer.
+    #[prop_or_default]
+    pub is_clicked: bool,
+    pub onstep: Callback<Step>,
+}
+
+/// Handles the diagram's keys, announces the selection to screen readers, and scrolls it into view.
+#[component]
+pub fn Spoken(props: &SpokenProps) -> Html {
+    use_effect_with((props.node.clone(), props.flow, props.onstep.clone()), |(node, flow, onstep)| {
+        let (flow, onstep) = (*flow, onstep.clone());
+        let listener = node.cast::<Element>().map(|element| {
+            let options = EventListenerOptions::enable_prevent_default();
+            EventListener::new_with_options(&element, "keydown", options, move |event| {
+                let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+                let with = event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key();
+                if let Some(step) =
+                    step(&event.key(), flow).filter(|_| !with && !crate::base::dom::is_on_button(event))
+                {
+                    event.prevent_default();
+                    onstep.emit(step);
+                }
+            })
+        });
+        move || drop(listener)
+    });
+    // Set the active descendant only while its element exists.
+    use_effect_with((props.node.clone(), props.id.clone(), props.words.is_empty()), |(node, id, nothing)| {
+        let element = node.cast::<Element>();
+        if let Some(element) = element.as_ref().filter(|_| !nothing) {
+            let _ = element.set_attribute(ACTIVE, id);
+        }
+        move || drop(element.map(|element| element.remove_attribute(ACTIVE)))
+    });
+    let is_focused = props.node.cast::<Element>().is_some_and(|own| document().active_element() == Some(own));
+    use_effect_with((props.words.clone(), props.at), {
+        let (node, flow, gutter, is_clicked) =
+            (props.node.clone(), props.flow, props.gutter, props.is_clicked);
+        move |(_, at)| {
+            if let (Some(element), Some(at)) = (node.cast::<Element>(), *at) {
+                bring(&element, flow, gutter, at, is_clicked);
+            }
+        }
+    });
+    // Screen readers announce the active descendant only under focus, so use a live region otherwise.
+    let aloud = if is_focused { AttrValue::default() } else { props.words.clone() };
+    html! {
+        <>
+            <span key="mark">
+                if !props.words.is_empty() {
+                    <span id={props.id.clone()} role="img" aria-roledescription="mark" aria-label={props.words.clone()} />
+                }
+            </span>
+            <span key="aloud" role="status">{ aloud }</span>
+        </>
+    }
+}
+
+/// The margin in px around a mark that is scrolled into view.
+const AIR: f64 = 48.0;
+
+/// Scrolls the minimum distance that makes a point of the body visible.
+fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), is_clicked: bool) {
+    let (wide, high) = (f64::from(element.client_width()), f64::from(element.client_height()));
+    let (wide, high) = if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) };
+    let nearer = |from: i32, room: f64, place: f64| {
+        let from = f64::from(from);
+        let air = if is_clicked && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
+        let to = if place < from + air { place - air } else { (place + air - room).max(from) };
+        to.round() as i32
+    };
+    element.set_scroll_left(nearer(element.scroll_left(), wide, x));
+    element.set_scroll_top(nearer(element.scroll_top(), high, y));
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct MarksProps {
+    /// The diagram's focusable scroll container.
+    pub node: NodeRef,
+    /// The DOM id of the selection's description.
+    pub id: AttrValue,
+    pub plan: Plan,
+    pub work: Handle<Work>,
+    pub pick: Option<Pick>,
+    /// Whether the mark was selected by a click.
+    pub is_clicked: bool,
+}
+
+lazy::chunk! {
+    /// Screen-reader and keyboard support for a single run's diagram. Loaded when the diagram gets the focus or a mark
+    /// is selected.
+    pub static MARKS: marks(MarksProps) = |props| html! { <Marks ..props.clone() /> };
+}
+
+/// The last moment that descriptions may mention. A quiz hides the future.
+pub fn described_until(work: &Work) -> Key {
+    if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
+}
+
+pub fn pick_of(mark: Selected) -> Pick {
+    match mark {
+        Selected::Event(id) => Pick::Event(id),
+        Selected::Message(id) => Pick::Message(id),
+    }
+}
+
+#[component]
+fn Marks(props: &MarksProps) -> Html {
+    let actions = use_actions();
+    let until = described_until(&props.work);
+    let layout: &Layout = &props.plan.0;
+    let (words, at) = {
+        let session = props.work.run.session();
+        let mark = props.pick.map(selected);
+        let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
+        // A scene fills the pane, so the selection's panel may cover the clicked mark.
+        (
+            words,
+            mark.filter(|_| !props.is_clicked || layout.window().is_some())
+                .and_then(|mark| layout.mark_at(session.trace(), mark)),
+        )
+    };
+    let onstep = {
+        let (actions, plan, work, pick) =
+            (actions.clone(), props.plan.clone(), props.work.clone(), props.pick);
+        Callback::from(move |step: Step| {
+            let work = work.latest();
+            let session = work.run.session();
+            let trace = session.trace();
+            let here = trace.last_event(work.now).or(trace.order().first().copied()).map(Pick::Event);
+            match (step, pick) {
+                (Step::Menu, _) => {
+                    let pop = pick.or(here).and_then(|pick| menu_of(&plan.0, trace, pick, work.now));
+                    drop(session);
+                    actions.pop.set(pop);
+                }
+                // With no selection, start at the playhead.
+                (Step::Go(_), None) => actions.pick.set(here),
+                (Step::Go(way), Some(pick)) => {
+                    if let Some(mark) = plan.0.walk(trace, selected(pick), way, until) {
+                        actions.pick.set(Some(pick_of(mark)));
+                    }
+                }
+            }
+        })
+    };
+    let (node, id, flow, gutter) =
+        (props.node.clone(), props.id.clone(), layout.view().flow, layout.pinned());
+    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} is_clicked={props.is_clicked} {onstep} /> }
+}
+
+pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<Pop> {
+    let place = layout.mark_at(trace, selected(pick)).and_then(|(x, y)| {
+        let body = document().query_selector("svg.body").ok().flatten()?.get_bounding_client_rect();
+        Some((body.left() + x, body.top() + y))
+    });
+    let place = place.unwrap_or((360.0, 180.0));
+    Some(match pick {
+        Pick::Message(id) => Pop::Message(id, place),
+        Pick::Event(id) => {
+            // For the latest event, act at the playhead so that the action comes after the event.
+            let at = trace.event(id)?.at();
+            Pop::Lane(id.node, place, (trace.last_event(now) != Some(id)).then_some(at))
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn an_arrow_points_where_it_goes_however_the_diagram_is_turned() {
+        assert_eq!(step("ArrowRight", Flow::LeftToRight), Some(Step::Go(Way::On)));
+        assert_eq!(step("ArrowDown", Flow::TopToBottom), Some(Step::Go(Way::On)));
+        assert_eq!(step("ArrowLeft", Flow::TopToBottom), Some(Step::Go(Way::Up)));
+        assert_eq!(step(" ", Flow::LeftToRight), None, "Space plays wherever the focus is");
+    }
+}

@@ -1,0 +1,317 @@
+//! The menu of node actions on a lane.
+
+use std::rc::Rc;
+
+use lightcone_diagram::clock_words;
+use lightcone_sim::chance::Chance;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::fill_op;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::session::{Condition, Session};
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::parts::pick_list::PickList;
+use crate::sandbox::diagram::model_menu::models;
+use crate::sandbox::parts::pop::Sheet;
+use crate::sandbox::parts::unfold::explore_here;
+use crate::sandbox::top::options::moved;
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::look::LookAction;
+use crate::state::run::{Run, is_program, protocol};
+use crate::state::work::{Intervention, Work, WorkAction};
+use crate::state::{gesture, words};
+
+/// The default duration in the "For a while…" menu.
+const WHILE: Ns = Ns::ms(500);
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct LaneMenuProps {
+    pub node: NodeId,
+    /// The menu's position in the window.
+    pub at: (f64, f64),
+    /// The time at which actions apply. `None` means the playhead.
+    pub when: Option<Ns>,
+    pub run: Run,
+    pub scenario: Rc<Scenario>,
+    pub now: Key,
+    pub lanes: Vec<NodeId>,
+}
+
+/// A node's menu. Its actions apply at the time shown in its title.
+#[component]
+pub fn LaneMenu(props: &LaneMenuProps) -> Html {
+    let actions = use_actions();
+    let node = props.node;
+    let name = words::name(&props.scenario, node);
+    let at_now = use_state_eq(|| false);
+    let when = props.when.filter(|_| !*at_now);
+    let now = when.map_or(props.now, Key::end_of);
+    let request = use_request(&actions, node, &props.scenario, when);
+    let condition = condition(&*props.run.session(), now, node);
+    let act = |sign: Sign, word: &'static str, action: Action| {
+        html! { <key={word}>{ Button::new(sign, word, actions.at_and_close(when, action)).worded().html() }</> }
+    };
+    let life = match condition {
+        Condition::Up => vec![
+            act(Sign::Cross, "Crash", Action::Crash { node }),
+            act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node }),
+            act(Sign::Pause, "Pause", Action::Pause { node, vm: false }),
+            act(Sign::Hold, "Suspend the machine", Action::Pause { node, vm: true }),
+        ],
+        Condition::Paused => vec![
+            act(Sign::Play, "Resume", Action::Resume { node }),
+            act(Sign::Cross, "Crash", Action::Crash { node }),
+            act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node }),
+        ],
+        Condition::Down => vec![act(Sign::Play, "Recover", Action::Recover { node })],
+    };
+    if is_recorded(&props.scenario) {
+        return html! {
+            <Sheet key={node.to_string()} title={name.clone()} name="lane" at={props.at}>
+                <p class="small">{ words::unchangeable(&props.scenario) }</p>
+                { lane_form(&actions, node, &name, &props.lanes) }
+            </Sheet>
+        };
+    }
+    let title = format!("{name} at {}", words::clock(now.at));
+    let to_now = {
+        let at_now = at_now.setter();
+        Callback::from(move |_| at_now.set(true))
+    };
+    let playhead = format!("At the playhead instead, {}", words::clock(props.now.at));
+    let while_to = now.at + WHILE;
+    html! {
+        <Sheet key={node.to_string()} {title} name="lane" at={props.at}>
+            <div hidden={when.is_none()}>{ Button::new(Sign::Go, playhead, to_now).worded().class("quiet").html() }</div>
+            <div class="menu-life" role="group" aria-label="Crash and recover">
+                { for life }
+                { Button::new(Sign::Later, "For a while…", actions.popping(Some(Pop::Span(node, now.at, while_to, props.at)))).worded().html() }
+            </div>
+            <div class="menu-life" role="group" aria-label="Links">
+                { isolate(&actions, node, &props.scenario, when) }
+                { Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
+            </div>
+            { request }
+            if node.is_client() && !props.scenario.workload.ops.is_empty() {
+                <div class="menu-life">{ Button::new(Sign::Chart, "Change the load…", actions.popping(Some(Pop::Load))).worded().html() }</div>
+            }
+            { clock_form(&actions, node, (&props.run, now.at), when) }
+            { models(&actions, node, (&props.run, now), when) }
+            <div class="menu-life">{ explore_from(&actions, when) }</div>
+            { lane_form(&actions, node, &name, &props.lanes) }
+        </Sheet>
+    }
+}
+
+fn explore_from(actions: &Actions, when: Option<Ns>) -> Html {
+    let onclick = {
+        let actions = actions.clone();
+        Callback::from(move |_: MouseEvent| {
+            when.into_iter().for_each(|when| actions.go(Key::end_of(when)));
+            explore_here(&actions);
+        })
+    };
+    Button::new(Sign::Eye, "Explore from here…", onclick).worded().hint("can this ever happen?").html()
+}
+
+/// A node that has not started yet counts as up, since it needs no recovery.
+fn condition(session: &dyn Session, now: Key, node: NodeId) -> Condition {
+    let has_started = session.trace().node_count_until(node, now) > 0;
+    session.node(node, now).filter(|_| has_started).map_or(Condition::Up, |state| state.condition)
+}
+
+pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action {
+    match condition(session, now, node) {
+        Condition::Down => Action::Recover { node },
+        _ => Action::Crash { node },
+    }
+}
+
+/// The props shared by the crash, skew and load menus.
+#[derive(Clone, Properties, PartialEq)]
+pub struct Crash {
+    pub actions: Actions,
+    pub work: Handle<Work>,
+    pub lanes: Vec<NodeId>,
+}
+
+pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
+    let session = work.run.session();
+    let one = |&node: &NodeId| {
+        let action = crash_or_recover(&*session, work.now, node);
+        let (sign, word) = match action {
+            Action::Recover { .. } => (Sign::Play, "Recover"),
+            _ => (Sign::Bolt, "Crash"),
+        };
+        let label = format!("{word} {}", words::name(&work.scenario, node));
+        let status = session.trace().status(node, work.now);
+        html! {
+            <li key={node.to_string()}>
+                { Button::new(sign, label, actions.at_and_close(None, action)).worded().html() }
+                <span class="small">{ status.map(|status| session.role_words(status)) }</span>
+            </li>
+        }
+    };
+    html! {
+        <Sheet key="crash" title={format!("Crash at {}", words::clock(work.now.at))} name="crash">
+            <ul class="crash-list">{ for lanes.iter().filter(|node| !node.is_client()).map(one) }</ul>
+            <p class="small">{ "Click a lane for more: a pause, a lost disk, a crash at another time." }</p>
+        </Sheet>
+    }
+}
+
+#[component]
+pub fn Skew(props: &Crash) -> Html {
+    let Crash { actions, work, lanes } = props;
+    let chosen = use_state_eq(|| None::<NodeId>);
+    let Some(node) = chosen.or(lanes.first().copied()) else { return html! { <span /> } };
+    let name = |node: NodeId| words::name(&work.scenario, node);
+    let one = |&other: &NodeId| {
+        let chosen = chosen.setter();
+        let onclick = Callback::from(move |_| chosen.set(Some(other)));
+        html! { <button key={other.to_string()} type="button" class="button" aria-pressed={(other == node).to_string()} {onclick}>{ name(other) }</button> }
+    };
+    let skew = clock_words(work.run.session().trace(), node, work.now);
+    let skew = if skew.is_empty() { "true time" } else { skew.trim_start_matches("clock ") };
+    html! {
+        <Sheet key="skew" title={format!("Skew a clock at {}", words::clock(work.now.at))} name="skew">
+            <div class="menu-life" role="group" aria-label="Node">{ for lanes.iter().map(one) }</div>
+            { clock_form(actions, node, (&work.run, work.now.at), None) }
+            <p role="status">{ format!("{}'s clock: {skew}", name(node)) }</p>
+        </Sheet>
+    }
+}
+
+fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
+    let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
+    let cut = gesture::cut_off(scenario, node, None);
+    html! {
+        <>
+            { Button::new(Sign::Split, "Cut it off", actions.at_and_close(when, cut)).worded().hint("from all other servers").html() }
+            { Button::new(Sign::Link, "Heal all links", heal).text("Heal all").html() }
+        </>
+    }
+}
+
+/// The operations to offer. A program names its own, as the templates of its workload.
+fn sample_ops(scenario: &Scenario) -> Vec<String> {
+    if is_program(scenario) {
+        return scenario
+            .workload
+            .ops
+            .iter()
+            .map(|op| fill_op(&op.op, Chance::new(0), NodeId::client(0), 9))
+            .collect();
+    }
+    protocol(&scenario.protocol).iter().flat_map(|entry| entry.ops).map(|&op| op.to_owned()).collect()
+}
+
+/// Renders the form for a client operation, with `node` preselected as the client or the server.
+#[hook]
+fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
+    let ops = sample_ops(scenario);
+    let op = use_state_eq(|| ops.first().map(ToString::to_string).unwrap_or_default());
+    let clients: Vec<NodeId> = scenario.node_set().iter().filter(|node| node.is_client()).collect();
+    let client = use_state_eq(|| if node.is_client() { Some(node) } else { clients.first().copied() });
+    let name = |node: &NodeId| (node.to_string().into(), words::name(scenario, *node).into());
+    let servers: Vec<NodeId> = scenario.node_set().iter().filter(|node| !node.is_client()).collect();
+    let server = use_state_eq(|| (!node.is_client()).then_some(node));
+    let oninput = {
+        let op = op.setter();
+        Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
+    };
+    let onsubmit = {
+        let (actions, op, client, server, name) =
+            (actions.clone(), op.clone(), *client, *server, scenario.protocol.clone());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let (Some(client), Some(entry)) = (client, protocol(&name)) else { return };
+            match (entry.check_op)(op.trim()) {
+                Ok(()) => {
+                    actions.pop.set(None);
+                    actions.act(Intervention::at(
+                        when,
+                        Action::Op { client, op: op.trim().to_owned(), node: server },
+                    ));
+                }
+                Err(why) => actions
+                    .work
+                    .dispatch(WorkAction::Complain(format!("“{}” is not an operation: {why}.", op.trim()))),
+            }
+        })
+    };
+    let onclient = Callback::from({
+        let client = client.setter();
+        move |value: String| client.set(value.parse().ok())
+    });
+    let onserver = Callback::from({
+        let server = server.setter();
+        move |value: String| server.set(value.parse().ok())
+    });
+    let any: (AttrValue, AttrValue) = ("".into(), "any".into());
+    html! {
+        <form class="menu-form" hidden={clients.is_empty()} {onsubmit} aria-label="Client operation">
+            <input type="text" list="operations" class="op-field" aria-label="Operation" value={(*op).clone()} {oninput} />
+            <datalist id="operations">{ for ops.iter().map(|op| html! { <option value={op.clone()} /> }) }</datalist>
+            <PickList label="by" choices={clients.iter().map(name).collect::<Vec<_>>()} value={client.map(|node| node.to_string()).unwrap_or_default()} onpick={onclient} />
+            <PickList label="at" choices={std::iter::once(any).chain(servers.iter().map(name)).collect::<Vec<_>>()} value={server.map(|node| node.to_string()).unwrap_or_default()} onpick={onserver} />
+            <button type="submit" class="button strong">{ "Ask" }</button>
+        </form>
+    }
+}
+
+fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
+    let session = run.session();
+    let offset = |ms: i64| {
+        let ahead = ms * 1_000_000;
+        let lane = session.trace().lane(node);
+        Action::clock(node, Some(lane.map_or(ahead, |lane| lane.clock.offset_showing(now, ahead))), None)
+    };
+    let drift = |percent: i64| Action::clock(node, None, Some(percent * 10_000));
+    let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
+    let drifts = [(-90, "−90 %"), (-30, "−30 %"), (0, "true"), (10, "+10 %"), (40, "+40 %")];
+    let button = |(word, action): (&'static str, Action)| {
+        html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
+    };
+    html! {
+        <div class="menu-clock">
+            <span class="menu-label" id="clock-shows">{ "clock shows" }</span>
+            <span class="row" role="group" aria-labelledby="clock-shows">{ for offsets.into_iter().map(|(ms, word)| button((word, offset(ms)))) }</span>
+            <span class="menu-label" id="clock-runs">{ "clock runs" }</span>
+            <span class="row" role="group" aria-labelledby="clock-runs">{ for drifts.into_iter().map(|(percent, word)| button((word, drift(percent)))) }</span>
+        </div>
+    }
+}
+
+fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {
+    let onchange = {
+        let actions = actions.clone();
+        Callback::from(move |event: Event| actions.act(Intervention::Rename(node, dom::value(&event))))
+    };
+    let place = lanes.iter().position(|&other| other == node).unwrap_or(0);
+    let order = |by: isize| actions.looking(LookAction::Order(moved(lanes, place, by)));
+    let onhide = {
+        let actions = actions.clone();
+        Callback::from(move |_| {
+            actions.look.dispatch(LookAction::Lane(node, true));
+            actions.pop.set(None);
+        })
+    };
+    html! {
+        <div class="menu-lane">
+            <label class="value-row"><span>{ "called" }</span><input type="text" maxlength="20" value={name.to_owned()} {onchange} /></label>
+            <span class="row">
+                { Button::new(Sign::Up, "Move the lane up", order(-1)).disabled(place == 0).html() }
+                { Button::new(Sign::Down, "Move the lane down", order(1)).disabled(place + 1 == lanes.len()).html() }
+                { Button::new(Sign::Eye, "Hide the lane", onhide).text("Hide").html() }
+            </span>
+        </div>
+    }
+}

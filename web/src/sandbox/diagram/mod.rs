@@ -1,0 +1,30 @@
+//! The diagram pane: layout, scrolling, zooming and pointer input.
+
+pub mod beside;
+pub mod click;
+pub mod compared;
+pub mod drag;
+pub mod edges;
+pub mod fit;
+pub mod grasp;
+pub mod inbox;
+mod live;
+mod load;
+pub mod marks;
+pub mod menu;
+pub mod menus;
+pub mod message_menu;
+pub mod minimap;
+pub mod model_menu;
+pub mod other;
+pub mod over;
+pub mod overview;
+pub mod pane;
+pub mod plan;
+mod room;
+pub mod scene;
+pub mod scroll;
+pub mod span;
+pub mod tail;
+pub mod toolbar;
+pub mod zoom;

@@ -1,0 +1,397 @@
+//! The diagram pane: renders the run for the current size and moment.
+
+use gloo::timers::callback::Timeout;
+use lightcone_diagram::{Flow, Frame, Layout, Selected, Stamps, View};
+use lightcone_sim::cone::Cone;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::hooks::html::use_html;
+use crate::base::hooks::store::Handle;
+use crate::base::lazy::{Lazy, Wanted};
+use crate::render::layer::Layer;
+use crate::sandbox::diagram::beside::Lit;
+use crate::sandbox::diagram::click::{clicked, meaning};
+use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
+use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
+use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
+use crate::sandbox::diagram::live::{MOST_NODES, use_live};
+use crate::sandbox::diagram::marks::{MARKS, MarksProps};
+use crate::sandbox::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
+use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
+use crate::sandbox::diagram::plan::{self, use_ghosts, use_plan, use_stretch};
+use crate::sandbox::diagram::room::{Room, use_room};
+use crate::sandbox::diagram::scene::{Staged, use_motion, use_scene, zoomed};
+use crate::sandbox::diagram::scroll::{Playing, use_scroll};
+use crate::sandbox::diagram::tail::{Tail, TailProps};
+use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
+use crate::sandbox::find::{FIND, Find, field};
+use crate::sandbox::pointing::use_pointing;
+use crate::sandbox::views::sights::sights;
+use crate::state::actions::use_actions;
+use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::pick::Pick;
+use crate::state::pointer::Click;
+use crate::state::shown::{Plan, Shown};
+use crate::state::work::{Touch, Work};
+
+/// The diagram's keyboard instructions, for screen readers.
+pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
+/// The lane spacing when space is tight, in text heights.
+const TIGHT: f64 = 2.8;
+/// The lane spacing when comparing two logs, in text heights.
+const TIGHTEST: f64 = 2.0;
+/// The duration of the glow on an edit's light cone.
+const GLOW_MS: u32 = 3_000;
+
+/// Draws marks over the diagram, given its layout, the playhead, and the visible range.
+pub type DrawMarks = Callback<(Plan, Key, Option<(f64, f64)>), Html>;
+
+#[derive(Properties, PartialEq)]
+pub struct PaneProps {
+    pub work: Handle<Work>,
+    pub look: Handle<Look>,
+    /// Size of the smallest text.
+    pub text_px: f64,
+    pub pick: Option<Pick>,
+    pub narrow: bool,
+    pub options_open: bool,
+    pub dark: bool,
+    /// Publishes the layout for playback.
+    pub shown: Shown,
+    /// Extra marks, such as a consistency verdict.
+    #[prop_or_default]
+    pub marks: Option<DrawMarks>,
+    /// In a comparison, the parts that only this run has. Their highlight replaces the last edit's glow.
+    #[prop_or_default]
+    pub lit: Option<Lit>,
+    /// Overrides the look's lane arrangement, for the second of two compared logs.
+    #[prop_or_default]
+    pub lanes: Option<LanesOf>,
+    /// Whether this is the second pane of a comparison, which has no toolbar of its own.
+    #[prop_or_default]
+    pub fixed: bool,
+    /// Whether a step's viewport is independent of how the reader reached it.
+    #[prop_or_default]
+    pub steady: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct LanesOf {
+    pub order: Vec<NodeId>,
+    pub hidden: Set<NodeId>,
+    /// Each group is drawn as a single lane.
+    pub groups: Vec<Vec<NodeId>>,
+}
+
+#[component]
+pub fn Pane(props: &PaneProps) -> Html {
+    let actions = use_actions();
+    let node = use_node_ref();
+    let Room { size, is_clicked, onpick } = use_room(&node, &props.work, &props.look, props.pick);
+    let work = &props.work;
+    let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
+    let staged = use_scene(work, &props.look);
+    let view = use_live(props, view(props, &staged, *natural), size);
+    let (flow, overview) = (view.flow, view.overview);
+    let space = size
+        .filter(|_| !staged.is_awaited)
+        .map(|size| zoomed(&view, plan::space(size, flow, *natural), props.look.zoom));
+    // Pack horizontal lanes more tightly, so that more fit without scrolling.
+    let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
+    let tight = flow == Flow::LeftToRight || compares || props.look.bare;
+    let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
+    let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
+    let stretch = use_stretch(work, &view, size, *natural);
+    let view = View { stretch, ..view };
+    let has_formatter = use_ghosts(view.stamps, &actions);
+    let plan = use_plan(&work.run, view.clone(), space, has_formatter);
+    props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
+    let fits = props.look.fitted.is_some();
+    let opens = (props.look.opens.from, props.look.replaced);
+    let steady = props.steady;
+    let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
+    let playing =
+        Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
+    let scroll = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    use_motion(&node, plan.clone(), work.scenario.seed);
+    use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
+    use_fit(work, fits, size, &view, *natural, &actions);
+    use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
+    let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
+    let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
+    let act = {
+        let actions = actions.clone();
+        move |click: Click, event: &MouseEvent| {
+            match click {
+                _ if actions.onpoint.get().is_some() => {}
+                Click::Pick(Some(pick)) => onpick.emit(pick),
+                Click::Message(id) => onpick.emit(Pick::Message(id)),
+                _ => {}
+            }
+            clicked(&actions, click, event);
+        }
+    };
+    let onclick = {
+        let act = act.clone();
+        let (actions, run, plan, node, drag) =
+            (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
+        Callback::from(move |event: MouseEvent| {
+            if let Some(plan) = plan.as_ref().filter(|_| !drag.has_moved()) {
+                // Release the borrow of the session before acting: a borrowed session cannot be computed further.
+                let click = meaning(&*run.session(), &plan.0, &node, &event);
+                match unfolds(&plan.0, &click) {
+                    Some(action) => actions.look.dispatch(action),
+                    None => act(click, &event),
+                }
+            }
+        })
+    };
+    // Double-click zooms in, so close the menu that the first click opened.
+    let ondblclick = {
+        let actions = actions.clone();
+        Callback::from(move |_: MouseEvent| {
+            if overview {
+                actions.pop.set(None);
+            }
+        })
+    };
+    let oncontextmenu = {
+        let (run, plan, node) = (work.run.clone(), plan.clone(), node.clone());
+        Callback::from(move |event: MouseEvent| {
+            let Some(plan) = plan.as_ref() else { return };
+            let click = meaning(&*run.session(), &plan.0, &node, &event);
+            let click = match click {
+                Click::Pick(Some(Pick::Message(id))) => Click::Message(id),
+                Click::Menu(..) => click,
+                _ => return,
+            };
+            event.prevent_default();
+            act(click, &event);
+        })
+    };
+    let frame = Frame {
+        now: work.now,
+        selected: props.pick.map(selected),
+        window: scroll,
+        glow: glow.filter(|_| props.lit.is_none() && (!has_inboxes || work.changed() == Some(true))),
+    };
+    let lit_words = match &props.lit {
+        Some(lit) => (!lit.stretches.is_empty()).then(|| format!("only in {}", lit.name)),
+        None => frame.glow.as_ref().map(|_| "what the change may have affected".to_owned()),
+    };
+    let to_playhead =
+        use_callback(actions.clone(), |_: MouseEvent, actions| actions.go(actions.work.get().now));
+    let wanted = use_state_eq(|| false);
+    let onfocus = {
+        let wanted = wanted.setter();
+        Callback::from(move |_: FocusEvent| wanted.set(true))
+    };
+    // These keys navigate between marks. They must not step the run while the chunk that handles them is still loading.
+    let onkeydown = Callback::from(|event: KeyboardEvent| {
+        let with = event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key();
+        let key = event.key();
+        if !with
+            && !dom::is_on_button(&event)
+            && (key.starts_with("Arrow") || matches!(key.as_str(), "Home" | "End" | "Enter"))
+        {
+            event.prevent_default();
+        }
+    });
+    let id = if props.fixed { "mark-beside" } else { "mark" };
+    let marks = match &plan {
+        Some(plan) if *wanted || props.pick.is_some() => {
+            let (node, plan, work) = (node.clone(), plan.clone(), work.clone());
+            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick, is_clicked };
+            html! { <Lazy part={MARKS.with(with)} /> }
+        }
+        _ => html! { <span /> },
+    };
+    let tools = use_toolbar(props, overview);
+    let found = plan.clone().filter(|_| !props.fixed);
+    let found = found.and_then(|plan| Find::marks(plan, work.run.clone(), &props.look.search, scroll));
+    let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
+    let stage = match &plan {
+        None => html! { <div class="stage" /> },
+        Some(plan) if overview => {
+            let ghost = drag.preview(&plan.0, &*work.run.session(), &work.scenario, work.now);
+            let ghost = html! { <>{ found }{ ghost }</> };
+            let with = OverviewProps {
+                plan: plan.clone(),
+                run: work.run.clone(),
+                frame,
+                lit: props.lit.clone(),
+                ghost,
+                dark: props.dark,
+            };
+            html! { <Lazy key="overview" part={OVERVIEW.with(with)} /> }
+        }
+        Some(plan) => {
+            let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
+            let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
+            let tail = TailProps { plan: plan.clone(), run: work.run.clone(), now: work.now, drawn: None };
+            let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(work.clone(), plan.clone())));
+            stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks, tail), inboxes)
+        }
+    };
+    let map = plan
+        .clone()
+        .zip(size)
+        .filter(|_| !props.fixed && view.focus.is_none())
+        .filter(|(plan, size)| is_of_use(plan, &work.run, *size, is_log && !compares));
+    let map = map.map(|(plan, _)| {
+        let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
+        let with =
+            MinimapProps { plan, run, now: work.now, until, quiz: work.hides(), scroll, dark: props.dark };
+        html! { <Lazy part={MINIMAP.with(with)} /> }
+    });
+    html! {
+        <section class={classes!("pane", view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
+            if !props.fixed { { tools } }
+            { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
+            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", work.playing.then_some("moving"), drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
+                onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
+                <div class="unseen">{ marks }</div>
+                { stage }
+                { extent(plan.as_ref().filter(|_| overview)) }
+            </div>
+            <button type="button" class="to-playhead" onclick={to_playhead}>{ "Back to the playhead" }</button>
+            { staged.button }
+            <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
+            <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
+        </section>
+    }
+}
+
+#[hook]
+fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
+    let actions = use_actions();
+    let &PaneProps { ref work, ref look, pick, options_open, steady, .. } = props;
+    // Only the results of a search depend on the playhead.
+    let searched = (!look.search.text.is_empty()).then(|| work.clone());
+    let key = (actions.clone(), work.run.clone(), work.changed(), searched, look.clone());
+    use_html((key, pick, [options_open, overview, steady]), || {
+        let fits = look.fitted.is_some();
+        let tools = Toolbar {
+            search: if steady { Html::default() } else { field(&actions, work, &look.search, pick) },
+            sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
+            scale: look.view.scale,
+            labels: look.view.labels,
+            options_open,
+            changed: work.changed(),
+            fits,
+            cramped: fits && look.cramped && !overview,
+            overview,
+        };
+        toolbar(&actions, tools)
+    })
+}
+
+/// Renders a spacer as long as the overview, so that the pane can scroll before the overview's chunk has loaded.
+fn extent(plan: Option<&Plan>) -> Html {
+    let style = plan.map(|Plan(layout)| {
+        let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
+        format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil() + layout.tail())
+    });
+    html! { <div class="scroll-extent" ~style={style.unwrap_or_default()} /> }
+}
+
+/// Returns the action that unfolds the clicked event group or lane group, if the click hit one.
+fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
+    match click {
+        Click::Pick(Some(Pick::Event(id))) => layout.is_bunch(*id).then_some(LookAction::Unfold(*id)),
+        Click::Menu(node, _) => {
+            let group = layout.view().groups.iter().find(|group| group.contains(node));
+            group.map(|group| LookAction::Group(group.clone(), false))
+        }
+        _ => None,
+    }
+}
+
+/// Combines the user's view options with those derived from the window and the document.
+fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
+    let look = &props.look;
+    let flow = match (look.turned, props.narrow) {
+        (true, _) => look.view.flow,
+        (false, true) => Flow::TopToBottom,
+        (false, false) => Flow::LeftToRight,
+    };
+    let overview = staged.focus.is_none() && is_far(look, natural, &props.work.run);
+    let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
+    if let Some(lanes) = props.lanes.clone() {
+        (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
+    }
+    // Compared runs need the same lane order, even if their partitions differ.
+    if view.order.is_empty() && (props.fixed || props.work.branches.shown().is_some()) {
+        view.order = props.work.run.nodes().iter().collect();
+    }
+    // Folding events into a count could hide differences between compared runs.
+    view.fold_local &= props.lit.is_none();
+    View { flow, text_px: props.text_px, hide_future: props.work.hides(), overview, ..view }
+}
+
+pub fn selected(pick: Pick) -> Selected {
+    match pick {
+        Pick::Event(id) => Selected::Event(id),
+        Pick::Message(id) => Selected::Message(id),
+    }
+}
+
+/// Returns the last edit's light cone for `GLOW_MS` after the edit, or for as long as `traced` is set.
+#[hook]
+fn use_glow(touched: Option<Touch>, traced: bool) -> Option<Cone> {
+    let over = use_state_eq(|| 0);
+    let count = touched.as_ref().map_or(0, |touch| touch.count);
+    use_effect_with(count, {
+        let over = over.setter();
+        move |&count| {
+            let timer = Timeout::new(GLOW_MS, move || over.set(count));
+            move || drop(timer)
+        }
+    });
+    touched.filter(|touch| traced || touch.count != *over).map(|touch| (*touch.cone).clone())
+}
+
+fn stage(
+    layout: &Layout,
+    session: &dyn Session,
+    (frame, lit): (&Frame, Option<&Lit>),
+    (drag, marks, tail): (&Drag, Html, TailProps),
+    inboxes: Option<Wanted>,
+) -> Html {
+    let mut scene = layout.scene(session, frame);
+    if let Some(lit) = lit {
+        layout.light(session, &lit.stretches, &mut scene.layers);
+    }
+    if inboxes.is_some() {
+        hide_held(session, &mut scene.layers);
+    }
+    let drawn =
+        scene.tail().filter(|_| session.trace().nodes().len() <= MOST_NODES).map(|(layer, _)| layer.clone());
+    let (flow, gutter) = (scene.flow, scene.gutter.ceil());
+    let (head_width, head_height) = match flow {
+        Flow::LeftToRight => (gutter, scene.height),
+        Flow::TopToBottom => (scene.width, gutter),
+    };
+    html! {
+        <div class={classes!("stage", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
+            <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">
+                { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
+            </svg>
+            <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
+                // Every child needs a key, or Yew rebuilds all layers whenever a chunk scrolls into view.
+                <desc key="desc">{ &scene.desc }</desc>
+                { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
+                <g key="chosen">{ marks }</g>
+                <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), frame.now) }</g>
+            </svg>
+            <Tail key="tail" {drawn} ..tail />
+            { inboxes.map_or_else(|| html! { <span key="no inboxes" hidden=true /> }, |part| html! { <Lazy key="inboxes" {part} /> }) }
+        </div>
+    }
+}

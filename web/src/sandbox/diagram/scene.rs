@@ -1,0 +1,183 @@
+//! Scenes in the diagram pane: applying a focus, framing it, and animating between scenes.
+
+use std::rc::Rc;
+use std::sync::OnceLock;
+
+use js_sys::{Function, JSON, Reflect};
+use lightcone_diagram::focus::{Marks, find};
+use lightcone_diagram::{Flow, Focus, Layout, Space, View, load_scenes};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::hooks::layout::use_layout_effect;
+use crate::base::hooks::media::{STILL, matches};
+use crate::base::lazy;
+use crate::sandbox::diagram::scroll::{offset, room};
+use crate::state::actions::use_actions;
+use crate::state::look::Look;
+use crate::state::run::is_same_run;
+use crate::state::shown::Plan;
+use crate::state::work::{Work, WorkAction};
+
+/// Below this zoom, the whole run is shown instead of the scene.
+const FARTHEST: f64 = 0.3;
+/// The duration of the transition between two scenes.
+const MOTION_MS: f64 = 320.0;
+/// The maximum stretch or shrink factor at the start of a transition.
+const MOST_STRETCH: f64 = 2.5;
+
+/// The code that only scenes need.
+#[derive(Clone, Copy)]
+pub struct Code {
+    pub framed: fn(&dyn Session, &View, Space) -> Layout,
+    /// The marks of a focus, if the run has them.
+    pub find: fn(&dyn Session, &Focus) -> Option<Marks>,
+}
+
+static CODE: OnceLock<Code> = OnceLock::new();
+
+/// Installs the scene functions. Calling this links their code into the caller's chunk.
+pub fn load() {
+    load_scenes();
+    CODE.get_or_init(|| Code { framed: Layout::framed, find: |session, focus| find(session, focus).ok() });
+}
+
+pub fn code() -> Option<Code> {
+    #[cfg(not(feature = "split"))]
+    load();
+    CODE.get().copied()
+}
+
+lazy::chunk! {
+    static SCENES: scenes(()) -> () = |()| load();
+}
+
+/// Fetches the scene chunk if it is needed. Returns whether it is still loading.
+#[hook]
+fn use_code(is_needed: bool) -> bool {
+    let actions = use_actions();
+    let has_ended = use_state_eq(|| false);
+    let is_missing = is_needed && code().is_none();
+    let set = has_ended.setter();
+    use_effect_with(is_missing, move |&is_missing| {
+        set.set(false);
+        if is_missing {
+            spawn_local(async move {
+                match SCENES.fetch().await {
+                    Ok(load) => load(&()),
+                    Err(_) => actions.work.dispatch(WorkAction::NotLoaded(NOT_HERE.to_owned())),
+                }
+                set.set(true);
+            });
+        }
+    });
+    is_missing && !*has_ended
+}
+
+const NOT_HERE: &str = "This scene could not be loaded: a download failed. The diagram shows the whole run.";
+
+pub struct Staged {
+    /// `None` if there is no focus, or the reader has left it.
+    pub focus: Option<Focus>,
+    /// The names of the state pictures to show.
+    pub state: Option<Vec<String>>,
+    /// The button that leaves the focus, or comes back to it.
+    pub button: Html,
+    /// Whether the scene chunk is still loading. Nothing is drawn meanwhile.
+    pub is_awaited: bool,
+}
+
+/// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in
+/// its time span, extended to include the opening position. After an edit, the focus covers all marks in the span, to
+/// show the edit's effects.
+#[hook]
+pub fn use_scene(work: &Work, look: &Look) -> Staged {
+    let (focus, state) = match work.scene() {
+        Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
+        None => (look.view.focus.clone(), look.view.state.clone()),
+    };
+    let is_awaited = use_code(focus.is_some());
+    let focus = focus.filter(|_| code().is_some());
+    let scene = (work.number, look.replaced, focus.clone());
+    let opened = use_memo(scene.clone(), |_| (work.scenario.clone(), work.now.at));
+    let left = use_state_eq(|| None);
+    let is_left = left.as_ref() == Some(&scene);
+    let (scenario, first): &(Rc<Scenario>, Ns) = &opened;
+    let last = look.opens.stop.map_or(*first, |stop| stop.at);
+    let focus = focus.filter(|focus| {
+        let span = focus.from.unwrap_or(Ns::ZERO).min(*first)..=focus.to.unwrap_or(Ns::NEVER).max(last);
+        span.contains(&work.now.at) && look.fitted.is_none() && look.zoom >= FARTHEST
+    });
+    let onclick = Callback::from(move |_: MouseEvent| left.set((!is_left).then(|| scene.clone())));
+    let button = html! {
+        <button type="button" class="whole-run" hidden={focus.is_none()} {onclick}>
+            { if is_left { "Back to the scene" } else { "Show all" } }
+        </button>
+    };
+    let is_edited = focus.is_some() && !is_same_run(scenario, &work.scenario);
+    let widened = |focus| if is_edited { Focus { on: vec!["all".to_owned()], ..focus } } else { focus };
+    Staged { focus: focus.filter(|_| !is_left).map(widened), state, button, is_awaited }
+}
+
+/// Applies a zoom factor. A focused view always fills its space, so zooming enlarges the space instead of the time
+/// scale.
+pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
+    match view.focus {
+        Some(_) => Space { along_px: space.along_px * zoom, ..space },
+        None => Space { px_per_s: space.px_per_s * zoom, ..space },
+    }
+}
+
+/// Animates the transition from the previous scene of the same run. Must be called after `use_scroll`.
+#[hook]
+pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
+    let before = use_mut_ref(|| None::<(Plan, f64, u64)>);
+    let node = node.clone();
+    use_layout_effect(plan, move |plan| {
+        let (Some(element), Some(plan)) = (node.cast::<Element>(), plan) else { return };
+        let (layout, flow) = (&*plan.0, plan.0.view().flow);
+        let scrolled = offset(&element, flow);
+        let Some((Plan(old), old_scrolled, old_seed)) = before.replace(Some((plan.clone(), scrolled, seed)))
+        else {
+            return;
+        };
+        let is_other_scene = old.view().focus != layout.view().focus && layout.view().focus.is_some();
+        if is_other_scene && old_seed == seed && old.view().flow == flow && !matches(STILL) {
+            let sight = (scrolled, room(&element, flow, layout.pinned()));
+            animate(&element, flow, first_place((&old, old_scrolled), layout, sight));
+        }
+    });
+}
+
+/// Returns the initial (scale, shift) of a transition. This transform puts the visible range where the old layout
+/// showed it, but keeps it partly on screen.
+fn first_place(
+    (old, old_scrolled): (&Layout, f64),
+    layout: &Layout,
+    (scrolled, room): (f64, f64),
+) -> (f64, f64) {
+    let was = |x: f64| old.x_of((layout.time_at(x), 0)) - old_scrolled;
+    let (from, to) = (was(scrolled), was(scrolled + room));
+    let factor = ((to - from) / room).clamp(MOST_STRETCH.recip(), MOST_STRETCH);
+    let start = from.min(room * 0.6).max(room * (0.4 - factor));
+    (factor, scrolled + start - scrolled * factor)
+}
+
+/// web-sys offers `Element.animate` only as an unstable interface.
+fn animate(element: &Element, flow: Flow, (factor, shift): (f64, f64)) -> Option<()> {
+    let matrix = match flow {
+        Flow::LeftToRight => format!("matrix({factor},0,0,1,{shift},0)"),
+        Flow::TopToBottom => format!("matrix(1,0,0,{factor},0,{shift})"),
+    };
+    let frames = format!(
+        r#"{{"transform":["{matrix}","none"],"transformOrigin":["0 0","0 0"],"opacity":[0.4,1],"easing":"ease-out"}}"#
+    );
+    let body = element.query_selector("svg.body").ok()??;
+    let animate: Function = Reflect::get(&body, &"animate".into()).ok()?.dyn_into().ok()?;
+    animate.call2(&body, &JSON::parse(&frames).ok()?, &MOTION_MS.into()).ok().map(drop)
+}

@@ -1,0 +1,387 @@
+//! Tracks the diagram's viewport, and scrolls to keep the playhead in it.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::render::{AnimationFrame, request_animation_frame};
+use lightcone_diagram::{Flow, Layout};
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, SvgElement};
+use yew::prelude::*;
+
+use crate::base::hooks::latest::use_latest;
+use crate::base::hooks::layout::use_layout_effect;
+use crate::base::hooks::measure::use_size;
+use crate::base::store::Store;
+use crate::render::cut::hide_cut_words;
+use crate::sandbox::diagram::zoom::use_zoom;
+use crate::state::look::Look;
+use crate::state::shown::Plan;
+
+/// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
+const STEP: f64 = 256.0;
+/// During playback, the diagram scrolls when the playhead passes this fraction of the viewport.
+const FAR: f64 = 0.72;
+/// While paused, the diagram scrolls when the playhead passes this fraction of the viewport.
+const NEAR_END: f64 = 0.92;
+
+/// The fraction of the viewport given to the past while the future is hidden.
+const PAST: f64 = 0.6;
+/// The least fraction of a live viewport that shows the past.
+const LEAST_PAST: f64 = 0.25;
+/// The margin in px before a link's start time.
+const LEAD: f64 = 12.0;
+/// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
+const CLOCK: f64 = 3.2;
+
+/// The room after the playhead for the messages that wait to be chosen, in text heights.
+const WAITING: f64 = 15.4;
+
+/// The position to keep fixed in the viewport when the layout changes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Anchor {
+    /// The centre of a wheel or pinch zoom: its time, and its distance in px from the viewport's start.
+    pub pointed: Option<(Ns, f64)>,
+    /// Whether a zoom gesture is in progress. If so, `pointed` survives unrelated layout changes.
+    pub held: bool,
+    /// The playhead's distance in px from the viewport's start.
+    pub now: f64,
+    /// The number of the last opened link, and the playhead at that time. Until the playhead moves, new layouts keep
+    /// the link's viewport.
+    pub opened: Option<(u32, Key)>,
+    /// The last handled value of `Playing::gone`, and the playhead at that time.
+    pub gone: Option<(u32, Key)>,
+    /// The scroll offset at which `now` was measured.
+    pub offset: f64,
+    /// Whether the reader has moved a live view. It then stays, unless the playhead walks out of it.
+    pub is_panned: bool,
+    pub was_playing: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Playing {
+    pub now: Key,
+    /// Counts the playhead's jumps.
+    pub gone: u32,
+    pub playing: bool,
+    /// Whether everything before the playhead should be visible too.
+    pub fits: bool,
+    /// The viewport's start time requested by a link, and the link's number, so that it is applied only once.
+    pub opens: (Option<Ns>, u32),
+    /// Whether the viewport depends only on the playhead's target, not on the previous viewport, so that a revisited step
+    /// looks the same.
+    pub steady: bool,
+    /// Whether waiting messages stand after the playhead.
+    pub has_inboxes: bool,
+}
+
+/// Handles scrolling and zooming. Returns the range of the time axis to draw, in px: the viewport plus a margin.
+#[hook]
+pub fn use_scroll(
+    node: &NodeRef,
+    plan: Option<Plan>,
+    flow: Flow,
+    playing: Playing,
+    look: Store<Look>,
+) -> Option<(f64, f64)> {
+    let seen = use_state_eq(|| None::<(f64, f64)>);
+    let size = use_size(node);
+    let anchor = use_mut_ref(Anchor::default);
+    let latest = use_mut_ref(|| None::<Plan>);
+    latest.borrow_mut().clone_from(&plan);
+    let before = use_mut_ref(|| None::<Plan>);
+
+    // Predict a new layout's scroll position, to avoid first drawing it at the old one.
+    let ahead = plan.as_ref().and_then(|plan| {
+        let known = before.borrow();
+        let first = known.is_none();
+        known.as_ref().is_none_or(|known| known != plan).then_some(())?;
+        let (element, pointed) = (node.cast::<Element>()?, anchor.borrow().pointed.is_some());
+        let whole = room(&element, flow, 0.0);
+        let to = kept_at(*anchor.borrow(), plan, playing, (true, first), whole - plan.0.pinned())?;
+        let last = (plan.0.length() + plan.0.pinned() - whole).max(0.0);
+        let to = to.clamp(0.0, last);
+        // Report the final viewport, after following the playhead.
+        let x = plan.0.x_of(playing.now.instant());
+        let room = room(&element, flow, plan.0.pinned());
+        let to = followed(least_past(plan, playing), x, (to, room), reach(plan, playing, room))
+            .filter(|_| !pointed)
+            .unwrap_or(to);
+        Some(about(to.clamp(0.0, last), room))
+    });
+    use_layout_effect((plan.clone(), playing), {
+        let (node, anchor) = (node.clone(), anchor.clone());
+        move |(plan, playing)| {
+            if let (Some(element), Some(plan)) = (node.cast::<Element>(), plan) {
+                let before = before.replace(Some(plan.clone()));
+                scroll_for(&element, &mut anchor.borrow_mut(), (before.as_ref(), plan), *playing);
+            }
+        }
+    });
+    // Must run after the effect above, to measure the new scroll position.
+    use_layout_effect((plan, flow, size), {
+        let (node, set) = (node.clone(), seen.setter());
+        move |(plan, flow, _)| {
+            if let Some(element) = node.cast::<Element>() {
+                set.set(Some(in_sight(&element, *flow, plan.as_ref())));
+            }
+        }
+    });
+    let tidy = use_tidy(node, &latest, &anchor, playing.playing);
+    use_effect_with((latest.borrow().clone(), playing.now, playing.playing, *seen, size), {
+        let tidy = tidy.clone();
+        move |_| tidy.emit(())
+    });
+    // The listener needs the latest flow: changing the flow fires a scroll event, which can arrive before any effect
+    // has run.
+    let latest_flow = use_latest(flow);
+    use_effect_with((), {
+        let (node, set, latest) = (node.clone(), seen.setter(), latest.clone());
+        move |()| {
+            let listener = node.cast::<Element>().map(|element| {
+                EventListener::new(&element.clone(), "scroll", move |_| {
+                    set.set(Some(in_sight(&element, *latest_flow.borrow(), latest.borrow().as_ref())));
+                    tidy.emit(());
+                })
+            });
+            move || drop(listener)
+        }
+    });
+    use_zoom(node, flow, latest, anchor, look);
+    ahead.or(*seen)
+}
+
+/// Returns a callback that hides cut labels, and marks whether the playhead is out of sight. Layers are drawn after the
+/// pane, so it does this just before the next frame, and only once.
+#[hook]
+fn use_tidy(
+    node: &NodeRef,
+    plan: &Rc<RefCell<Option<Plan>>>,
+    anchor: &Rc<RefCell<Anchor>>,
+    is_playing: bool,
+) -> Callback<()> {
+    let (edges, frame, is_playing) =
+        (use_mut_ref(|| None), use_mut_ref(|| None::<AnimationFrame>), use_latest(is_playing));
+    let (node, plan, anchor, due) = (node.clone(), plan.clone(), anchor.clone(), Rc::clone(&frame));
+    let tidy = move |_| {
+        due.take();
+        let (Some(element), Some(plan)) = (node.cast(), plan.borrow().clone()) else { return };
+        let flow = plan.0.view().flow;
+        let is_away = plan.0.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &plan.0);
+        // During playback, labels slide past the edges.
+        if !*is_playing.borrow() {
+            let now = Some((plan.clone(), offset(&element, flow), room(&element, flow, 0.0)));
+            hide_cut_words(&element, &plan.0, edges.replace(now.clone()) != now);
+        }
+        let _ = element.toggle_attribute_with_force("data-away", is_away);
+    };
+    Callback::from(move |()| {
+        frame.borrow_mut().get_or_insert_with(|| request_animation_frame(tidy.clone()));
+    })
+}
+
+/// Scrolls in response to a new layout or a moved playhead, and updates the anchor.
+fn scroll_for(
+    element: &Element,
+    anchor: &mut Anchor,
+    (before, plan): (Option<&Plan>, &Plan),
+    playing: Playing,
+) {
+    let (flow, is_new) = (plan.0.view().flow, before != Some(plan));
+    // Zooming past the limit produces no new layout and leaves a stale zoom centre, so drop it.
+    anchor.pointed = anchor.pointed.filter(|_| is_new || anchor.held);
+    let x = plan.0.x_of(playing.now.instant());
+    let whole = room(element, flow, plan.0.pinned());
+    let is_sent = anchor.gone.is_none_or(|(gone, _)| gone != playing.gone);
+    let resumes = is_new || is_sent || playing.playing && !anchor.was_playing;
+    let walks_out =
+        sees_playhead(element, anchor, &plan.0) && !(0.0..=whole).contains(&(x - offset(element, flow)));
+    let has_moved = anchor.is_panned || (offset(element, flow) - anchor.offset).abs() > 1.0;
+    anchor.is_panned =
+        plan.0.view().is_live() && (anchor.pointed.is_some() || has_moved && !resumes && !walks_out);
+    extend(element, &plan.0, if playing.has_inboxes { x + waiting_room(plan, whole) } else { 0.0 });
+    if let Some(to) = kept_at(*anchor, plan, playing, (is_new, before.is_none()), whole) {
+        scroll_to(element, flow, to);
+    }
+    if is_sent {
+        anchor.gone = Some((playing.gone, playing.now));
+    }
+    if anchor.pointed.is_none() && !anchor.is_panned {
+        follow(element, flow, plan, x, playing);
+    }
+    anchor.pointed = anchor.pointed.filter(|_| anchor.held);
+    if anchor.opened.is_none_or(|(number, _)| number != playing.opens.1) {
+        anchor.opened = Some((playing.opens.1, playing.now));
+    }
+    (anchor.offset, anchor.was_playing) = (offset(element, flow), playing.playing);
+    anchor.now = x - anchor.offset;
+}
+
+/// Whether the viewport contains the playhead's position that the anchor has recorded.
+fn sees_playhead(element: &Element, anchor: &Anchor, layout: &Layout) -> bool {
+    let flow = layout.view().flow;
+    (-1.0..=room(element, flow, layout.pinned()))
+        .contains(&(anchor.offset + anchor.now - offset(element, flow)))
+}
+
+/// The px to keep free after the playhead for waiting messages, in a viewport of length `room`.
+fn waiting_room(plan: &Plan, room: f64) -> f64 {
+    (WAITING * plan.0.view().text_px).min(room * 0.5)
+}
+
+/// Lets the diagram scroll until `end` is in sight, even if the run ends before it.
+fn extend(element: &Element, layout: &Layout, end: f64) -> Option<()> {
+    let body: SvgElement = element.query_selector("svg.body").ok()??.dyn_into().ok()?;
+    let missing = (end - layout.length()).ceil();
+    let margin = match layout.view().flow {
+        _ if missing <= 0.0 => String::new(),
+        Flow::LeftToRight => format!("0 {missing}px 0 0"),
+        Flow::TopToBottom => format!("0 0 {missing}px"),
+    };
+    body.style().set_property("margin", &margin).ok()
+}
+
+/// Returns the scroll offset that keeps the anchor in place, or `None` if no scrolling is needed.
+fn kept_at(
+    anchor: Anchor,
+    plan: &Plan,
+    playing: Playing,
+    (is_new, first): (bool, bool),
+    room: f64,
+) -> Option<f64> {
+    if let Some((from, _)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
+        return is_new.then_some(from);
+    }
+    let is_sent =
+        || anchor.gone.is_none_or(|(gone, now)| gone != playing.gone || (is_new && now == playing.now));
+    if playing.steady && anchor.pointed.is_none() && is_sent() {
+        let x = plan.0.x_of(playing.now.instant());
+        let from = playing.opens.0.map_or(0.0, |from| begin(plan, from, x, room)).max(0.0);
+        let is_seen = (0.0..=room * NEAR_END).contains(&(x - from));
+        let before = if is_seen { from.min(x - plan.0.view().text_px * CLOCK) } else { x - room * 0.5 };
+        return Some(cleared(plan, before, x, room));
+    }
+    if let (Some(from), number) = playing.opens
+        && anchor.pointed.is_none()
+        && (anchor.opened.is_none_or(|(opened, _)| opened != number)
+            || (is_new && anchor.opened == Some((number, playing.now))))
+    {
+        let x = plan.0.x_of(playing.now.instant());
+        let from = begin(plan, from, x, room);
+        let clock = plan.0.view().text_px * CLOCK;
+        return Some(cleared(
+            plan,
+            if (from..from + clock).contains(&x) { x - clock } else { from },
+            x,
+            room,
+        ));
+    }
+    match anchor.pointed {
+        Some((time, away)) => Some(plan.0.x_of((time, 0)) - away),
+        None if is_new && playing.fits => Some(0.0),
+        None if is_new && !first => {
+            let least = if playing.steady { plan.0.view().text_px * CLOCK } else { 0.0 };
+            Some(plan.0.x_of(playing.now.instant()) - anchor.now.max(least))
+        }
+        None => None,
+    }
+}
+
+/// Returns the scroll offset for a viewport that starts at `from`. If the future is hidden, may start earlier to show
+/// more of the past.
+fn begin(plan: &Plan, from: Ns, now: f64, room: f64) -> f64 {
+    let from = plan.0.x_of((from, 0)) - LEAD;
+    if plan.0.view().hide_future { from.min(now - room * PAST) } else { from }
+}
+
+/// Moves the viewport's start back to avoid clipping a label, unless that pushes the playhead out of view.
+fn cleared(plan: &Plan, from: f64, now: f64, room: f64) -> f64 {
+    let sooner = plan.0.clear_edge(from);
+    if now - sooner > room * NEAR_END { from } else { sooner }
+}
+
+/// The scroll offset along the time axis, in px.
+pub fn offset(element: &Element, flow: Flow) -> f64 {
+    f64::from(if flow == Flow::LeftToRight { element.scroll_left() } else { element.scroll_top() })
+}
+
+pub fn scroll_to(element: &Element, flow: Flow, to: f64) {
+    let to = to.max(0.0).round() as i32;
+    if flow == Flow::LeftToRight {
+        element.set_scroll_left(to);
+    } else {
+        element.set_scroll_top(to);
+    }
+}
+
+/// The visible length of the time axis, in px.
+pub fn room(element: &Element, flow: Flow, gutter: f64) -> f64 {
+    f64::from(if flow == Flow::LeftToRight { element.client_width() } else { element.client_height() })
+        - gutter
+}
+
+pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
+    let from = offset(element, layout.view().flow);
+    let to = from + room(element, layout.view().flow, layout.pinned());
+    (layout.time_at(from), layout.time_at(to.min(layout.length())))
+}
+
+fn in_sight(element: &Element, flow: Flow, plan: Option<&Plan>) -> (f64, f64) {
+    about(offset(element, flow), room(element, flow, plan.map_or(0.0, |plan| plan.0.pinned())))
+}
+
+fn about(from: f64, room: f64) -> (f64, f64) {
+    let to = from + room;
+    (((from / STEP).floor() - 1.0) * STEP, ((to / STEP).ceil() + 1.0) * STEP)
+}
+
+fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: Playing) {
+    let sight = (offset(element, flow), room(element, flow, plan.0.pinned()));
+    if let Some(to) = followed(least_past(plan, playing), x, sight, reach(plan, playing, sight.1)) {
+        scroll_to(element, flow, to);
+    }
+}
+
+/// The fraction of the viewport before which the playhead makes a live view scroll back.
+fn least_past(plan: &Plan, playing: Playing) -> f64 {
+    if !plan.0.view().is_live() || playing.opens.0.is_some() || playing.steady {
+        return f64::NEG_INFINITY;
+    }
+    // Waiting messages stay in one place, under the pointer.
+    if playing.has_inboxes { 1.0 } else { LEAST_PAST }
+}
+
+/// Returns two playhead positions as fractions of the viewport: the one that triggers scrolling, and the one after
+/// scrolling.
+fn reach(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
+    match (playing.playing, plan.0.view().hide_future) {
+        // Keep a scene's framing for as long as the playhead is visible.
+        _ if plan.0.window().is_some() => (1.0, NEAR_END),
+        _ if playing.has_inboxes => {
+            let share = 1.0 - waiting_room(plan, room) / room.max(1.0);
+            (share, share)
+        }
+        (true, _) => (FAR, FAR),
+        // The hidden future needs little room, so show more of the past.
+        (false, true) => (NEAR_END, FAR),
+        (false, false) if plan.0.view().is_live() => (NEAR_END, FAR),
+        (false, false) => (NEAR_END, 0.5),
+    }
+}
+
+/// Returns the scroll offset that brings `x` back into range, or `None` if it is in range.
+fn followed(least: f64, x: f64, (offset, room): (f64, f64), (farthest, then): (f64, f64)) -> Option<f64> {
+    let at = x - offset;
+    // A step back in a live view must leave the last message in sight.
+    let is_early = at < room * least;
+    if at > room * farthest || is_early {
+        Some(x - room * then)
+    } else if at < 0.0 {
+        Some(x - room * then.min(0.5))
+    } else {
+        None
+    }
+}

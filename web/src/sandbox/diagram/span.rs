@@ -1,0 +1,69 @@
+//! The menu of temporary node faults, opened by dragging out a span of a lane or from the lane's menu.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::parts::pop::Sheet;
+use crate::state::actions::use_actions;
+use crate::state::words;
+use crate::state::work::{Fault, Intervention};
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct SpanMenuProps {
+    pub node: NodeId,
+    pub from: Ns,
+    pub to: Ns,
+    /// The menu's position in the window.
+    pub at: (f64, f64),
+    pub scenario: Rc<Scenario>,
+}
+
+#[component]
+pub fn SpanMenu(props: &SpanMenuProps) -> Html {
+    let actions = use_actions();
+    let (from, to) = (use_state_eq(|| props.from.to_string()), use_state_eq(|| props.to.to_string()));
+    let span = read(&from, &to);
+    let field = |name: &'static str, text: &UseStateHandle<String>| {
+        let set = text.setter();
+        let oninput = Callback::from(move |event: InputEvent| set.set(dom::written(&event)));
+        html! {
+            <label key={name} class="value-row"><span>{ name }</span><input type="text" value={(**text).clone()} {oninput} /></label>
+        }
+    };
+    let choice = |sign: Sign, word: &'static str, fault: Fault| {
+        let (actions, node, span) = (actions.clone(), props.node, span.clone());
+        let onclick = Callback::from(move |_| {
+            if let Ok((from, to)) = span {
+                actions.pop.set(None);
+                actions.act(Intervention::Span(node, fault, from, to));
+            }
+        });
+        html! { <key={word}>{ Button::new(sign, word, onclick).worded().disabled(read(&from, &to).is_err()).html() }</> }
+    };
+    let name = words::name(&props.scenario, props.node);
+    html! {
+        <Sheet key="span" title={format!("{name}, for a while")} name="span" at={props.at}>
+            { field("from", &from) }
+            { field("to", &to) }
+            <p class="wrong" role="alert" hidden={span.is_ok()}>{ span.as_ref().err().cloned().unwrap_or_default() }</p>
+            <div class="menu-life" role="group" aria-label="What happens to it">
+                { choice(Sign::Cross, "Crash", Fault::Crash) }
+                { choice(Sign::Disk, "Crash and lose disk", Fault::Amnesia) }
+                { choice(Sign::Pause, "Pause", Fault::Pause) }
+                { choice(Sign::Split, "Cut it off", Fault::CutOff) }
+            </div>
+        </Sheet>
+    }
+}
+
+fn read(from: &str, to: &str) -> Result<(Ns, Ns), String> {
+    let (from, to) = (words::time(from)?, words::time(to)?);
+    if from < to { Ok((from, to)) } else { Err("It must end after it began.".to_owned()) }
+}

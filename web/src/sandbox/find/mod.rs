@@ -1,0 +1,92 @@
+//! Event search and a request's critical path, shown in the toolbar, on the diagram and in a panel.
+//!
+//! The search field is in the main module. The rest is one chunk, loaded on first use.
+
+mod field;
+mod marks;
+mod pad;
+mod request;
+mod results;
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use yew::prelude::*;
+
+use self::marks::{Marks, MarksProps};
+use self::pad::Pad;
+use self::request::{Request, RequestProps};
+use self::results::{Results, ResultsProps};
+use crate::base::hooks::store::Handle;
+use crate::base::{lazy, style};
+use crate::state::actions::Actions;
+use crate::state::look::LookAction;
+use crate::state::pick::Pick;
+use crate::state::run::Run;
+use crate::state::search::{Search, SearchAction};
+use crate::state::shown::Plan;
+use crate::state::work::Work;
+
+pub use self::field::field;
+
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/find.css"));
+
+#[derive(Clone, PartialEq)]
+pub enum Find {
+    /// The match count, or the error in the query.
+    Results(ResultsProps),
+    /// Search matches and highlights on a diagram.
+    Marks(MarksProps),
+    /// The breakdown of a request's duration.
+    Request(RequestProps),
+    /// The pad for drawing a search pattern. Holds the search field's current text.
+    Pad(AttrValue),
+}
+
+impl Find {
+    pub fn results(work: Handle<Work>, search: Search, pick: Option<Pick>) -> Find {
+        Find::Results(ResultsProps { work, search, pick })
+    }
+
+    /// Returns the highlights for the visible `window`, or `None` if there is no search result or highlighted request.
+    pub fn marks(plan: Plan, run: Run, search: &Search, window: Option<(f64, f64)>) -> Option<Find> {
+        let (found, request) = (search.found.clone(), search.request);
+        let is_lit = found.is_some() || request.is_some();
+        is_lit.then_some(Find::Marks(MarksProps { plan, run, found, request, window }))
+    }
+
+    pub fn request(run: Run, request: EventId, pick: Option<Pick>) -> Find {
+        Find::Request(RequestProps { run, request, pick })
+    }
+}
+
+lazy::chunk! {
+    pub static FIND: find(Find) = |find| {
+        style::adopt(CSS);
+        style::adopt(lightcone_diagram::lit::CSS);
+        match find {
+            Find::Results(props) => html! { <Results ..props.clone() /> },
+            Find::Marks(props) => html! { <Marks ..props.clone() /> },
+            Find::Request(props) => html! { <Request ..props.clone() /> },
+            Find::Pad(query) => html! { <Pad query={query.clone()} /> },
+        }
+    };
+}
+
+/// Highlights a request's critical path, and zooms to fit it.
+pub fn light(actions: &Actions, run: &Run, request: EventId) {
+    let extent = {
+        let session = run.session();
+        let path = lightcone_diagram::critical::critical_path(&*session, request);
+        path.map(|path| (path.request, path.from, path.to))
+    };
+    if let Some((request, from, to)) = extent {
+        actions.look.dispatch(LookAction::Search(SearchAction::Light(Some(request))));
+        actions.look.dispatch(LookAction::Show(from, to));
+        actions.go(Key::end_of(to));
+    }
+}
+
+pub fn has_path(session: &dyn Session, event: EventId) -> bool {
+    lightcone_diagram::critical::critical_path(session, event).is_some()
+}

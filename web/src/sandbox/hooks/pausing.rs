@@ -1,0 +1,33 @@
+//! Pauses the run while a menu is open, because menu actions apply to one moment.
+
+use yew::prelude::*;
+
+use crate::state::actions::{Actions, Pop};
+use crate::state::work::WorkAction;
+
+/// Pauses playback when a menu for editing the run opens.
+#[hook]
+pub fn use_pausing(actions: &Actions) {
+    // Subscribe directly instead of using an effect: while playback renders slowly, Yew keeps deferring effects, and
+    // the pause would come too late.
+    use_memo(actions.clone(), |actions| {
+        let (pop, work) = (actions.pop.clone(), actions.work.clone());
+        actions.pop.subscribe(move || {
+            let edits = matches!(
+                *pop.get(),
+                Some(
+                    Pop::Lane(..)
+                        | Pop::Span(..)
+                        | Pop::Message(..)
+                        | Pop::Crash
+                        | Pop::Skew
+                        | Pop::Start
+                        | Pop::Partition(..)
+                )
+            );
+            if edits && work.get().playing {
+                work.dispatch(WorkAction::Pause);
+            }
+        })
+    });
+}

@@ -1,0 +1,96 @@
+//! Playback: advances the playhead on animation frames.
+
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+use gloo::render::{AnimationFrame, request_animation_frame};
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::hooks::latest::use_latest;
+use crate::base::hooks::store::Handle;
+use crate::state::preferences::USUAL_SPEED;
+use crate::state::shown::Shown;
+use crate::state::work::{Work, WorkAction};
+
+/// Caps a frame's elapsed time, which can be long in a background tab.
+const LONGEST_MS: f64 = 100.0;
+
+/// The minimum time between notable events at normal speed, so that each caption can be read.
+const READ_MS: f64 = 1_500.0;
+/// The limit on the total time that `READ_MS` adds to a run's playback.
+const ALL_MS: f64 = 60_000.0;
+
+/// The duration of the playback that reveals a question's answer.
+const ANSWER_MS: f64 = 1_800.0;
+
+type Slot = Rc<RefCell<Option<AnimationFrame>>>;
+
+/// Advances the playhead by `speed` simulated seconds per second while playing. Speeds up over compressed idle time,
+/// and slows down where notable events are dense. Returns the notable events' keys, or an empty list while paused.
+#[hook]
+pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
+    // Cached, because finding notable events in a million-event run takes longer than a frame.
+    let cache = use_memo(work.run.clone(), |_| OnceCell::new());
+    let find = || Rc::new(work.run.session().trace().notable());
+    let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
+    let latest = use_latest((work.now, notable.clone()));
+    let dispatcher = work.store();
+    let from = work.now;
+    use_effect_with((work.playing, speed, work.stop), move |&(playing, speed, stop)| {
+        let slot: Slot = Rc::default();
+        if playing {
+            let pass = move |passed_ms: f64| {
+                let passed = Ns((passed_ms * speed * 1e6) as u64);
+                let (now, notable) = latest.borrow().clone();
+                if let Some(stop) = stop {
+                    let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
+                    return dispatcher.dispatch(WorkAction::Tick(passed));
+                }
+                let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
+                let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
+                dispatcher.dispatch(WorkAction::Tick(shown.pace(now, passed).min(most)));
+            };
+            next(slot.clone(), None, Rc::new(pass));
+        }
+        move || drop(slot.borrow_mut().take())
+    });
+    notable
+}
+
+/// Returns `share` of the time between the previous and the next notable event, or `Ns::NEVER` if none follows.
+fn readable(notable: &[Key], now: Key, share: f64) -> Ns {
+    let next = notable.partition_point(|&stop| stop <= now);
+    let Some(to) = notable.get(next) else { return Ns::NEVER };
+    let from = next.checked_sub(1).map_or(Ns::ZERO, |before| notable[before].at);
+    Ns((to.at.since(from).0 as f64 * share) as u64 + 1)
+}
+
+fn next(slot: Slot, last: Option<f64>, pass: Rc<dyn Fn(f64)>) {
+    let again = slot.clone();
+    let frame = request_animation_frame(move |now| {
+        pass(last.map_or(0.0, |last| (now - last).clamp(0.0, LONGEST_MS)));
+        next(again, Some(now), pass);
+    });
+    *slot.borrow_mut() = Some(frame);
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn what_matters_comes_no_faster_than_it_can_be_read() {
+        let notable = [Ns::ms(100), Ns::ms(101), Ns::ms(101), Ns::s(5)].map(Key::end_of);
+        let (mut now, mut frames) = (Key::end_of(Ns::ms(100)), 0);
+        while now < notable[1] {
+            now = Key::end_of(now.at + readable(&notable, now, 0.01));
+            frames += 1;
+        }
+        assert!((99..=101).contains(&frames), "{frames}");
+        assert_eq!(readable(&notable, Key::end_of(Ns::s(5)), 0.01), Ns::NEVER);
+    }
+}

@@ -1,0 +1,186 @@
+//! File import, with format detection. A Lightcone document is opened, a client history is checked for consistency, and
+//! a log or trace of a real system becomes a run.
+//!
+//! A trace's format defines its events. A text log needs a regular expression to find them, which the user edits in a
+//! sheet with a preview.
+
+mod job;
+mod kind;
+mod lines;
+mod log;
+mod open;
+mod pieces;
+mod trace;
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use lightcone_formats::import::{Parser, preview};
+use lightcone_formats::link::MAX_FILE;
+use lightcone_lectures::{Lecture, ROUTE};
+use web_sys::File;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::lazy::{self, Lazy};
+use crate::base::style;
+use crate::sandbox::import::kind::{Kind, kind};
+use crate::sandbox::import::log::{Log, SHOWN};
+use crate::sandbox::import::pieces::{Excerpt, Pieces, excerpt};
+use crate::sandbox::import::trace::Trace;
+use crate::sandbox::panels::consistency::{CONSISTENCY, Consistency};
+use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::opening::Opening;
+use crate::state::work::WorkAction;
+
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/import.css"));
+
+const NO_LOG: &str = "This file is no log, so it cannot be compared with one. Nothing else has changed.";
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct ImportProps {
+    /// Never empty.
+    pub files: Vec<File>,
+    pub goes: ImportTarget,
+    /// Size of the smallest text.
+    pub text_px: f64,
+}
+
+lazy::chunk! {
+    pub static IMPORT: import(ImportProps) = |props| html! { <Import ..props.clone() /> };
+}
+
+/// Detects the files' format and opens them. On failure, shows an error and leaves the page unchanged.
+#[component]
+fn Import(props: &ImportProps) -> Html {
+    let actions = use_actions();
+    let found = use_state_eq(|| None::<(Kind, Excerpt)>);
+    use_effect_with(props.files.clone(), {
+        let (actions, set) = (actions.clone(), found.setter());
+        let goes = props.goes;
+        move |files: &Vec<File>| {
+            actions.work.dispatch(WorkAction::Pause);
+            set.set(None);
+            let is_wanted = Rc::new(Cell::new(true));
+            let (files, wanted) = (files.clone(), is_wanted.clone());
+            spawn_local(async move {
+                let looked = look(&files).await;
+                if !wanted.get() {
+                    return;
+                }
+                match looked {
+                    Ok((Kind::Ours | Kind::Sketch | Kind::Program | Kind::History, _))
+                        if goes == ImportTarget::Beside =>
+                    {
+                        actions.pop.set(None);
+                        actions.work.dispatch(WorkAction::Complain(NO_LOG.to_owned()));
+                    }
+                    Ok((Kind::Ours, _)) => ours(&actions, &files, Opening::File).await,
+                    Ok((Kind::Sketch, _)) => ours(&actions, &files, crate::sandbox::sketch::opening).await,
+                    Ok((Kind::Program, _)) => ours(&actions, &files, crate::sandbox::program::opening).await,
+                    Ok((Kind::Lecture, _)) => lecture(&actions, &files).await,
+                    Ok(found) => set.set(Some(found)),
+                    Err(why) => {
+                        actions.pop.set(None);
+                        actions.open.emit(Opening::Unreadable(why));
+                    }
+                }
+            });
+            move || is_wanted.set(false)
+        }
+    });
+    let files = props.files.clone();
+    let shown = match &*found {
+        None => {
+            html! { <p key="looking" class="sheet reading" role="status">{ "Looking into the file…" }</p> }
+        }
+        Some((Kind::History | Kind::Ours | Kind::Sketch | Kind::Program | Kind::Lecture, _)) => {
+            match files.first() {
+                Some(file) => {
+                    html! { <Lazy key="history" part={CONSISTENCY.with(Consistency::file(file.clone(), props.text_px))} /> }
+                }
+                None => Html::default(),
+            }
+        }
+        Some((Kind::Trace(kind), _)) => {
+            html! { <Trace key="trace" {files} kind={*kind} goes={props.goes} /> }
+        }
+        Some((Kind::Log, head)) => {
+            let (how, head) = expressions(head);
+            html! { <Log key="log" {files} {head} {how} goes={props.goes} /> }
+        }
+    };
+    style::adopt(CSS);
+    shown
+}
+
+/// Returns the first file's format and first lines.
+async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
+    let first = files.first().ok_or("there is none")?;
+    let head = excerpt(&files[..1], 1, SHOWN).await?;
+    if head.text.contains('\0') {
+        return Err("it holds no text".to_owned());
+    }
+    // A sequence diagram may appear far down in a document, so search all of a small file.
+    let is_small = first.size() <= lightcone_sketch::SEARCHED_BYTES as f64;
+    let whole = if is_small { all(&files[..1]).await.ok() } else { None };
+    Ok((kind(&first.name(), &head.text, whole.as_deref().unwrap_or(&head.text)), head))
+}
+
+/// Opens a lecture file in the labs page.
+async fn lecture(actions: &Actions, files: &[File]) {
+    let read = if files[0].size() > lightcone_lectures::MAX_BYTES as f64 {
+        Err("it is larger than any lecture".to_owned())
+    } else if actions.offer.is_hosted || crate::base::dom::page().starts_with("file:") {
+        Err("it is a lecture. Drop it on the list of labs".to_owned())
+    } else {
+        all(&files[..1]).await.and_then(|text| Lecture::read(&text).map_err(|bad| bad.to_string()))
+    };
+    actions.pop.set(None);
+    match read {
+        Ok(lecture) => {
+            drop(gloo::utils::window().location().assign(&format!("labs/#{ROUTE}{}", lecture.address())))
+        }
+        Err(why) => actions.open.emit(Opening::Unreadable(why)),
+    }
+}
+
+/// Opens a Lightcone document or a sketch, unless the file exceeds `MAX_FILE`.
+async fn ours(actions: &Actions, files: &[File], opening: fn(String) -> Opening) {
+    let opening = match files.first() {
+        Some(file) if file.size() > MAX_FILE as f64 => {
+            Opening::Unreadable("it is larger than any scenario".to_owned())
+        }
+        _ => match all(&files[..1]).await {
+            Ok(text) => opening(text),
+            Err(why) => Opening::Unreadable(why),
+        },
+    };
+    actions.pop.set(None);
+    actions.open.emit(opening);
+}
+
+async fn all(files: &[File]) -> Result<String, String> {
+    let (mut pieces, mut text) = (Pieces::new(files), String::new());
+    while let Some(piece) = pieces.next().await? {
+        text.push_str(&piece);
+        if text.len() > MAX_FILE {
+            return Err("it is larger than any scenario".to_owned());
+        }
+    }
+    Ok(text)
+}
+
+/// Returns the initial (event, delimiter) expressions, and the excerpt without its header. Uses the log's header lines
+/// if present, or else the best known format.
+fn expressions(head: &Excerpt) -> ((String, String), Excerpt) {
+    let mut lines = head.text.splitn(3, '\n');
+    let (first, second) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
+    if ["(?<host>", "(?<clock>", "(?<event>"].iter().all(|group| first.contains(group)) {
+        let rest = Excerpt { first: 3, text: lines.next().unwrap_or_default().to_owned() };
+        return ((first.trim().to_owned(), second.trim().to_owned()), rest);
+    }
+    let event =
+        Parser::found(&head.text).map_or(preview::KNOWN[0].1.to_owned(), |parser| parser.event().to_owned());
+    ((event, preview::DELIMITER.to_owned()), head.clone())
+}

@@ -1,0 +1,56 @@
+//! Imports a trace whose format defines its events. The import can be cancelled until it opens.
+
+use lightcone_formats::import::Kind;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::import::job::{How, ReadStatus, use_reading};
+use crate::sandbox::import::log::name;
+use crate::sandbox::import::open::{Wanted, use_open};
+use crate::state::actions::{ImportTarget, use_actions};
+use crate::state::work::WorkAction;
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct TraceProps {
+    pub files: Vec<web_sys::File>,
+    pub kind: Kind,
+    pub goes: ImportTarget,
+}
+
+#[component]
+pub fn Trace(props: &TraceProps) -> Html {
+    let actions = use_actions();
+    let status = use_reading(&props.files, &How::Trace(props.kind), 0);
+    let name = name(&props.files);
+    let (_, onopen) = use_open(&name, props.goes);
+    use_effect_with(status.clone(), {
+        let (actions, name) = (actions.clone(), name.clone());
+        move |status| match &**status {
+            ReadStatus::Reading(_) => {}
+            ReadStatus::Read(read) => {
+                onopen.emit(Wanted { executions: read.clone(), chosen: 0, second: None })
+            }
+            ReadStatus::Refused(bad) => {
+                let bad = bad.to_string();
+                let text = format!(
+                    "{name} could not be opened: {}. Nothing else has changed.",
+                    bad.trim_end_matches('.')
+                );
+                actions.pop.set(None);
+                actions.work.dispatch(WorkAction::Complain(text));
+            }
+        }
+    });
+    let percent = match &*status {
+        ReadStatus::Reading(percent) => *percent,
+        _ => 100,
+    };
+    html! {
+        <div class="sheet reading" role="dialog" aria-label={format!("Reading {name}")} data-sheet="trace">
+            <p role="status">{ if percent < 100 { format!("Reading {name}: {percent} %") } else { format!("Putting {name} in order…") } }</p>
+            <progress max="100" value={percent.to_string()} aria-label="Reading" />
+            { Button::new(Sign::Cross, "Cancel", actions.popping(None)).worded().hint("Esc").html() }
+        </div>
+    }
+}

@@ -1,0 +1,71 @@
+//! The branches panel: a tree with controls to rename, compare, switch to and remove branches.
+
+use lightcone_sim::recorded::is_recorded;
+use web_sys::FileList;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::parts::file_field::FileField;
+use crate::state::actions::{Actions, ImportTarget};
+use crate::state::work::branches::Branch;
+use crate::state::work::{Work, WorkAction};
+
+pub fn begin(actions: &Actions, can_undo: bool) -> Html {
+    let before = Button::new(
+        Sign::Eye,
+        "Compare with before the last edit",
+        actions.working(WorkAction::CompareBefore),
+    );
+    let begin = Button::new(Sign::Branch, "Branch here", actions.working(WorkAction::Branch));
+    html! {
+        <>
+            <span hidden={!can_undo}>{ before.text("Before").hint("W").class("quiet").html() }</span>
+            { begin.worded().hint("B").class("quiet").html() }
+        </>
+    }
+}
+
+pub fn second_log(actions: &Actions) -> Html {
+    let actions = actions.clone();
+    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Beside));
+    html! { <FileField label="Compare with a log…" {onfiles} /> }
+}
+
+pub fn branches(actions: &Actions, work: &Work) -> Html {
+    let all = &work.branches;
+    let row = |(depth, branch): (usize, &Branch)| {
+        let (id, at_work) = (branch.id, branch.id == all.current);
+        let is_beside = all.beside == Some(id);
+        let onchange = {
+            let work = actions.work.clone();
+            Callback::from(move |event: Event| {
+                work.dispatch(WorkAction::RenameBranch(id, dom::value(&event)))
+            })
+        };
+        let compare = WorkAction::Beside((!is_beside).then_some(id));
+        html! {
+            <li key={id} class={classes!("branch-row", at_work.then_some("at-work"))} ~style={format!("--depth: {depth}")} data-branch={id.to_string()}>
+                <input type="text" aria-label="Name of the branch" maxlength="40" value={branch.name.clone()} {onchange} />
+                if at_work {
+                    <span class="small">{ "at work" }</span>
+                } else {
+                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(WorkAction::Switch(id))).text("Go").class("quiet").html() }
+                    { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
+                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.working(WorkAction::DropBranch(id))).class("quiet").html() }
+                }
+            </li>
+        }
+    };
+    html! {
+        <div class="branches">
+            <ul aria-label="Branches">{ for all.tree().into_iter().map(row) }</ul>
+            <p class="small" hidden={!all.list.is_empty()}>{ if is_recorded(&work.scenario) {
+                "Open a second log beside this one. Their differences are highlighted."
+            } else {
+                "There is one branch so far. “Branch here” keeps it and lets you try another beside it."
+            } }</p>
+        </div>
+    }
+}

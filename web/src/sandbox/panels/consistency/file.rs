@@ -1,0 +1,141 @@
+//! The full-page view of a history file: its operations as bars, and its verdicts.
+
+mod bars;
+mod faults;
+
+use std::rc::Rc;
+
+use gloo::file::Blob;
+use lightcone_check::History;
+use lightcone_check::read::{self, Fault, Source};
+use lightcone_check::runs::RunHistory;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::style;
+use crate::sandbox::panels::consistency::file::bars::Bars;
+use crate::sandbox::panels::consistency::verdicts::Judged;
+use crate::sandbox::panels::consistency::{CSS, labels};
+use crate::state::actions::{Actions, use_actions};
+use crate::state::verdict::{Chosen, SharedHistory};
+use crate::state::work::WorkAction;
+
+/// The file size limit in bytes.
+const LARGEST: f64 = 128e6;
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct FileProps {
+    pub file: web_sys::File,
+    /// Size of the smallest text.
+    pub text_px: f64,
+}
+
+/// Reads and shows a history file. If it is invalid, shows an error and leaves the page unchanged.
+#[component]
+pub fn File(props: &FileProps) -> Html {
+    let actions = use_actions();
+    let observed = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>, Vec<String>)>);
+    use_effect_with(props.file.clone(), {
+        let (actions, set) = (actions.clone(), observed.setter());
+        move |file: &web_sys::File| {
+            actions.work.dispatch(WorkAction::Pause);
+            let file = file.clone();
+            spawn_local(async move {
+                match opened(&file).await {
+                    Ok((history, faults, notes)) => {
+                        let observed =
+                            SharedHistory(Rc::new(RunHistory { history, ..RunHistory::default() }));
+                        set.set(Some((observed, Rc::new(faults), notes)));
+                    }
+                    Err(why) => {
+                        let name = file.name();
+                        let why = why.trim_end_matches('.');
+                        let text = format!(
+                            "{name} could not be opened as a history: {why}. Nothing else has changed."
+                        );
+                        actions.work.dispatch(WorkAction::Complain(text));
+                        actions.pop.set(None);
+                    }
+                }
+            });
+        }
+    });
+    match &*observed {
+        None => {
+            html! { <p key="reading" class="sheet" role="status">{ format!("Reading {}…", props.file.name()) }</p> }
+        }
+        Some((observed, faults, notes)) => {
+            html! { <View key="view" name={props.file.name()} observed={observed.clone()} faults={faults.clone()} notes={notes.clone()} text_px={props.text_px} /> }
+        }
+    }
+}
+
+async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>, Vec<String>), String> {
+    if file.size() > LARGEST {
+        return Err("it is larger than the 128 MB that this page reads".to_owned());
+    }
+    let blob = Blob::from(web_sys::Blob::from(file.clone()));
+    let bytes = gloo::file::futures::read_as_bytes(&blob)
+        .await
+        .map_err(|_| "the browser cannot read it".to_owned())?;
+    let Source { file, faults, notes, .. } = read::open(&bytes, None).map_err(|bad| bad.to_string())?;
+    let history = file.history;
+    if history.operations.is_empty() {
+        return Err("it has no client operations".to_owned());
+    }
+    Ok((history, faults, notes))
+}
+
+#[derive(Clone, Properties, PartialEq)]
+struct ViewProps {
+    name: AttrValue,
+    observed: SharedHistory,
+    faults: Rc<Vec<Fault>>,
+    /// The parser's notes on input that it guessed at or skipped.
+    notes: Vec<String>,
+    text_px: f64,
+}
+
+#[component]
+fn View(props: &ViewProps) -> Html {
+    let actions = use_actions();
+    let chosen = use_state_eq(|| None::<Chosen>);
+    let onchoose = use_callback(chosen.setter(), |new: Option<Chosen>, set| set.set(new));
+    let node = use_node_ref();
+    use_effect_with((), {
+        let node = node.clone();
+        move |()| {
+            if let Some(view) = node.cast::<web_sys::HtmlElement>() {
+                let _ = view.focus();
+            }
+        }
+    });
+    let history = &props.observed.0.history;
+    let counted = |count: usize, word: &str| format!("{count} {word}{}", if count == 1 { "" } else { "s" });
+    let (operations, clients) = (history.operations.len(), history.processes.len());
+    let extent = format!("{} of {}", counted(operations, "operation"), counted(clients, "client"));
+    style::adopt(CSS);
+    html! {
+        <div class="file-view" ref={node} tabindex="-1" role="dialog" aria-modal="true" aria-label={format!("History {}", props.name)} data-sheet="history">
+            <header class="file-head">
+                <h1>{ props.name.clone() }</h1>
+                <span class="small">{ extent }</span>
+                { back(&actions) }
+            </header>
+            <div class="file-main">
+                <Bars observed={props.observed.clone()} faults={props.faults.clone()} chosen={(*chosen).clone()} text_px={props.text_px} />
+                <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts">
+                    { for props.notes.iter().map(|note| html! { <p class="small" role="note">{ format!("{}.", labels::sentence(note)) }</p> }) }
+                    <Judged observed={props.observed.clone()} {onchoose} selects_violation=true />
+                </div>
+            </div>
+        </div>
+    }
+}
+
+fn back(actions: &Actions) -> Html {
+    let button = Button::new(Sign::Cross, "Back to the run", actions.popping(None)).worded().hint("Esc");
+    html! { <div class="row">{ button.html() }</div> }
+}

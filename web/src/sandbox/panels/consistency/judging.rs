@@ -1,0 +1,123 @@
+//! Checks a history one model at a time, with a small budget each, so that the page stays responsive.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use gloo::timers::future::TimeoutFuture;
+use lightcone_check::{Budget, Data, Model, Question, Verdict, judge};
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::state::verdict::SharedHistory;
+
+/// The initial search budget, which takes about 0.1 s.
+pub const FIRST_STEPS: u64 = 100_000;
+/// The factor by which the budget grows when the user asks for more.
+pub const MORE: u64 = 16;
+/// The memory limit of one search.
+const BYTES: u64 = 400_000_000;
+/// The time between yields to the browser, in ms.
+const SLICE: f64 = 16.0;
+
+#[derive(Clone, Debug, Default)]
+pub struct Judgement {
+    about: Option<(SharedHistory, Data)>,
+    /// The verdicts so far, in the order of the models.
+    pub verdicts: Vec<(Model, Rc<Verdict>)>,
+    /// The reason that the history cannot be checked.
+    pub refused: Option<String>,
+    pub is_under_way: bool,
+}
+
+impl Judgement {
+    pub fn of(&self, model: Model) -> Option<&Rc<Verdict>> {
+        self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
+    }
+
+    /// Returns the conclusive verdicts, which a larger budget cannot change. Empty if they are for another history or
+    /// data type.
+    fn settled(&self, about: &(SharedHistory, Data)) -> Vec<(Model, Rc<Verdict>)> {
+        let is_same = self.about.as_ref() == Some(about);
+        let known = self.verdicts.iter().filter(|(_, verdict)| is_same && verdict.holds().is_some());
+        known.cloned().collect()
+    }
+}
+
+/// Checks a history, and rechecks when any argument changes. Returns the earlier results meanwhile.
+#[hook]
+pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Judgement> {
+    let judgement = use_state(Rc::<Judgement>::default);
+    let latest = use_mut_ref(Rc::<Judgement>::default);
+    use_effect_with((observed.clone(), data, steps), {
+        let set = judgement.setter();
+        move |(observed, data, steps)| {
+            let is_wanted = Rc::new(Cell::new(true));
+            if let Some(data) = *data {
+                let (about, steps, is_wanted) = ((observed.clone(), data), *steps, is_wanted.clone());
+                spawn_local(async move {
+                    let known = latest.borrow().settled(&about);
+                    let publish = move |judgement: Judgement| {
+                        let judgement = Rc::new(judgement);
+                        *latest.borrow_mut() = judgement.clone();
+                        set.set(judgement);
+                    };
+                    all(about, steps, known, &is_wanted, &publish).await;
+                });
+            }
+            move || is_wanted.set(false)
+        }
+    });
+    (*judgement).clone()
+}
+
+async fn all(
+    about: (SharedHistory, Data),
+    steps: u64,
+    known: Vec<(Model, Rc<Verdict>)>,
+    is_wanted: &Cell<bool>,
+    publish: &impl Fn(Judgement),
+) {
+    // Yield, so that the page can repaint before the check starts.
+    TimeoutFuture::new(0).await;
+    let data = about.1;
+    let mut judgement =
+        Judgement { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };
+    let open: Vec<Model> =
+        data.models().iter().copied().filter(|&model| judgement.of(model).is_none()).collect();
+    // Check transactional models together, so that their dependency graph is built only once.
+    let together = if matches!(data, Data::ListAppend | Data::RwRegister) { open.len().max(1) } else { 1 };
+    let mut since = dom::ms();
+    for models in open.chunks(together) {
+        if dom::ms() - since > SLICE {
+            publish(judgement.clone());
+            TimeoutFuture::new(0).await;
+            since = dom::ms();
+        }
+        if !is_wanted.get() {
+            return;
+        }
+        let budget = Budget { steps, bytes: BYTES };
+        let question = Question { data, models: models.to_vec(), initial: None, budget };
+        match judge(&about.0.0.history, &question) {
+            Ok(mut report) => {
+                // Treat missing responses as suspicious only in a history file (which has no operation ids). In a run,
+                // they may simply come after the playhead.
+                if about.0.0.ids.is_empty() {
+                    report.doubt_if_unanswered(&about.0.0.history);
+                }
+                let new = report.verdicts.into_iter().map(|(model, verdict)| (model, Rc::new(verdict)));
+                judgement.verdicts.extend(new);
+            }
+            Err(bad) => {
+                judgement.refused = Some(bad.to_string());
+                break;
+            }
+        }
+    }
+    judgement.verdicts.sort_by_key(|(judged, _)| data.models().iter().position(|model| model == judged));
+    judgement.is_under_way = false;
+    if is_wanted.get() {
+        publish(judgement);
+    }
+}

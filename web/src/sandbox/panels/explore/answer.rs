@@ -1,0 +1,225 @@
+//! Describes the result of an exploration.
+
+use std::rc::Rc;
+
+use lightcone_explore::ASKED_FOR;
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::panels::explore::job::{Outcome, Over, SearchProgress, Story};
+use crate::sandbox::panels::job::{bring_into_sight, facts};
+use crate::state::actions::Actions;
+use crate::state::words::{self, grouped};
+
+pub fn progress(under: &SearchProgress) -> Html {
+    let report = &under.report;
+    let speed = if under.ms > 0.0 { (report.distinct as f64 / under.ms * 1e3) as u64 } else { 0 };
+    facts(&[
+        ("states", grouped(report.distinct)),
+        ("depth", report.depth.to_string()),
+        ("still to explore", grouped(report.frontier)),
+        ("states per second", grouped(speed)),
+        ("memory", format!("{:.1} MB", report.bytes as f64 / 1e6)),
+    ])
+}
+
+/// A button that starts a suggested follow-up search.
+#[derive(Clone, PartialEq)]
+pub struct Offer {
+    pub words: AttrValue,
+    pub onclick: Callback<MouseEvent>,
+}
+
+/// Follow-up searches to offer after an inconclusive one.
+#[derive(Clone, PartialEq)]
+pub struct Offers {
+    /// For a search that did not finish.
+    pub smaller: Option<Offer>,
+    /// For a search in which nothing could happen.
+    pub busier: Offer,
+}
+
+#[derive(Properties, PartialEq)]
+pub struct AnswerProps {
+    pub outcome: Rc<Outcome>,
+    pub actions: Actions,
+    pub number: u32,
+    /// The follow-up searches to offer. `None` for a search requested by a link.
+    #[prop_or_default]
+    pub offers: Option<Offers>,
+}
+
+#[component]
+pub fn Answer(props: &AnswerProps) -> Html {
+    let outcome = &props.outcome;
+    let whole = use_node_ref();
+    use_effect_with(Rc::as_ptr(outcome), {
+        let whole = whole.clone();
+        move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
+    });
+    let (class, head) = match (&outcome.story, outcome.over) {
+        (Some(story), _) if story.property == ASKED_FOR => ("yes", "Yes, this can happen.".to_owned()),
+        (Some(story), _) => ("broken", words::violated(story.property)),
+        (None, Over::Ended) if is_idle(outcome) => {
+            ("open", "Nothing happens here, so nothing can break.".to_owned())
+        }
+        (None, Over::Ended) if !outcome.is_given && outcome.under.report.never().next().is_some() => {
+            ("open", "Not found, but this search may be too small.".to_owned())
+        }
+        (None, Over::Ended) => ("never", "Never.".to_owned()),
+        (None, Over::Full) => ("open", "Not finished: out of memory.".to_owned()),
+        (None, Over::Stopped) => ("open", "Not finished: you stopped it.".to_owned()),
+    };
+    html! {
+        <div ref={whole} class={classes!("explore-answer", class)} data-answer={class}>
+            <p class="explore-head">{ head }</p>
+            { match &outcome.story {
+                Some(story) => found(story, outcome, &props.actions),
+                None => html! { <p>{ without(outcome) }</p> },
+            } }
+            { growth(outcome) }
+            { for props.offers.iter().map(|offers| offered(outcome, offers)) }
+            { unreached(outcome) }
+            { progress(&outcome.under) }
+            { sometimes(outcome) }
+            <details class="small">
+                <summary>{ "What was assumed" }</summary>
+                <ul>{ for outcome.assumed.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+                <p>{ format!("Watched: {}.", outcome.watched.join(", ")) }</p>
+            </details>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct RefusalProps {
+    pub why: String,
+    /// An alternative search that can run.
+    #[prop_or_default]
+    pub offer: Option<Offer>,
+}
+
+#[component]
+pub fn Refusal(props: &RefusalProps) -> Html {
+    let whole = use_node_ref();
+    use_effect_with(props.why.clone(), {
+        let whole = whole.clone();
+        move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
+    });
+    html! {
+        <div ref={whole} class="explore-answer" data-answer="refused">
+            <p class="explore-head wrong">{ format!("Cannot run this search: {}.", props.why) }</p>
+            { offer_row(props.offer.as_ref()) }
+        </div>
+    }
+}
+
+fn is_idle(outcome: &Outcome) -> bool {
+    outcome.story.is_none() && outcome.under.report.finished && outcome.under.report.distinct <= 1
+}
+
+fn offered(outcome: &Outcome, offers: &Offers) -> Html {
+    let offer = match outcome.over {
+        _ if outcome.story.is_some() => None,
+        Over::Ended => Some(&offers.busier).filter(|_| is_idle(outcome)),
+        Over::Full | Over::Stopped => offers.smaller.as_ref(),
+    };
+    offer_row(offer)
+}
+
+fn offer_row(offer: Option<&Offer>) -> Html {
+    let button =
+        |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();
+    html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }
+}
+
+/// Summarises a search that found nothing.
+fn without(outcome: &Outcome) -> String {
+    let report = &outcome.under.report;
+    if is_idle(outcome) {
+        return "No message is under way, no client calls anything, and no timer may fire.".to_owned();
+    }
+    if !report.finished {
+        return format!(
+            "It does not happen within {} steps, nor in any of the {} states visited so far.",
+            report.depth.saturating_sub(1),
+            grouped(report.distinct)
+        );
+    }
+    let stand_for = match report.stand_for {
+        same if same == report.distinct => String::new(),
+        all => format!(", which stand for {},", grouped(all)),
+    };
+    format!(
+        "It does not happen in any of the {} states{stand_for} that these assumptions allow. States are compared by 64-bit \
+         fingerprints. The chance that two of them shared one is below {:.0e}.",
+        grouped(report.distinct),
+        report.collision_bound().max(1e-18)
+    )
+}
+
+/// Explains why a search does not end.
+fn growth(outcome: &Outcome) -> Html {
+    html! {
+        <div class="explore-growing" hidden={outcome.growing.is_empty()}>
+            <p>{ "The search does not end, because this keeps growing:" }</p>
+            <ul>{ for outcome.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
+        </div>
+    }
+}
+
+fn unreached(outcome: &Outcome) -> Html {
+    let names: Vec<&str> = outcome.under.report.never().collect();
+    let lead = if outcome.is_given {
+        "From the given state, none of these schedules gets here:"
+    } else {
+        "This should happen sometimes, but no schedule gets there:"
+    };
+    html! {
+        <div hidden={names.is_empty()}>
+            <p>{ lead }</p>
+            <ul>{ for names.iter().map(|&name| html! { <li key={name}>{ name }</li> }) }</ul>
+        </div>
+    }
+}
+
+fn sometimes(outcome: &Outcome) -> Html {
+    let all = outcome.under.report.sometimes.iter();
+    let is_so: Vec<&str> = all.filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
+    html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
+}
+
+fn found(story: &Story, outcome: &Outcome, actions: &Actions) -> Html {
+    let at = outcome.at;
+    let steps = match story.steps.len() {
+        0 => "This is already true at the start.".to_owned(),
+        1 => "One step leads there:".to_owned(),
+        count if outcome.may_be_long => format!("{count} steps lead there, perhaps more than are needed:"),
+        count => format!("No fewer than {count} steps lead there:"),
+    };
+    let show = match &story.scenario {
+        Ok(scenario) => {
+            let (actions, scenario) = (actions.clone(), scenario.clone());
+            let show = Callback::from(move |_: MouseEvent| {
+                actions.apply(scenario.clone());
+                actions.go(Key::end_of(at.unwrap_or(Ns::ZERO)));
+            });
+            let hint = "Replaces the run on the page. Undo brings it back";
+            html! { <div class="row">{ Button::new(Sign::Go, "Show this run", show).worded().hint(hint).html() }<span class="small">{ "Then play it, or step through it." }</span></div> }
+        }
+        Err(why) => html! { <p class="small">{ format!("It cannot be shown as a run: {why}.") }</p> },
+    };
+    html! {
+        <>
+            <p>{ &story.text }</p>
+            { show }
+            <p class="small">{ steps }</p>
+            <ol class="explore-steps">{ for story.steps.iter().map(|step| html! { <li>{ step }</li> }) }</ol>
+            <p class="small" hidden={at.is_none()}>{ format!("Counted from {} on.", words::clock(at.unwrap_or(Ns::ZERO))) }</p>
+        </>
+    }
+}

@@ -1,0 +1,105 @@
+//! "Who can be elected?": one search for each Raft server, from the run's first state.
+
+use std::rc::Rc;
+
+use lightcone_explore::{Limits, supports};
+use lightcone_models::{ask_election, election_question};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::panels::explore::answer::Refusal;
+use crate::sandbox::panels::explore::job::{self, JobStatus, Over, Story};
+use crate::sandbox::panels::job::use_job;
+use crate::state::actions::{Actions, use_actions};
+use crate::state::requests::{Request, use_request};
+use crate::state::words::grouped;
+
+/// The memory that all searches share.
+const BYTES: u64 = 600_000_000;
+
+#[derive(Properties, PartialEq)]
+pub struct ElectedProps {
+    pub scenario: Rc<Scenario>,
+}
+
+#[component]
+pub fn Elected(ElectedProps { scenario }: &ElectedProps) -> Html {
+    let actions = use_actions();
+    let searched = use_state(|| None::<Rc<Scenario>>);
+    let ask = {
+        let (searched, scenario) = (searched.clone(), scenario.clone());
+        Callback::from(move |()| searched.set(Some(scenario.clone())))
+    };
+    use_request(&actions.requests, Request::FindElectable, Some(ask.clone()));
+
+    // Showing a run changes script and network. The answers hold until the first state changes.
+    let current =
+        (*searched).clone().filter(|old| old.params == scenario.params && old.nodes == scenario.nodes);
+    let answers = current.map(|scenario| {
+        if !supports(scenario.node_set()) {
+            return html! { <Refusal why={"the run has too many nodes".to_owned()} /> };
+        }
+        let row = |number| html! { <Candidate scenario={scenario.clone()} server={NodeId::server(number)} /> };
+        html! {
+            <div class="explore-answer">
+                { for (0..scenario.nodes).map(row) }
+                <p class="small">{ "With the logs of time 0, and all servers up. A server needs a majority whose logs are not more up to date than its own (§5.4.1)." }</p>
+            </div>
+        }
+    });
+    html! {
+        <div class="elected" aria-live="polite">
+            <div class="row">{ Button::new(Sign::Help, "Who can be elected?", ask.reform(drop)).worded().hint("with the logs of time 0").html() }</div>
+            { for answers }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CandidateProps {
+    scenario: Rc<Scenario>,
+    server: NodeId,
+}
+
+#[component]
+fn Candidate(props: &CandidateProps) -> Html {
+    let actions = use_actions();
+    let job = use_job();
+    let status = use_state_eq(|| JobStatus::Idle);
+    let (server, set_status) = (props.server, status.setter());
+    use_effect_with(props.scenario.clone(), move |scenario| {
+        let limits = Limits { bytes: BYTES / u64::from(scenario.nodes), ..Limits::default() };
+        job::begin(&job, scenario.clone(), election_question(limits), set_status, move |scenario, _| {
+            ask_election(scenario, server, limits)
+        });
+    });
+    let name = props.scenario.named_of_all(server.to_string());
+    let (answer, button) = match &*status {
+        JobStatus::Idle | JobStatus::Running(_) => ("Searching…".to_owned(), None),
+        JobStatus::Refused(why) => (format!("Unknown: {why}."), None),
+        JobStatus::Answer(outcome) => match (&outcome.story, outcome.over) {
+            (Some(story), _) if story.steps.is_empty() => ("Leads already.".to_owned(), None),
+            (Some(story), _) => {
+                (format!("Yes, in {} steps.", story.steps.len()), show(&actions, &name, story))
+            }
+            (None, Over::Ended) => {
+                (format!("No, in none of {} states.", grouped(outcome.under.report.distinct)), None)
+            }
+            (None, Over::Full | Over::Stopped) => ("Unknown: out of memory.".to_owned(), None),
+        },
+    };
+    html! { <div class="elected-row"><b>{ name }</b><span>{ answer }</span>{ for button }</div> }
+}
+
+fn show(actions: &Actions, name: &str, story: &Story) -> Option<Html> {
+    let (actions, scenario) = (actions.clone(), story.scenario.clone().ok()?);
+    let onclick = Callback::from(move |_| {
+        actions.apply(scenario.clone());
+        actions.go(Key::end_of(scenario.until));
+    });
+    Some(Button::new(Sign::Go, format!("Show how {name} wins"), onclick).text("Show").html())
+}

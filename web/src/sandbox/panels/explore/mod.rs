@@ -1,0 +1,54 @@
+//! "Can this ever happen?": explores every schedule from the start or the playhead, in time slices that keep the page
+//! responsive.
+
+mod answer;
+mod elected;
+mod form;
+mod job;
+mod panel;
+mod written;
+
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use yew::prelude::*;
+
+use crate::base::lazy;
+use crate::sandbox::parts::unfold::unfold;
+use crate::state::actions::Actions;
+use crate::state::look::Look;
+use crate::state::run::Run;
+
+lazy::chunk! {
+    pub static EXPLORE: explore(ExploreProps) = panel;
+}
+
+fn panel(props: &ExploreProps) -> Html {
+    let key = format!("{} {}", props.number, props.scenario.protocol);
+    match &props.written {
+        Some(words) => html! { <written::Written key={format!("{key} {words}")} ..props.clone() /> },
+        None => html! { <panel::Explore {key} ..props.clone() /> },
+    }
+}
+
+/// Expands the Explore panel when a link requests a search.
+#[hook]
+pub fn use_written(actions: &Actions, look: &Look) {
+    let actions = actions.clone();
+    use_effect_with((look.replaced, look.written.clone()), move |(_, written)| {
+        if written.is_some() {
+            unfold(&actions, "explore", None);
+        }
+    });
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct ExploreProps {
+    pub number: u32,
+    pub run: Run,
+    pub scenario: Rc<Scenario>,
+    pub now: Key,
+    /// A search requested by a link, as the arguments of `lightcone explore`.
+    pub written: Option<Rc<str>>,
+}

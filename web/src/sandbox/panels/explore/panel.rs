@@ -1,0 +1,98 @@
+//! The Explore panel: its form, start button and result.
+
+use lightcone_models::{ask, ask_synchronous, askable_in};
+use yew::prelude::*;
+
+use crate::base::hooks::reveal::use_reveal_panel;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::style;
+use crate::sandbox::panels::explore::ExploreProps;
+use crate::sandbox::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
+use crate::sandbox::panels::explore::elected::Elected;
+use crate::sandbox::panels::explore::form::{self, Form, situation};
+use crate::sandbox::panels::explore::job::{self, JobStatus};
+use crate::sandbox::panels::job::{CSS, use_job};
+use crate::state::actions::use_actions;
+use crate::state::requests::{Request, use_request};
+use crate::state::work::WorkAction;
+
+#[component]
+pub fn Explore(props: &ExploreProps) -> Html {
+    style::adopt(CSS);
+    let actions = use_actions();
+    let askable = *use_memo(props.scenario.clone(), |scenario| askable_in(scenario));
+    let form = use_state_eq(|| Form::new(askable, &props.scenario));
+    let status = use_state_eq(|| JobStatus::Idle);
+    let node = use_reveal_panel();
+    let job = use_job();
+    let to_playhead = {
+        let form = form.clone();
+        Callback::from(move |()| form.set(form.at_playhead()))
+    };
+    use_request(&actions.requests, Request::ExploreHere, Some(to_playhead));
+
+    let Some(askable) = askable else {
+        return html! { <p class="explore small">{ "This protocol has no model to search. Raft, Paxos, two-phase commit and the small specifications have one." }</p> };
+    };
+    let seen = situation(&*props.run.session(), props.now);
+    let begin = {
+        let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), status.setter());
+        let (now, work) = (props.now, actions.work.clone());
+        Callback::from(move |next_form: Form| {
+            // Keep the playhead at the moment being explored.
+            work.dispatch(WorkAction::Pause);
+            let put = if next_form.is_synchronous() { ask_synchronous } else { ask };
+            match next_form.asking(now) {
+                Ok(asking) => job::begin(&job, next_form.scenario(&scenario), asking, set.clone(), put),
+                Err(why) => set.set(JobStatus::Refused(why)),
+            }
+            form.set(next_form);
+        })
+    };
+    let start = begin.reform({
+        let form = form.clone();
+        move |_: MouseEvent| (*form).clone()
+    });
+    // Follow-up searches, in case this one is inconclusive.
+    let offer = |next_form: Form, words: AttrValue| Offer {
+        words,
+        onclick: begin.reform(move |_| next_form.clone()),
+    };
+    let offers = Offers {
+        smaller: form
+            .smaller()
+            .map(|(next_form, less)| offer(next_form, format!("Search again with {less}").into())),
+        busier: offer(form.busier(), "Let each client call once".into()),
+    };
+    let fewer = form
+        .within_limits(&props.scenario)
+        .map(|next_form| offer(next_form, "Search a smaller system".into()));
+    let stop = {
+        let job = job.clone();
+        Callback::from(move |_: MouseEvent| job.borrow_mut().cancel())
+    };
+    let runs = matches!(*status, JobStatus::Running(_));
+    let button = if runs {
+        Button::new(Sign::Cross, "Stop", stop).worded()
+    } else {
+        Button::new(Sign::Eye, "Search every schedule", start).worded()
+    };
+    html! {
+        <div ref={node} class="explore">
+            if props.scenario.protocol == "raft" {
+                <Elected scenario={props.scenario.clone()} />
+            }
+            { form::fields(&form, &askable, &seen, &props.scenario, props.now) }
+            <div class="row explore-go">{ button.html() }</div>
+            <div class="explore-told" role="status" aria-live="polite">
+                { match &*status {
+                    JobStatus::Idle => Html::default(),
+                    JobStatus::Refused(why) => html! { <Refusal why={why.clone()} offer={fewer} /> },
+                    JobStatus::Running(report) => progress(report),
+                    JobStatus::Answer(outcome) => html! { <Answer outcome={outcome.clone()} actions={actions.clone()} number={props.number} {offers} /> },
+                } }
+            </div>
+        </div>
+    }
+}

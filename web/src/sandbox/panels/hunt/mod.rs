@@ -1,0 +1,27 @@
+//! "Try to break it": hunts for a run that breaks a promise of the protocol, shrinks it, and opens it.
+
+mod answer;
+mod panel;
+pub(crate) mod search;
+
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use yew::prelude::*;
+
+use crate::base::lazy;
+
+lazy::chunk! {
+    pub static HUNT: hunt(HuntProps) = |props| {
+        let key = format!("{} {}", props.number, props.scenario.protocol);
+        html! { <panel::Panel {key} ..props.clone() /> }
+    };
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct HuntProps {
+    pub number: u32,
+    pub scenario: Rc<Scenario>,
+    pub now: Key,
+}

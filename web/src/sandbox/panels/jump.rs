@@ -1,0 +1,214 @@
+//! The jump menu: moves the playhead to the next leader, violation, fault, loss or answer, to the next event of a node,
+//! or to the first moment at which a field of a node's state has a value.
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::landmarks::Landmark;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::parts::pick_list::PickList;
+use crate::base::{dom, lazy};
+use crate::sandbox::parts::unfold::explore_here;
+use crate::state::actions::{Actions, use_actions};
+use crate::state::look::{LookAction, ViewKind};
+use crate::state::pick::Pick;
+use crate::state::words;
+use crate::state::work::{Work, WorkAction};
+
+/// The maximum number of a node's events searched for a value, to avoid freezing the page.
+const FARTHEST: usize = 20_000;
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct JumpProps {
+    pub work: Handle<Work>,
+    /// The node of the current selection.
+    pub node: Option<NodeId>,
+}
+
+lazy::chunk! {
+    pub static JUMP: jump(JumpProps) = |props| html! { <Jump ..props.clone() /> };
+}
+
+#[component]
+fn Jump(props: &JumpProps) -> Html {
+    let actions = use_actions();
+    let work = &props.work;
+    let row = |(word, what): (String, Landmark)| {
+        let found = work.run.session().trace().next_landmark(work.now, what);
+        let text = found.map_or("none ahead".to_owned(), |(id, key)| {
+            format!(
+                "{}, {}",
+                words::name(&work.scenario, id.node),
+                words::moment(work.run.session().trace(), key.at)
+            )
+        });
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| found.iter().for_each(|&found| land(&actions, found)));
+        html! {
+            <li key={word.clone()}><button type="button" class="effect-row" disabled={found.is_none()} {onclick}><span>{ word }</span><span class="fate">{ text }</span></button></li>
+        }
+    };
+    let of_ours = [
+        ("Next leader", Landmark::Leader),
+        ("Next violation", Landmark::Violation),
+        ("Next answer to a client", Landmark::Answer),
+        ("Next message that is lost", Landmark::Loss),
+        ("Next fault in the script", Landmark::Fault),
+    ];
+    // An imported log has none of these landmarks.
+    let is_log = is_recorded(&work.scenario);
+    let known = of_ours.into_iter().filter(|_| !is_log);
+    let mut rows: Vec<(String, Landmark)> = known.map(|(word, what)| (word.to_owned(), what)).collect();
+    if let Some(node) = props.node {
+        rows.push((format!("Next event of {}", words::name(&work.scenario, node)), Landmark::At(node)));
+    }
+    let (onclick, word, hint) = if is_log {
+        let onclick = {
+            let actions = actions.clone();
+            Callback::from(move |_: MouseEvent| {
+                actions.pop.set(None);
+                actions.look.dispatch(LookAction::See(ViewKind::Table));
+            })
+        };
+        (onclick, "Search the messages…", "in the table of events")
+    } else {
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_: MouseEvent| explore_here(&actions));
+        (onclick, "Explore from here…", "can this ever happen?")
+    };
+    html! {
+        <>
+            <ul>{ for rows.into_iter().map(row) }</ul>
+            <Until work={work.clone()} node={props.node} />
+            <button type="button" class="effect-row" {onclick}><span>{ word }</span><span class="fate">{ hint }</span></button>
+        </>
+    }
+}
+
+fn land(actions: &Actions, (event, key): (EventId, Key)) {
+    actions.pop.set(None);
+    actions.go(key);
+    actions.pick.set(Some(Pick::Event(event)));
+}
+
+pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
+    let found = if work.quiz { None } else { work.run.session().trace().next_landmark(work.now, what) };
+    match found {
+        Some(found) => land(actions, found),
+        None if work.quiz => actions
+            .work
+            .dispatch(WorkAction::Complain("The rest of the run stays hidden in a quiz.".to_owned())),
+        None => {
+            let what = wanted(what);
+            actions.work.dispatch(WorkAction::Complain(format!("There is no {what} ahead in this run.")));
+        }
+    }
+}
+
+fn wanted(what: Landmark) -> &'static str {
+    match what {
+        Landmark::Leader => "new leader",
+        Landmark::Violation => "violation",
+        Landmark::At(_) => "event of this node",
+        Landmark::Fault => "fault in the script",
+        Landmark::Answer => "answer to a client",
+        Landmark::Loss => "lost message",
+    }
+}
+
+/// A form that advances the playhead until a node's field has a given value.
+#[component]
+fn Until(props: &JumpProps) -> Html {
+    let actions = use_actions();
+    let work = &props.work;
+    let session = work.run.session();
+    let servers: Vec<NodeId> = work.run.nodes().iter().filter(|node| !node.is_client()).collect();
+    let node = use_state_eq(|| props.node.filter(|node| !node.is_client()).or(servers.first().copied()));
+    let fields = (*node).map(|node| fields(&*session, node, work.now)).unwrap_or_default();
+    let field = use_state_eq(String::new);
+    let chosen = if fields.iter().any(|(name, _)| **name == **field) {
+        (*field).clone()
+    } else {
+        fields.first().map(|(name, _)| (*name).to_owned()).unwrap_or_default()
+    };
+    let now =
+        fields.iter().find(|(name, _)| **name == *chosen).map(|(_, value)| value.clone()).unwrap_or_default();
+    let value = use_state_eq(String::new);
+    let onnode = {
+        let node = node.setter();
+        Callback::from(move |text: String| node.set(text.parse().ok()))
+    };
+    let onfield = {
+        let field = field.setter();
+        Callback::from(move |text: String| field.set(text))
+    };
+    let oninput = {
+        let value = value.setter();
+        Callback::from(move |event: InputEvent| value.set(dom::written(&event)))
+    };
+    let onsubmit = {
+        let (actions, work, node, field, value) =
+            (actions.clone(), work.clone(), *node, chosen.clone(), (*value).clone());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let found = node.map(|node| until(&*work.run.session(), work.now, (node, &field, value.trim())));
+            match found {
+                Some(Ok(found)) => land(&actions, found),
+                Some(Err(why)) => actions.work.dispatch(WorkAction::Complain(why)),
+                None => {}
+            }
+        })
+    };
+    let named = |node: &NodeId| (node.to_string().into(), words::name(&work.scenario, *node).into());
+    let choices: Vec<(AttrValue, AttrValue)> = servers.iter().map(named).collect();
+    // Fields can share a name. List it once, and match any of them.
+    let is_first = |place: usize| fields[..place].iter().all(|(name, _)| *name != fields[place].0);
+    let names: Vec<(AttrValue, AttrValue)> = (0..fields.len())
+        .filter(|&place| is_first(place))
+        .map(|place| (fields[place].0.into(), fields[place].0.into()))
+        .collect();
+    html! {
+        <form class="menu-form" aria-label="Run until" {onsubmit}>
+            <span class="menu-label">{ "run until" }</span>
+            <PickList label="Node" labelled={false} {choices} value={node.map(|node| node.to_string()).unwrap_or_default()} onpick={onnode} />
+            <PickList label="Field" labelled={false} choices={names} value={chosen} onpick={onfield} />
+            <label class="row">{ "is" }<input type="text" aria-label="Value" placeholder={now} value={(*value).clone()} {oninput} /></label>
+            <button type="submit" class="button strong">{ "Run" }</button>
+        </form>
+    }
+}
+
+/// The fields of a node's state and their values, with its role in front.
+fn fields(session: &dyn Session, node: NodeId, now: Key) -> Vec<(&'static str, String)> {
+    let Some(state) = session.node(node, now) else { return Vec::new() };
+    let role =
+        state.status.map(|status| ("role", status.role.to_owned())).filter(|(_, role)| !role.is_empty());
+    let view = state.view.into_iter().flat_map(|view| view.fields);
+    role.into_iter().chain(view.map(|field| (field.name, field.value))).collect()
+}
+
+/// Finds a node's first event after `now` that leaves `field` equal to `value`.
+fn until(
+    session: &dyn Session,
+    now: Key,
+    (node, field, value): (NodeId, &str, &str),
+) -> Result<(EventId, Key), String> {
+    let trace = session.trace();
+    let from = trace.node_count_until(node, now);
+    let events = trace.lane(node).map_or(&[][..], |lane| &lane.events[from as usize..]);
+    for (index, event) in (from + 1..).zip(events).take(FARTHEST) {
+        if fields(session, node, event.key).iter().any(|(name, text)| *name == field && text == value) {
+            return Ok((EventId { node, index }, event.key));
+        }
+    }
+    let far = if events.len() > FARTHEST {
+        format!("in its next {FARTHEST} events")
+    } else {
+        "in this run".to_owned()
+    };
+    let node = words::name(session.scenario(), node);
+    Err(format!("{field} of {node} does not become “{}” {far}.", value.chars().take(40).collect::<String>()))
+}

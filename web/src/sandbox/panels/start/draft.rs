@@ -1,0 +1,70 @@
+//! The state that is being edited, and its run at time 0.
+
+use lightcone_sim::given::Given;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::time::Ns;
+
+use crate::state::run::Run;
+
+#[derive(Clone, PartialEq)]
+pub struct Draft {
+    /// The rest of the scenario. Its own given state does not count.
+    pub base: Scenario,
+    pub given: Given,
+}
+
+impl Draft {
+    pub fn of(mut base: Scenario) -> Draft {
+        let mut given = Given::of(&base).unwrap_or_default();
+        // Raft's parameter `logs` gives a part of the same state, and cannot be combined with it.
+        let logs = base.params.remove("logs").unwrap_or_default();
+        for (number, log) in (0..).zip(logs.as_array().into_iter().flatten()) {
+            given.set(NodeId::server(number), "log", log.to_string().replace(['[', ',', ']'], " ").trim());
+        }
+        Draft { base, given }
+    }
+
+    pub fn scenario(&self) -> Scenario {
+        let mut scenario = self.base.clone();
+        self.given.write_to(&mut scenario);
+        scenario
+    }
+
+    /// Starts all servers, without faults and without letting time pass.
+    pub fn preview(&self) -> Result<Run, String> {
+        Run::whole(&Scenario { until: Ns::ZERO, script: Vec::new(), faults: Vec::new(), ..self.scenario() })
+    }
+
+    pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.base.nodes).map(NodeId::server)
+    }
+
+    pub fn is_down(&self, node: NodeId) -> bool {
+        self.base.script.iter().any(|entry| is_first_crash(entry, node))
+    }
+
+    pub fn set_down(&mut self, node: NodeId, is_down: bool) {
+        self.base.script.retain(|entry| !is_first_crash(entry, node));
+        if is_down {
+            // Rank 1 comes after the first boot.
+            let id = self.base.next_entry();
+            self.base.script.push(Entry { id, at: Ns::ZERO, rank: 1, action: Action::Crash { node } });
+        }
+    }
+
+    pub fn clear(&mut self) {
+        self.given = Given::default();
+        self.servers().for_each(|node| self.set_down(node, false));
+    }
+
+    pub fn remove_server(&mut self) {
+        self.base.nodes -= 1;
+        let removed = NodeId::server(self.base.nodes);
+        self.base.script.retain(|entry| !entry.action.target().concerns(removed));
+    }
+}
+
+fn is_first_crash(entry: &Entry, node: NodeId) -> bool {
+    entry.at == Ns::ZERO && entry.rank > 0 && entry.action == Action::Crash { node }
+}

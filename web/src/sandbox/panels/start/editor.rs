@@ -1,0 +1,126 @@
+//! The sheet: prepared states, the table of servers, the verdict on the state, and the buttons that use it.
+
+use std::rc::Rc;
+
+use lightcone_models::{PREPARED_STATES, PreparedState};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::style;
+use crate::sandbox::panels::start::draft::Draft;
+use crate::sandbox::panels::start::table::{SERVERS_MAX, Table, help};
+use crate::sandbox::parts::unfold::{explore_here, unfold};
+use crate::state::actions::{Actions, use_actions};
+use crate::state::look::LookAction;
+use crate::state::requests::Request;
+use crate::state::run::Run;
+
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/start.css"));
+
+#[derive(Properties, PartialEq)]
+pub struct EditorProps {
+    pub scenario: Rc<Scenario>,
+}
+
+#[component]
+pub fn Editor(props: &EditorProps) -> Html {
+    style::adopt(CSS);
+    let actions = use_actions();
+    let draft = use_state(|| Draft::of((*props.scenario).clone()));
+    let preview = draft.preview();
+    // While one field is half typed, the others keep their pictures.
+    let last_valid = use_mut_ref(|| None::<Run>);
+    if let Ok(run) = &preview {
+        last_valid.replace(Some(run.clone()));
+    }
+    let error = preview.as_ref().err().map(String::as_str);
+    let table = Table { draft: &draft, run: last_valid.borrow().clone(), error };
+    let edit = |sign, label: &'static str, change: fn(&mut Draft)| {
+        Button::new(sign, label, table.editing(move |draft, _: MouseEvent| change(draft)))
+            .worded()
+            .class("quiet")
+    };
+    let finish = |sign, label: &'static str, then: fn(&Actions)| {
+        let (actions, draft) = (actions.clone(), draft.clone());
+        let onclick = Callback::from(move |_| {
+            start(&actions, &draft);
+            then(&actions);
+        });
+        Button::new(sign, label, onclick).worded().disabled(error.is_some())
+    };
+    html! {
+        <div class="given">
+            { prepared(&draft) }
+            { table.html() }
+            <div class="row">
+                { edit(Sign::Plus, "Add a server", |draft| draft.base.nodes += 1).disabled(draft.base.nodes >= SERVERS_MAX).html() }
+                { edit(Sign::Minus, "Remove the last", Draft::remove_server).disabled(draft.base.nodes <= 2).html() }
+                { edit(Sign::Reset, "Clear", Draft::clear).html() }
+            </div>
+            <p class="small">{ help(&draft.base.protocol) }</p>
+            <div class="given-foot">
+                <div class="given-verdict" role="status">{ verdict(&preview) }</div>
+                <div class="row">
+                    if draft.base.protocol == "raft" {
+                        { finish(Sign::Help, "Who can be elected?", |actions| unfold(actions, "explore", Some(Request::FindElectable))).html() }
+                    }
+                    { finish(Sign::Eye, "Explore", explore_here).hint("search every schedule from this state").html() }
+                    { finish(Sign::Go, "Start here", |_| {}).class("given-go").html() }
+                </div>
+            </div>
+        </div>
+    }
+}
+
+fn start(actions: &Actions, draft: &Draft) {
+    actions.pop.set(None);
+    actions.apply(draft.scenario());
+    actions.go(Key::end_of(Ns::ZERO));
+    let logs: String = draft.servers().map(|server| draft.given.get(server, "log")).collect();
+    if draft.base.protocol == "raft" && !logs.is_empty() {
+        // Entries without commands would all read "no-op".
+        let picture = if logs.contains(':') { "log" } else { "terms" };
+        actions.look.dispatch(LookAction::State(vec![picture.to_owned()]));
+    }
+}
+
+fn prepared(draft: &UseStateHandle<Draft>) -> Html {
+    let scenario = draft.scenario();
+    let states = || PREPARED_STATES.iter().filter(|state| state.protocol == scenario.protocol);
+    let chosen = states().find(|state| state.scenario() == scenario);
+    let button = |state: &'static PreparedState| {
+        let draft = draft.clone();
+        let onclick = Callback::from(move |_: MouseEvent| draft.set(Draft::of(state.scenario())));
+        html! { <button type="button" class="button" aria-pressed={(chosen == Some(state)).to_string()} {onclick}>{ state.title }</button> }
+    };
+    let invitation =
+        "Choose a prepared state, or click a field and type. The run begins with this state at time 0.";
+    html! {
+        <>
+            <div class="row" role="group" aria-label="Prepared states">{ for states().map(button) }</div>
+            <p class="given-question">{ chosen.map_or(invitation, |state| state.question) }</p>
+        </>
+    }
+}
+
+fn verdict(preview: &Result<Run, String>) -> Html {
+    let session = match preview {
+        Ok(run) => run.session(),
+        Err(why) => {
+            return html! { <p class="given-bad">{ format!("{}.", why.trim_start_matches("start: ")) }</p> };
+        }
+    };
+    let violations = session.trace().violations();
+    if violations.is_empty() {
+        return html! { <p class="given-good">{ "This state breaks no invariant." }</p> };
+    }
+    let first = |name: &str| violations.iter().find(|violation| violation.monitor == name);
+    let lines = session.monitors().into_iter().filter_map(first).map(|violation| {
+        html! { <p class="given-bad"><strong>{ format!("Breaks “{}”: ", violation.monitor) }</strong>{ &violation.text }</p> }
+    });
+    lines.collect()
+}

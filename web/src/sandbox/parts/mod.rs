@@ -1,0 +1,5 @@
+//! Widgets that use the sandbox's stores.
+
+pub mod fold;
+pub mod pop;
+pub mod unfold;

@@ -1,0 +1,99 @@
+//! The pictures of the run: the diagram or another view, a compared branch, the sketch editor, and charts.
+
+use lightcone_sim::recorded::is_recorded;
+use yew::prelude::*;
+
+use crate::base::hooks::store::use_store;
+use crate::base::lazy::Lazy;
+use crate::sandbox::chart::charts;
+use crate::sandbox::diagram::beside::{BESIDE, BesideProps, Lit};
+use crate::sandbox::diagram::other::Elsewhere;
+use crate::sandbox::diagram::over::{OVER, OverProps};
+use crate::sandbox::diagram::pane::Pane;
+use crate::sandbox::panels::consistency::use_marks;
+use crate::sandbox::sketch::{self, EditorProps};
+use crate::sandbox::top::options::order;
+use crate::sandbox::views::sights::{offered, switch};
+use crate::sandbox::views::{VIEW, ViewProps};
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::look::{Look, ViewKind};
+use crate::state::preferences::Preferences;
+use crate::state::work::Work;
+use crate::state::work::branches::Branch;
+
+#[derive(Properties, PartialEq)]
+pub struct ViewsProps {
+    pub text_px: f64,
+    pub narrow: bool,
+    pub dark: bool,
+    /// Hides the sketch editor.
+    pub is_bare: bool,
+    /// Whether a lab or a lesson brings its own charts, which replace the protocol's default ones.
+    pub has_own_charts: bool,
+    /// Makes a step look the same regardless of how the reader reached it. Slides need this.
+    #[prop_or_default]
+    pub steady: bool,
+    /// Reports the selection in the compared branch.
+    #[prop_or_default]
+    pub onelsewhere: Callback<Option<Elsewhere>>,
+}
+
+/// Returns the branch to draw beside the run, and the branch to draw over it. At most one is `Some`.
+pub fn compared(work: &Work, look: &Look, preferences: &Preferences) -> (Option<Branch>, Option<Branch>) {
+    let is_diagram = offered(look.sight, &*work.run.session()) == ViewKind::SpaceTime;
+    let branch = work.branches.shown().filter(|_| is_diagram).cloned();
+    // Two recorded logs share no time axis, so they cannot be overlaid.
+    if preferences.over && !is_recorded(&work.scenario) { (None, branch) } else { (branch, None) }
+}
+
+#[component]
+pub fn Views(props: &ViewsProps) -> Html {
+    let &ViewsProps { text_px, narrow, dark, steady, .. } = props;
+    let actions = use_actions();
+    let (work, look, pick) = (use_store(&actions.work), use_store(&actions.look), *use_store(&actions.pick));
+    let (preferences, chosen) = (use_store(&actions.preferences), use_store(&actions.chosen));
+    let options_open = *use_store(&actions.pop) == Some(Pop::Options);
+    use_memo(actions.clone(), Actions::track_selection);
+    let marks = use_marks(&chosen);
+    let lit = use_state_eq(|| None::<Lit>);
+    let onlit = use_callback(lit.setter(), |lit, set| set.set(lit));
+    let first_sight = *use_memo((), |()| look.sight);
+    let (shown, onelsewhere) = (actions.shown.clone(), props.onelsewhere.clone());
+
+    let (beside, over) = compared(&work, &look, &preferences);
+    let with = EditorProps { work: work.clone(), shown: shown.clone(), stamps: look.view.stamps, pick };
+    let editor = sketch::editor(&actions.offer, with, !props.is_bare && beside.is_none());
+    let charts = charts(&work, &look, text_px, props.has_own_charts);
+    let beside = beside.map(|branch| {
+        let (work, look, onelsewhere) = (work.clone(), look.clone(), onelsewhere.clone());
+        let with = BesideProps { branch, work, look, text_px, narrow, dark, pick, onlit, onelsewhere };
+        html! { <Lazy key="beside" part={BESIDE.with(with)} /> }
+    });
+    let sight = offered(look.sight, &*work.run.session());
+    let switch = switch(&actions, &look, &*work.run.session());
+    let picture = match (sight, over) {
+        (ViewKind::SpaceTime, Some(branch)) => {
+            let with =
+                OverProps { branch, work, look, text_px, narrow, pick, options_open, shown, onelsewhere };
+            html! { <Lazy key="over" part={OVER.with(with)} /> }
+        }
+        (ViewKind::SpaceTime, None) => html! {
+            <Pane key="space-time" {work} {look} {text_px} {pick} {narrow} {options_open} {dark} {marks} {shown} {steady} lit={(*lit).clone()} />
+        },
+        _ => {
+            shown.clear();
+            let (lanes, chosen) = (order(&look, &work), !steady && sight != first_sight);
+            let with = ViewProps { sight, work, look, text_px, pick, lanes, narrow, options_open, chosen };
+            html! { <Lazy key="view" part={VIEW.with(with)} /> }
+        }
+    };
+    html! {
+        <>
+            { editor }
+            { picture }
+            { switch }
+            { beside.unwrap_or_else(|| html! { <span key="alone" hidden=true /> }) }
+            { charts.unwrap_or_else(|| html! { <span key="no charts" hidden=true /> }) }
+        </>
+    }
+}

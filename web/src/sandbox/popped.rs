@@ -1,0 +1,143 @@
+//! The menu or sheet that is open above the page or an embedded diagram.
+
+use lightcone_sim::order::Key;
+use yew::prelude::*;
+
+use crate::base::hooks::store::{Handle, use_store};
+use crate::base::lazy::Lazy;
+use crate::sandbox::diagram::inbox::{INBOX, Waiting};
+use crate::sandbox::diagram::menu::{Crash, LaneMenuProps};
+use crate::sandbox::diagram::menus::{MENUS, Menu};
+use crate::sandbox::diagram::message_menu::MessageMenuProps;
+use crate::sandbox::diagram::span::SpanMenuProps;
+use crate::sandbox::find::{FIND, Find};
+use crate::sandbox::hooks::pausing::use_pausing;
+use crate::sandbox::import::{IMPORT, ImportProps};
+use crate::sandbox::panels::jump::{JUMP, JumpProps};
+use crate::sandbox::panels::partition::{PARTITION, PartitionProps};
+use crate::sandbox::panels::start::START_FROM;
+use crate::sandbox::parts::pop::Sheet;
+use crate::sandbox::top::help::HELP;
+use crate::sandbox::top::more::More;
+use crate::sandbox::top::options::{Options, order};
+use crate::sandbox::top::share::{SHARE, ShareProps};
+use crate::sandbox::top::teach;
+use crate::sandbox::topics::search::Topics;
+use crate::sandbox::transport::verbs::verbs;
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::look::Look;
+use crate::state::pick::Pick;
+use crate::state::preferences::Preferences;
+use crate::state::words;
+use crate::state::work::Work;
+
+#[component]
+pub fn Overlay() -> Html {
+    let actions = use_actions();
+    let (work, look) = (use_store(&actions.work), use_store(&actions.look));
+    let (pop, pick, preferences) =
+        (use_store(&actions.pop), use_store(&actions.pick), use_store(&actions.preferences));
+    use_pausing(&actions);
+    html! { <div class="popped">{ overlay(&actions, (&pop, *pick), &work, &look, &preferences) }</div> }
+}
+
+fn overlay(
+    actions: &Actions,
+    (pop, pick): (&Option<Pop>, Option<Pick>),
+    work: &Handle<Work>,
+    look: &Handle<Look>,
+    preferences: &Preferences,
+) -> Html {
+    let scenario = work.scenario.clone();
+    let nodes = || Crash { actions: actions.clone(), work: work.clone(), lanes: order(look, work) };
+    match pop.clone() {
+        None => html! { <span key="nothing" /> },
+        Some(Pop::Lane(node, at, when)) => {
+            let (run, now, lanes) = (work.run.clone(), work.now, order(look, work));
+            // Clamp to the end of the run.
+            let when = when.map(|when| when.min(scenario.until));
+            let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
+            menus(format!("lane {node} {when:?}"), menu)
+        }
+        Some(Pop::Span(node, from, to, at)) => {
+            let menu = Menu::Span(SpanMenuProps { node, from, to, at, scenario });
+            menus(format!("span {node} {from} {to}"), menu)
+        }
+        Some(Pop::Message(id, at)) => {
+            menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, work: work.clone() }))
+        }
+        Some(Pop::Inbox(node, at)) => {
+            html! { <Lazy key="inbox" part={INBOX.with(Waiting::Messages(actions.clone(), work.clone(), node, at))} /> }
+        }
+        Some(Pop::Timers(at)) => {
+            html! { <Lazy key="timers" part={INBOX.with(Waiting::Timers(actions.clone(), work.clone(), at))} /> }
+        }
+        Some(Pop::Jump) => {
+            let when = words::moment(work.run.session().trace(), work.now.at);
+            let title = format!("Jump ahead from {when}");
+            let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
+            html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
+        }
+        Some(Pop::Crash) => menus("crash".to_owned(), Menu::Crash(nodes())),
+        Some(Pop::Skew) => menus("skew".to_owned(), Menu::Skew(nodes())),
+        Some(Pop::Load) => menus("load".to_owned(), Menu::Load(nodes())),
+        Some(Pop::WhatIf) => {
+            html! { <Sheet key="what-if" title="What if…" name="what-if">{ verbs(actions, work, pop) }</Sheet> }
+        }
+        Some(Pop::Teach) => {
+            // Opening a lesson closes this sheet, as opening any document does.
+            html! { <Sheet key="teach" title="Lessons" name="teach"><div class="lesson-list">{ teach::choices(actions, &look.lesson) }</div></Sheet> }
+        }
+        Some(Pop::More) => {
+            let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
+            let is_slim = look.panels.is_some() && actions.offer.is_hosted;
+            menus("more".to_owned(), Menu::More(More { actions, work, preferences, is_slim }))
+        }
+        Some(Pop::Partition(first, when)) => {
+            let now = when.map_or(work.now, Key::end_of);
+            let title = format!("Partition at {}", words::clock(now.at));
+            let with = PartitionProps { scenario, run: work.run.clone(), now, when, first };
+            html! {
+                <Sheet key="partition" {title} name="partition">
+                    <Lazy part={PARTITION.with(with)} />
+                </Sheet>
+            }
+        }
+        Some(Pop::Start) => {
+            html! { <Sheet key="start" title="Start from a given state" name="start"><Lazy part={START_FROM.with(scenario)} /></Sheet> }
+        }
+        Some(Pop::Share) => {
+            let with = ShareProps { work: work.clone(), look: look.clone(), shown: actions.shown.clone() };
+            html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
+        }
+        Some(Pop::Topics) => {
+            html! { <Sheet key="topics" title="Search by topic" name="topics"><Topics /></Sheet> }
+        }
+        Some(Pop::Help) => {
+            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(actions.offer.is_hosted)} /></Sheet> }
+        }
+        Some(Pop::Files(files, goes)) => {
+            let with = ImportProps { files, goes, text_px: preferences.text_px() };
+            html! { <Lazy key="files" part={IMPORT.with(with)} /> }
+        }
+        Some(Pop::Pattern) => {
+            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(look.search.text.clone()))} /> }
+        }
+        Some(Pop::Options) => {
+            let options = Options {
+                actions: actions.clone(),
+                look: look.clone(),
+                work: work.clone(),
+                lanes: order(look, work),
+                large: preferences.large,
+                keyless: preferences.keyless,
+                shade: preferences.shade,
+            };
+            menus("options".to_owned(), Menu::Options(options))
+        }
+    }
+}
+
+fn menus(key: String, with: Menu) -> Html {
+    html! { <Lazy {key} part={MENUS.with(with)} /> }
+}

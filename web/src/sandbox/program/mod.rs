@@ -1,0 +1,60 @@
+//! Protocols that are written in the page: the ways to open one, and its editor. The editor is a chunk.
+
+mod checks;
+mod code;
+mod draft;
+mod editor;
+mod exercise;
+mod reference;
+
+use lightcone_formats::link::Document;
+use lightcone_sim::program::{NAME, SOURCE, USUAL};
+use lightcone_sim::scenario::Scenario;
+use yew::prelude::*;
+
+pub use self::draft::{forget_exercises, saved_exercise};
+use crate::base::icons::Sign;
+use crate::base::lazy::{self, Lazy};
+use crate::base::parts::button::Button;
+use crate::state::actions::Actions;
+use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
+use crate::state::opening::Opening;
+use crate::state::run::is_program;
+use crate::state::work::Work;
+
+lazy::chunk! {
+    static EDITOR: program_editor(()) = |()| html! { <editor::Editor /> };
+}
+
+/// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
+/// prepared scene shows it on request.
+pub fn has_editor(offer: &Offer, work: &Work, look: &Look) -> bool {
+    is_program(&work.scenario) && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
+}
+
+/// The editor's box. It has its size before the editor has loaded.
+pub fn editor(is_shown: bool) -> Html {
+    match is_shown {
+        true => html! { <div key="program" class="program-place"><Lazy part={EDITOR.with(())} /></div> },
+        false => html! { <span key="no program" hidden=true /> },
+    }
+}
+
+/// The button that shows or hides the editor, if the run has a program.
+pub fn button(actions: &Actions, is_shown: Option<bool>) -> Html {
+    let button = |is_shown: bool| {
+        let button = Button::new(Sign::Pen, "Program", actions.looking(LookAction::Rule(!is_shown)));
+        button.worded().hint("read and change the protocol").class("quiet").pressed(is_shown).html()
+    };
+    html! { <span hidden={is_shown.is_none()}>{ is_shown.map(button) }</span> }
+}
+
+/// Opens the text of a `.js` file.
+pub fn opening(source: String) -> Opening {
+    let mut scenario = Scenario::new(NAME, 1);
+    scenario.params.insert(SOURCE.to_owned(), source.into());
+    // The protocol's code completes such a scenario once it has loaded.
+    scenario.params.insert(USUAL.to_owned(), serde_json::json!({ "new": true }));
+    Opening::Document(Box::new(Document::from(scenario)))
+}

@@ -1,0 +1,47 @@
+//! Decides whether and where the protocol's pseudocode stands beside the diagram. The card itself loads on demand.
+
+mod card;
+mod event;
+
+use gloo::utils::document;
+use yew::prelude::*;
+
+use self::card::RuleCard;
+pub use self::event::use_explained_event;
+use crate::base::lazy::{self, Lazy};
+use crate::state::look::{Look, ViewKind};
+use crate::state::offer::Offer;
+use crate::state::work::Work;
+
+/// The card's name among a lab's or a link's panels.
+const PANEL: &str = "rule";
+
+lazy::chunk! {
+    static CARD: rule_card(()) = |()| html! { <RuleCard /> };
+}
+
+/// The number of columns that fit beside a diagram without crowding it.
+pub fn spare_columns(width_px: f64) -> u8 {
+    u8::from(width_px >= 1_100.0) + u8::from(width_px >= 1_700.0)
+}
+
+/// Whether the reader, a link or a lab asks for the card. `by_default` applies if none of them says.
+pub fn is_wanted(work: &Work, look: &Look, is_cramped: bool, by_default: bool) -> bool {
+    let is_listed = look.panels.iter().flatten().any(|name| name == PANEL);
+    look.rule.unwrap_or(by_default || (is_listed && !is_cramped)) && work.run.session().pseudocode().is_some()
+}
+
+/// Whether the run is improvised in the sandbox. The author of a prepared scene has chosen what stands beside it.
+pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
+    let is_prepared = offer.is_hosted || look.panels.is_some() || look.lesson.is_some();
+    !is_prepared && look.sight == ViewKind::SpaceTime && work.branches.shown().is_none()
+}
+
+pub fn is_shown() -> bool {
+    document().query_selector(".rule-place, .program-place").is_ok_and(|place| place.is_some())
+}
+
+/// The card's box, for a `.main` in a page of class `ruled`. It has its size before the card has loaded.
+pub fn place() -> Html {
+    html! { <div class="rule-place"><Lazy part={CARD.with(())} /></div> }
+}

@@ -1,0 +1,62 @@
+//! Sketches on the page: the ways to open one, and its editor. The editor is a chunk.
+
+mod editor;
+mod pen;
+mod text;
+
+use gloo::events::EventListener;
+use gloo::utils::document;
+use lightcone_formats::link::Document;
+use lightcone_sim::recorded::{SKETCH, is_sketch};
+use lightcone_sim::scenario::Scenario;
+use wasm_bindgen::JsCast;
+use web_sys::DataTransfer;
+use yew::prelude::*;
+
+pub use self::editor::EditorProps;
+use crate::base::lazy::{self, Lazy};
+use crate::sandbox::hooks::keys::is_held;
+use crate::state::actions::Actions;
+use crate::state::offer::Offer;
+use crate::state::opening::Opening;
+
+lazy::chunk! {
+    static EDITOR: sketch_editor(EditorProps) = |props| html! { <editor::Editor ..props.clone() /> };
+}
+
+/// The editor, if the document is a sketch and the page has room for it.
+pub fn editor(offer: &Offer, props: EditorProps, has_room: bool) -> Html {
+    match has_room && is_sketch(&props.work.scenario) && !offer.is_hosted {
+        true => html! { <Lazy key="sketch" part={EDITOR.with(props)} /> },
+        false => html! { <span key="no sketch" hidden=true /> },
+    }
+}
+
+pub fn open_blank(actions: &Actions) {
+    actions.open.emit(Opening::Link(SKETCH.to_owned()));
+}
+
+/// Builds a minimal document from a sketch's text. The sketch code completes it once loaded.
+pub fn opening(text: String) -> Opening {
+    let mut scenario = Scenario::new(SKETCH, 1);
+    scenario.params.insert("text".to_owned(), text.into());
+    Opening::Document(Box::new(Document::from(scenario)))
+}
+
+/// Opens a sketch or a sequence diagram that is pasted outside any field.
+#[hook]
+pub fn use_paste(actions: &Actions) {
+    use_effect_with(actions.clone(), |actions| {
+        let actions = actions.clone();
+        let listener = EventListener::new(&document(), "paste", move |event| {
+            let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
+            let text = data.dyn_ref::<DataTransfer>().and_then(|data| data.get_data("text/plain").ok());
+            let marks = ["sequenceDiagram", "@startuml", "sketch 1", " -> "];
+            let text = text.filter(|text| marks.iter().any(|mark| text.contains(mark)));
+            if let Some(text) = text.filter(|_| !is_held("v") && !actions.offer.is_hosted) {
+                actions.open.emit(opening(text));
+            }
+        });
+        move || drop(listener)
+    });
+}

@@ -1,0 +1,53 @@
+//! The error banner above the diagram.
+
+use yew::prelude::*;
+
+use crate::base::icons::{Sign, icon};
+use crate::base::parts::button::Button;
+use crate::base::parts::retry::Retry;
+use crate::state::actions::Actions;
+use crate::state::work::{Work, WorkAction};
+
+pub fn banners(actions: &Actions, work: &Work) -> Html {
+    let (trouble, left, quiz) = (work.trouble.as_ref(), work.left, work.quiz);
+    html! {
+        <div class="banners">
+            <div class="banner trouble" role="alert" hidden={trouble.is_none()}>
+                { icon(Sign::Alert) }
+                <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
+                <span class="banner-retry">{ trouble.filter(|_| work.is_unloaded).map(|_| html! { <Retry again={again(actions, work)} /> }) }</span>
+                { Button::new(Sign::Cross, "Dismiss", actions.working(WorkAction::Dismiss)).class("quiet").html() }
+            </div>
+            <div class="banner" role="status" hidden={work.awaited.is_none()}>
+                <span class="banner-text">{ work.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
+            </div>
+            <div class="banner left" role="status" hidden={left.is_none()}>
+                <span class="banner-text">{ left.map(|title| format!("Your {title} run is kept, with your edits.")).unwrap_or_default() }</span>
+                { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
+                { Button::new(Sign::Cross, "Stay here", actions.working(WorkAction::Forget)).class("quiet").html() }
+            </div>
+            <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>
+                { icon(Sign::Eye) }
+                <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
+                { Button::new(Sign::Eye, "Reveal", actions.working(WorkAction::Reveal)).worded().html() }
+            </section>
+        </div>
+    }
+}
+
+/// Renders a message, formatting text between backticks as code.
+fn with_code(text: &str) -> Html {
+    if text.matches('`').count() % 2 == 1 {
+        return text.into();
+    }
+    let part = |(place, part): (usize, &str)| match place % 2 {
+        0 => html! { <span key={place}>{ part }</span> },
+        _ => html! { <code key={place}>{ part }</code> },
+    };
+    text.split('`').enumerate().map(part).collect()
+}
+
+fn again(actions: &Actions, work: &Work) -> Option<Callback<MouseEvent>> {
+    let missed = work.missed.clone()?;
+    Some(actions.open.reform(move |_| (*missed).clone()))
+}

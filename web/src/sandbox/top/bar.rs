@@ -1,0 +1,163 @@
+//! The top bar: the site's links, protocol and scenario choosers, lessons, undo and menus.
+
+use std::rc::Rc;
+
+use lightcone_protocols::all;
+use lightcone_sim::recorded::{is_recorded, is_sketch};
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::parts::pick_list::PickList;
+use crate::base::site::{self, Area};
+use crate::sandbox::top::chrome::Chrome;
+use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::lecture::Order;
+use crate::state::opening::Opening;
+use crate::state::run::{is_program, protocol};
+use crate::state::work::{Work, WorkAction};
+
+/// The entry in the list of protocols that opens the search. No protocol has this name.
+const SEARCH: &str = "?";
+
+#[derive(Properties, PartialEq)]
+pub struct BarProps {
+    pub scenario: Rc<Scenario>,
+    /// The scenario as it was opened.
+    pub origin: Rc<Scenario>,
+    pub can_undo: bool,
+    pub can_redo: bool,
+    pub chrome: Chrome,
+    pub pop: Option<Pop>,
+}
+
+#[component]
+pub fn Bar(props: &BarProps) -> Html {
+    let actions = use_actions();
+    let opens = |sign, label: &'static str, pop: Pop| {
+        Button::new(sign, label, actions.toggling(&props.pop, &pop)).expanded(props.pop == Some(pop))
+    };
+    html! {
+        <header class="bar">
+            if !actions.offer.is_hosted && !dom::is_saved_file() {
+                { site::links(Some(Area::Sandbox)) }
+                { site::menu(Area::Sandbox) }
+            }
+            <h1 class={classes!("brand", (!dom::is_saved_file()).then_some("unseen"))}>{ "Lightcone" }</h1>
+            { chooser(&actions, &props.scenario, &props.origin) }
+            <div class="bar-group bar-learn" role="group" aria-label="Learn" data-pops="">
+                { opens(Sign::Book, "Lessons", Pop::Teach).worded().hint("classic runs, with notes for a class").html() }
+                { opens(Sign::Lens, "Find a topic", Pop::Topics).hint("labs, protocols, terms, the manual").html() }
+            </div>
+            <span class="bar-gap"></span>
+            <div class="bar-group" role="group" aria-label="History">
+                { undo(&actions, props.can_undo) }
+                { Button::new(Sign::Redo, "Redo", actions.working(WorkAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+            </div>
+            <div class="bar-group bar-page" role="group" aria-label="Page" data-pops="">
+                { crate::sandbox::program::button(&actions, props.chrome.has_editor) }
+                { props.chrome.tools_button(&actions) }
+                { props.chrome.panels_button(&actions) }
+                { opens(Sign::Link, "Share", Pop::Share).worded().hint("s").html() }
+                { Button::new(Sign::Screen, "Present", actions.ordering(Order::Present)).worded().hint("v: only the diagram, large").class("present").html() }
+            </div>
+            <div class="bar-group" data-pops="">
+                { opens(Sign::Help, "Help", Pop::Help).hint("?").html() }
+                { more(&actions, &props.pop) }
+            </div>
+        </header>
+    }
+}
+
+/// Renders the buttons that move to the transport when there is no top bar.
+pub fn slim_buttons(actions: &Actions, chrome: &Chrome, work: &Work, pop: &Option<Pop>) -> Html {
+    html! {
+        <div class="bar-group slim-buttons" data-pops="">
+            <span hidden={!chrome.has_verbs}>{ undo(actions, work.can_undo()) }</span>
+            { crate::sandbox::program::button(actions, chrome.has_editor) }
+            { chrome.panels_button(actions) }
+            { more(actions, pop) }
+        </div>
+    }
+}
+
+fn undo(actions: &Actions, can_undo: bool) -> Html {
+    let button = Button::new(Sign::Undo, "Undo", actions.working(WorkAction::Undo));
+    button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
+}
+
+fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
+    let button = Button::new(Sign::Dots, "More", actions.toggling(pop, &Pop::More));
+    button.class("quiet more-key").expanded(*pop == Some(Pop::More)).html()
+}
+
+fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario) -> Html {
+    let recorded = is_recorded(scenario).then(|| title(scenario));
+    // Order the chapters by their first registered protocol.
+    let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
+    entries.sort_by_key(|entry| all().iter().position(|first| first.chapter == entry.chapter));
+    let mut choices: Vec<(AttrValue, AttrValue)> =
+        entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();
+    let mut groups: Vec<AttrValue> = entries.iter().map(|entry| entry.chapter.into()).collect();
+    if let Some(title) = &recorded {
+        choices.insert(0, (scenario.protocol.clone().into(), title.clone()));
+        groups.insert(0, if is_sketch(scenario) { "Drawn" } else { "Recorded" }.into());
+    }
+    // Search goes last, because a browser shows the first option while none is selected.
+    choices.push((SEARCH.into(), "Search by topic…".into()));
+    groups.push("Search".into());
+    let onpick = {
+        let actions = actions.clone();
+        Callback::from(move |name: String| match name.as_str() {
+            SEARCH => actions.pop.set(Some(Pop::Topics)),
+            _ => actions.open.emit(Opening::Link(name)),
+        })
+    };
+    let examples = protocol(&scenario.protocol).map(|entry| (entry.examples)()).unwrap_or_default();
+    html! {
+        <div class="chooser" role="group" aria-label="Document">
+            <PickList label="Protocol" labelled={false} {choices} {groups} value={scenario.protocol.clone()} {onpick} name="protocol" />
+            // The editor of a program has its own list of examples.
+            if recorded.is_none() && !is_program(scenario) {
+                { list_of(actions, examples, origin) }
+                { crate::sandbox::panels::start::button(actions, scenario) }
+            }
+        </div>
+    }
+}
+
+fn title(scenario: &Scenario) -> AttrValue {
+    let title = scenario.params.get("title").and_then(|title| title.as_str());
+    AttrValue::from(title.unwrap_or(if is_sketch(scenario) { "Sketch" } else { "A recorded run" }).to_owned())
+}
+
+fn list_of(actions: &Actions, examples: Vec<(&'static str, Scenario)>, origin: &Scenario) -> Html {
+    let open = examples.iter().position(|(_, scenario)| scenario == origin).map(|place| place.to_string());
+    let open = open.unwrap_or_default();
+    let first: (AttrValue, AttrValue) = ("".into(), "Scenarios".into());
+    let rest =
+        examples.iter().enumerate().map(|(place, (title, _))| (place.to_string().into(), (*title).into()));
+    let choices: Vec<(AttrValue, AttrValue)> = std::iter::once(first).chain(rest).collect();
+    let onpick = {
+        let actions = actions.clone();
+        Callback::from(move |value: String| {
+            if let Some((_, scenario)) = value.parse().ok().and_then(|place: usize| examples.get(place)) {
+                actions.open_scenario(scenario.clone());
+            }
+        })
+    };
+    html! {
+        <PickList label="Scenarios" labelled={false} {choices} value={open} {onpick} name="examples" />
+    }
+}
+
+pub fn dice(actions: &Actions, scenario: &Rc<Scenario>) -> Callback<MouseEvent> {
+    let (actions, scenario) = (actions.clone(), scenario.clone());
+    Callback::from(move |_| {
+        actions.apply(Scenario { seed: dom::chance(), ..(*scenario).clone() });
+        actions.work.dispatch(WorkAction::Restart);
+    })
+}

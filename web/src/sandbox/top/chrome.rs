@@ -1,0 +1,159 @@
+//! Decides which panels and toolbars are visible, and provides the buttons that toggle them.
+
+use std::rc::Rc;
+
+use lightcone_sim::illustration::Kind;
+use lightcone_sim::recorded::{is_recorded, is_sketch};
+use yew::prelude::*;
+
+use crate::base::hooks::media::{NARROW, matches};
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::panels::write::is_text;
+use crate::sandbox::program;
+use crate::state::actions::Actions;
+use crate::state::gesture;
+use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::offer::Offer;
+use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::requests::{Request, use_requests};
+use crate::state::run::is_program;
+use crate::state::work::Work;
+
+/// Maps the names in a link's `panels` option to internal panel ids.
+const NAMES: [(&str, &str); 12] = [
+    ("event", "look"),
+    ("roles", "roles"),
+    ("write", "write"),
+    ("next", "next"),
+    ("nodes", "nodes"),
+    ("invariants", "checks"),
+    ("script", "script"),
+    ("branches", "branches"),
+    ("setup", "setup"),
+    ("clients", "saw"),
+    ("explore", "explore"),
+    ("hunt", "hunt"),
+];
+
+/// The name in `panels` that shows the buttons for changing the run.
+const VERBS: &str = "verbs";
+
+/// The visibility of the panels and toolbars around the diagram.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Chrome {
+    /// The visible panels. `None` means all.
+    pub only: Option<Vec<&'static str>>,
+    pub has_tools: bool,
+    /// Whether the toolbar is forced on, such as during a search.
+    pub needs_tools: bool,
+    pub has_verbs: bool,
+    /// Whether waiting messages stand at the lanes. A prepared scene has no room for them, and lists them instead.
+    pub has_inboxes: bool,
+    /// Whether the transport is the only bar, as in a lab.
+    pub is_slim: bool,
+    /// Whether the editor of the run's program is wanted; `None` for a compiled protocol.
+    pub has_editor: Option<bool>,
+}
+
+impl Chrome {
+    /// `is_looking` is whether the reader has selected an event or a message.
+    pub fn new(
+        offer: &Offer,
+        work: &Work,
+        look: &Look,
+        preferences: &Preferences,
+        is_looking: bool,
+    ) -> Chrome {
+        let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
+        let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
+        let follows_reader = follows_reader(offer, look);
+        let is_slim = !is_free && offer.is_hosted;
+        // A lab without a `panels` option may refer to any panel, so show them all by default.
+        let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
+        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
+        let is_choosing = has_verbs && gesture::holds_all(&*work.run.session(), work.now);
+        let has_focus = work.scene().is_some() || look.view.focus.is_some();
+        let has_inboxes = is_choosing && look.sight == ViewKind::SpaceTime && !has_focus;
+        let is_needed = |panel: &str| match panel {
+            "look" => is_looking || look.search.request.is_some(),
+            "next" => is_choosing && !has_inboxes,
+            "saw" => {
+                is_free && is_sketch(&work.scenario) && work.run.session().trace().ops().next().is_some()
+            }
+            "setup" => {
+                follows_reader && look.sight == ViewKind::Illustration(Kind::Tiers) && !matches(NARROW)
+            }
+            "write" => is_free && is_text(&work.scenario),
+            _ => false,
+        };
+        let shown = NAMES.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
+        let needs_tools = !look.search.text.is_empty()
+            || (!is_slim && ((is_log && !is_sketch(&work.scenario)) || look.sight != ViewKind::SpaceTime));
+        Chrome {
+            only: (!has_all).then(|| shown.map(|(_, panel)| panel).collect()),
+            has_tools: needs_tools || if is_slim { has_all } else { preferences.tools },
+            needs_tools,
+            has_verbs,
+            has_inboxes,
+            is_slim,
+            has_editor: is_program(&work.scenario).then(|| program::has_editor(offer, work, look)),
+        }
+    }
+
+    pub fn shows(&self, panel: &str) -> bool {
+        self.only.as_ref().is_none_or(|only| only.contains(&panel))
+    }
+
+    pub fn classes(&self) -> Classes {
+        classes!(
+            self.only.as_ref().map(|only| if only.is_empty() { "no-side" } else { "few-panels" }),
+            (!self.has_tools).then_some("no-tools"),
+            self.has_inboxes.then_some("choosing-at-lanes"),
+            self.is_slim.then_some("slim"),
+        )
+    }
+
+    pub fn panels_button(&self, actions: &Actions) -> Html {
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| toggle_panels(&actions));
+        let has_all = self.only.is_none();
+        let button = Button::new(Sign::Panel, "Panels", onclick).worded();
+        button.hint("h: nodes, invariants, script, set-up").class("quiet panels-key").pressed(has_all).html()
+    }
+
+    pub fn tools_button(&self, actions: &Actions) -> Html {
+        let button = Button::new(Sign::Eye, "View", actions.preferring(PreferencesAction::Tools)).worded();
+        let button = button.hint("other views, labels, search, zoom").class("quiet tools-key");
+        button.pressed(self.has_tools).disabled(self.needs_tools).html()
+    }
+}
+
+/// Whether the reader's stored preference controls the panels.
+fn follows_reader(offer: &Offer, look: &Look) -> bool {
+    look.panels.is_none() && !offer.is_hosted
+}
+
+/// Switches between all panels and those in use.
+pub fn toggle_panels(actions: &Actions) {
+    if follows_reader(&actions.offer, &actions.look.get()) {
+        actions.preferences.dispatch(PreferencesAction::Aside);
+    } else {
+        actions.look.dispatch(LookAction::OtherPanels);
+    }
+}
+
+/// Carries out [`Request::ListPanel`].
+#[hook]
+pub fn use_panel_list(actions: &Actions) {
+    let stores = actions.clone();
+    let handler = move |request| {
+        let Request::ListPanel(panel) = request else { return false };
+        let Actions { offer, work, look, preferences, .. } = &stores;
+        if !Chrome::new(offer, &work.get(), &look.get(), &preferences.get(), false).shows(panel) {
+            toggle_panels(&stores);
+        }
+        true
+    };
+    use_requests(&actions.requests, Rc::new(handler));
+}

@@ -1,0 +1,98 @@
+//! The *More* menu, for rarely used commands.
+
+use lightcone_sim::recorded::is_recorded;
+use web_sys::FileList;
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::parts::file_field::FileField;
+use crate::sandbox::chart;
+use crate::sandbox::parts::pop::Sheet;
+use crate::sandbox::top::bar::dice;
+use crate::sandbox::transport::speeds;
+use crate::state::actions::{Actions, ImportTarget, Pop};
+use crate::state::lecture::Order;
+use crate::state::look::LookAction;
+use crate::state::opening::Opening;
+use crate::state::preferences::{Preferences, PreferencesAction, Shade};
+use crate::state::work::{Work, WorkAction};
+
+#[derive(Clone, PartialEq)]
+pub struct More {
+    pub actions: Actions,
+    pub work: Handle<Work>,
+    pub preferences: Preferences,
+    /// Whether there is no top bar, in which case its buttons appear in this menu.
+    pub is_slim: bool,
+}
+
+pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
+    let row = |sign, label: &'static str, key, onclick| Button::new(sign, label, onclick).worded().hint(key);
+    let does = |action| actions.working(action);
+    let opens = |pop| actions.popping(Some(pop));
+    let (shade, next, word) = match preferences.shade {
+        Shade::Auto => (Sign::Half, Shade::Light, "automatic"),
+        Shade::Light => (Sign::Sun, Shade::Dark, "light"),
+        Shade::Dark => (Sign::Moon, Shade::Auto, "dark"),
+    };
+    let onfiles = {
+        let actions = actions.clone();
+        Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Here))
+    };
+    let sketch = {
+        let actions = actions.clone();
+        Callback::from(move |_| crate::sandbox::sketch::open_blank(&actions))
+    };
+    let program = actions.open.reform(|_| Opening::Link(lightcone_sim::program::NAME.to_owned()));
+    let oncharts = {
+        let actions = actions.clone();
+        Callback::from(move |_| {
+            actions.pop.set(None);
+            actions.look.dispatch(LookAction::Charts(chart::usual()));
+        })
+    };
+    let seed = format!("New seed ({})", work.scenario.seed);
+    html! {
+        <Sheet key="more" title="More" name="more">
+            <div class="menu-rows" role="group" aria-label="Go">
+                { row(Sign::ToStart, "To start", "Home", actions.ordering(Order::ToStart)).html() }
+                { row(Sign::ToEnd, "To end", "End", does(WorkAction::ToEnd)).html() }
+                { row(Sign::Previous, "Previous highlight", "a", actions.ordering(Order::Highlight(false))).html() }
+                { row(Sign::Go, "Jump to…", "J", opens(Pop::Jump)).disabled(work.hides()).html() }
+                <div class="speed" role="group" aria-label="Speed">
+                    { row(Sign::Minus, "Slower", "−", actions.preferring(PreferencesAction::Faster(false))).html() }
+                    { speeds(actions, preferences.speed) }
+                    { row(Sign::Plus, "Faster", "+", actions.preferring(PreferencesAction::Faster(true))).html() }
+                </div>
+            </div>
+            <div class="menu-rows" role="group" aria-label="Run">
+                // In a lab or an iframe, the hosting page chooses the run.
+                if !is_recorded(&work.scenario) && !actions.offer.is_hosted {
+                    { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
+                    { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }
+                    { crate::sandbox::panels::start::button(actions, &work.scenario) }
+                }
+                if !actions.offer.is_hosted {
+                    { row(Sign::Pen, "New sketch", "draw or type a diagram of your own", sketch).html() }
+                    { row(Sign::Plus, "New protocol", "write one in JavaScript", program).html() }
+                }
+                <FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} />
+                if *is_slim {
+                    { row(Sign::Redo, "Redo", "Ctrl+Shift+Z", does(WorkAction::Redo)).disabled(!work.can_redo()).html() }
+                    { row(Sign::Link, "Share", "s", opens(Pop::Share)).html() }
+                    { row(Sign::Help, "Help", "?", opens(Pop::Help)).html() }
+                }
+            </div>
+            <div class="menu-rows" role="group" aria-label="Look">
+                { row(Sign::Large, "Large text", "t, for a lecture hall", actions.preferring(PreferencesAction::Enlarge)).pressed(preferences.large).html() }
+                { Button::new(shade, format!("Colours: {word}"), actions.preferring(PreferencesAction::Shade(next))).worded().html() }
+                if !is_recorded(&work.scenario) {
+                    { row(Sign::Chart, "Charts", "latency, goodput, gauges", oncharts).html() }
+                }
+                { row(Sign::Sliders, "Diagram options", "direction, clocks, lanes", opens(Pop::Options)).html() }
+            </div>
+        </Sheet>
+    }
+}

@@ -1,0 +1,214 @@
+//! Code to embed the current view in other pages.
+
+use lightcone_diagram::escape_markup;
+use lightcone_formats::link::Document;
+use yew::prelude::*;
+
+use super::ShareProps;
+use super::link::copy;
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::parts::pick_list::PickList;
+use crate::state::link;
+use crate::state::preferences::{Preferences, Shade};
+use crate::state::run::protocol;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shown {
+    /// A run's URL fragment.
+    Run(String),
+    /// (lab id, first step counted from 1, number of steps after it)
+    Lab(String, usize, usize),
+}
+
+impl Shown {
+    fn fragment(&self) -> String {
+        match self {
+            Shown::Run(fragment) => escape_markup(fragment),
+            Shown::Lab(id, step, _) => format!("lab/{}/{step}", escape_markup(id)),
+        }
+    }
+
+    /// The content attributes of `<lightcone-diagram>`.
+    fn attributes(&self) -> String {
+        match self {
+            Shown::Run(fragment) => format!("src=\"{}\"", escape_markup(fragment)),
+            Shown::Lab(id, step, _) => format!("lab=\"{}\" step=\"{step}\"", escape_markup(id)),
+        }
+    }
+
+    /// The number of key presses that the diagram consumes before the next slide.
+    fn presses(&self) -> usize {
+        match self {
+            Shown::Run(_) => 5,
+            Shown::Lab(_, _, more) => *more,
+        }
+    }
+}
+
+/// The kind of page to embed in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Host {
+    Html,
+    Element,
+    Reveal,
+}
+
+impl Host {
+    const ALL: [(&'static str, &'static str, Host); 3] = [
+        ("html", "any page", Host::Html),
+        ("element", "a page with our script", Host::Element),
+        ("reveal", "reveal.js slides", Host::Reveal),
+    ];
+
+    /// Returns the HTML to paste. `page` is the sandbox's URL.
+    fn code(self, page: &str, shown: &Shown, title: &str, theme: &str) -> String {
+        let (page, title) = (escape_markup(page), escape_markup(title));
+        let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
+        // Without a `theme` attribute, the element follows the host page's theme.
+        let own = if theme == "auto" { String::new() } else { format!(" theme=\"{theme}\"") };
+        let diagram = |more: &str, script: &str| {
+            let what = shown.attributes();
+            // The element hides this once its script has loaded.
+            let fallback =
+                format!("<span slot=\"fallback\">This diagram needs {folder}/embed/{script}.</span>");
+            format!(
+                "<lightcone-diagram{more}{own} title=\"{title}\"\n  {what}>\n  {fallback}\n</lightcone-diagram>"
+            )
+        };
+        match self {
+            Host::Html => format!(
+                "<iframe title=\"{title}\" width=\"960\" height=\"540\" style=\"border: 0; max-width: 100%\" loading=\"lazy\" allow=\"fullscreen\"\n  src=\"{page}?embed&amp;theme={theme}#{}\"></iframe>",
+                shown.fragment()
+            ),
+            Host::Element => {
+                format!(
+                    "<script src=\"{folder}/embed/lightcone.js\"></script>\n{}",
+                    diagram("", "lightcone.js")
+                )
+            }
+            Host::Reveal => format!(
+                "<section>\n{}\n</section>\n\n<script src=\"{folder}/embed/reveal.js\"></script>",
+                diagram(&format!(" steps=\"{}\"", shown.presses()), "reveal.js")
+            ),
+        }
+    }
+
+    fn note(self, shown: &Shown) -> &'static str {
+        match self {
+            Host::Html => "A frame, which needs nothing else.",
+            Host::Element => {
+                "The diagram loads when the reader scrolls to it, and sets its own height. Include the script once per page."
+            }
+            Host::Reveal => match shown {
+                Shown::Run(_) => {
+                    "The slide shows five steps, one per key press. Include the script once per deck."
+                }
+                Shown::Lab(..) => {
+                    "The slide shows the remaining steps, one per key press. Include the script once per deck."
+                }
+            },
+        }
+    }
+}
+
+fn title(document: &Document) -> String {
+    let name = &document.scenario.protocol;
+    format!("{} in Lightcone", protocol(name).map_or(name.as_str(), |entry| entry.title))
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct CodeProps {
+    /// The address of the sandbox.
+    pub page: String,
+    pub shown: Shown,
+    pub title: String,
+}
+
+#[component]
+pub fn Code(props: &CodeProps) -> Html {
+    let host = use_state_eq(|| Host::Html);
+    let status = use_state_eq(|| "");
+    let field = use_node_ref();
+    let theme = match Preferences::recall().shade {
+        Shade::Auto => "auto",
+        Shade::Light => "light",
+        Shade::Dark => "dark",
+    };
+    let code = host.code(&props.page, &props.shown, &props.title, theme);
+    let oncopy = {
+        let (code, field, status) = (code.clone(), field.clone(), status.setter());
+        Callback::from(move |_| copy(code.clone(), field.clone(), status.clone()))
+    };
+    let onpick = {
+        let (host, status) = (host.setter(), status.setter());
+        Callback::from(move |value: String| {
+            let chosen = Host::ALL.iter().find(|(name, ..)| *name == value);
+            host.set(chosen.map_or(Host::Html, |&(.., host)| host));
+            status.set("");
+        })
+    };
+    let choices: Vec<(AttrValue, AttrValue)> =
+        Host::ALL.iter().map(|&(name, words, _)| (name.into(), words.into())).collect();
+    let value = Host::ALL.iter().find(|(.., known)| *known == *host).map_or("html", |(name, ..)| name);
+    html! {
+        <div class="embed-code">
+            <PickList label="For" {choices} {value} {onpick} name="embed-for" />
+            <textarea ref={field} class="link" readonly=true rows="4" aria-label="Code to embed" value={code} />
+            <div class="row">
+                { Button::new(Sign::Copy, "Copy code", oncopy).worded().class("strong").html() }
+                <span role="status" class="told">{ *status }</span>
+            </div>
+            <p class="small">{ host.note(&props.shown) }</p>
+        </div>
+    }
+}
+
+#[component]
+pub fn Embed(props: &ShareProps) -> Html {
+    let document = link::document(&props.work, &props.look);
+    let fragment = link::fragment(&document);
+    let (page, title) = (dom::home(), title(&document));
+    html! {
+        if page.starts_with("file:") {
+            <p>{ "This page is a file on your machine, so other pages cannot embed it. To embed a run, open Lightcone on the web." }</p>
+        } else if !link::is_too_long(&fragment) {
+            <Code {page} shown={Shown::Run(fragment)} {title} />
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn what_stands_in_the_code_is_text_wherever_it_comes_from() {
+        for (.., host) in Host::ALL {
+            let run = Shown::Run("raft?a=1&b=\"><script>".to_owned());
+            let code = host.code("https://a.example/x/", &run, "<b>\"Raft\"", "dark");
+            assert!(code.contains("raft?a=1&amp;b=&quot;&gt;&lt;script&gt;"), "{code}");
+            assert!(
+                code.contains("&lt;b&gt;&quot;Raft&quot;") && code.contains("https://a.example/x/"),
+                "{code}"
+            );
+        }
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn a_lab_is_named_with_its_step_wherever_it_stands() {
+        let lab = Shown::Lab("raft/election".to_owned(), 2, 6);
+        let [frame, element, reveal] =
+            Host::ALL.map(|(.., host)| host.code("https://a.example/", &lab, "Raft", "auto"));
+        assert!(frame.contains("https://a.example/?embed&amp;theme=auto#lab/raft/election/2"), "{frame}");
+        assert!(element.contains("lab=\"raft/election\" step=\"2\""), "{element}");
+        assert!(reveal.contains(" steps=\"6\""), "{reveal}");
+        for (code, script) in [(element, "lightcone.js"), (reveal, "reveal.js")] {
+            let fallback = format!("slot=\"fallback\">This diagram needs https://a.example/embed/{script}.");
+            assert!(code.contains(&fallback), "{code}");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The Share section for a link to the run at the playhead.
+
+use lightcone_formats::link::Document;
+use lightcone_lectures::Item;
+use lightcone_sim::recorded::is_kept;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use super::ShareProps;
+use super::copy::copied;
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::top::share::mine::Add;
+use crate::state::actions::use_actions;
+use crate::state::link;
+use crate::state::run::protocol;
+
+#[component]
+pub fn Link(props: &ShareProps) -> Html {
+    let offer = use_actions().offer;
+    let quiz = use_state_eq(|| false);
+    let status = use_state_eq(|| "");
+    let field = use_node_ref();
+    let mut document = link::document(&props.work, &props.look);
+    document.quiz = *quiz;
+    let fragment = link::fragment(&document);
+    // A long log is stored outside its scenario, so a link cannot hold it.
+    let is_kept = is_kept(&document.scenario);
+    let too_long = is_kept || link::is_too_long(&fragment);
+    let link = format!("{}#{fragment}", dom::home());
+    let item = item(props, &document, &fragment);
+    let link_is_local = link.starts_with("file:");
+    let oncopy = {
+        let oncopy = offer.oncopy.clone();
+        let (link, field, status) = (link.clone(), field.clone(), status.setter());
+        Callback::from(move |_| {
+            oncopy.emit(());
+            copy(link.clone(), field.clone(), status.clone());
+        })
+    };
+    let onquiz = {
+        let quiz = quiz.setter();
+        Callback::from(move |event: Event| quiz.set(dom::ticked(&event)))
+    };
+    html! {
+        <>
+            <div hidden={too_long}>
+                <p>{ "This link opens the same run at the same moment, edits and all." }</p>
+                <input ref={field} class="link" type="text" readonly=true value={link} aria-label="Link" onclick={Callback::from(select)} />
+                <label class="tick"><input type="checkbox" checked={*quiz} onchange={onquiz} /><span>{ "As a quiz: hide what happens after this moment" }</span></label>
+                <div class="row">
+                    { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
+                    <span role="status" class="told">{ *status }</span>
+                </div>
+                <div>{ (offer.has_storage && !link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
+                <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
+            </div>
+            <p hidden={!too_long}>
+                { if is_kept { "This log is too long for a link: send its file instead." } else { "This run has too many edits for a link. Send a file instead." } }
+            </p>
+        </>
+    }
+}
+
+/// Converts the document to a lecture item: an unedited lesson is stored by name, a sketch as its text, and any other
+/// run as a link.
+fn item(props: &ShareProps, document: &Document, fragment: &str) -> Item {
+    let scenario = &document.scenario;
+    match props.look.lesson.clone().filter(|_| props.work.story().is_some()) {
+        Some(name) => Item::Lesson(name),
+        None => Item::of_sketch(scenario).unwrap_or_else(|| Item::Run {
+            fragment: fragment.to_owned(),
+            title: protocol(&scenario.protocol).map_or("", |entry| entry.title).to_owned(),
+        }),
+    }
+}
+
+fn select(event: MouseEvent) {
+    if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+        field.select();
+    }
+}
+
+/// Copies text to the clipboard. If the browser refuses, selects it in `field` for manual copying.
+pub fn copy(text: String, field: NodeRef, status: UseStateSetter<&'static str>) {
+    spawn_local(async move {
+        if copied(&text).await {
+            return status.set("Copied.");
+        }
+        if let Some(field) = field.cast::<HtmlInputElement>() {
+            let _ = field.focus();
+            field.select();
+        } else if let Some(field) = field.cast::<HtmlTextAreaElement>() {
+            let _ = field.focus();
+            field.select();
+        }
+        status.set("Press Ctrl+C to copy the selected text.");
+    });
+}

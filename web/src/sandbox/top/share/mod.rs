@@ -1,0 +1,108 @@
+//! The Share sheet, with one section for each way to export a run.
+
+mod browser;
+mod copy;
+pub mod embed;
+mod file;
+mod frames;
+pub mod link;
+pub mod mine;
+mod page;
+mod picture;
+pub mod slides;
+mod tools;
+
+use gloo::utils::document;
+use serde_json::{Map, Value};
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::{lazy, style};
+use crate::state::look::{Look, ViewKind};
+use crate::state::shown::Shown;
+use crate::state::work::Work;
+
+#[derive(Clone, Properties)]
+pub struct ShareProps {
+    pub work: Handle<Work>,
+    pub look: Handle<Look>,
+    pub shown: Shown,
+}
+
+impl PartialEq for ShareProps {
+    fn eq(&self, other: &ShareProps) -> bool {
+        self.work == other.work && self.look == other.look
+    }
+}
+
+impl ShareProps {
+    /// The view options, with those that the page has chosen by itself and that a link leaves out.
+    fn on_screen(&self) -> Map<String, Value> {
+        let mut options = self.look.for_run(&self.work).to_map();
+        let state = self.shown.plan().and_then(|plan| plan.0.view().state.clone());
+        options.extend(state.map(|names| ("state".to_owned(), Value::from(names))));
+        options.insert("rule".to_owned(), crate::sandbox::rule::is_shown().into());
+        options
+    }
+
+    /// A sentence about the parts of the screen that pictures and slides leave out, if there are any.
+    fn omissions(&self) -> Html {
+        // The table's filter and the host's choice of charts are in no store, so ask the page.
+        let is_shown = |selector: &str| document().query_selector(selector).ok().flatten().is_some();
+        let is_searched = self.look.sight == ViewKind::Table && self.look.search.found.is_some();
+        let is_filtered = is_searched || is_shown("select[name^='row-'] option:checked:not(:first-child)");
+        let sentence = match (is_filtered, is_shown("section.charts")) {
+            (true, true) => "The export ignores the table's filter and search, and leaves out the charts.",
+            (true, false) => "The export ignores the table's filter and search.",
+            (false, true) => "The export leaves out the charts.",
+            (false, false) => return Html::default(),
+        };
+        html! { <p class="small">{ sentence }</p> }
+    }
+}
+
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/share.css"));
+
+lazy::chunk! {
+    pub static SHARE: share(ShareProps) = |props| {
+        crate::sandbox::diagram::scene::load();
+        html! { <Share ..props.clone() /> }
+    };
+}
+
+type Section = (Sign, &'static str, fn(ShareProps) -> Html);
+
+/// The sections, the most usual first.
+const SECTIONS: &[Section] = &[
+    (Sign::Link, "Link", |props| html! { <link::Link ..props /> }),
+    (Sign::Copy, "Embed", |props| html! { <embed::Embed ..props /> }),
+    (Sign::Eye, "Picture", |props| html! { <picture::Picture ..props /> }),
+    (Sign::Screen, "Slides", |props| html! { <slides::Slides ..props /> }),
+    (Sign::Go, "Other tools", |props| html! { <tools::Tools ..props /> }),
+    (Sign::Folder, "File", |props| html! { <file::File ..props /> }),
+];
+
+#[component]
+fn Share(props: &ShareProps) -> Html {
+    style::adopt(CSS);
+    let chosen = use_state_eq(|| 0);
+    let choice = |(place, &(sign, word, _)): (usize, &Section)| {
+        let chosen = chosen.clone();
+        let onclick = Callback::from({
+            let chosen = chosen.setter();
+            move |_| chosen.set(place)
+        });
+        html! {
+            <li key={word}>{ Button::new(sign, word, onclick).worded().class("quiet").pressed(*chosen == place).html() }</li>
+        }
+    };
+    let (_, word, section) = SECTIONS[*chosen];
+    html! {
+        <>
+            <ul class="share-ways" aria-label="How to share">{ for SECTIONS.iter().enumerate().map(choice) }</ul>
+            <section key={word} aria-label={word} data-section={word}>{ section(props.clone()) }</section>
+        </>
+    }
+}

@@ -1,0 +1,73 @@
+//! Saves the run together with the whole app as a single file that works offline.
+
+use gloo::file::Blob;
+use gloo::utils::{document, window};
+use lightcone_formats::page::html;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::Response;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use super::ShareProps;
+use crate::base::dom;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::state::link;
+use crate::state::run::protocol;
+
+#[component]
+pub fn SavePage(props: &ShareProps) -> Html {
+    let status = use_state_eq(String::new);
+    let onclick = {
+        let (document, status) = (link::document(&props.work, &props.look), status.setter());
+        Callback::from(move |_| {
+            let (name, fragment) = (document.scenario.protocol.clone(), link::fragment(&document));
+            let status = status.clone();
+            status.set("Putting it together…".to_owned());
+            spawn_local(async move {
+                status.set(save(&name, &fragment).await.err().unwrap_or_default());
+            });
+        })
+    };
+    html! {
+        <>
+            <p>{ "Or save the whole page as one HTML file. It opens this run without a network." }</p>
+            <div class="row">
+                { Button::new(Sign::Save, "Save as HTML", onclick).worded().html() }
+                <span role="status" class="small">{ (*status).clone() }</span>
+            </div>
+        </>
+    }
+}
+
+async fn save(name: &str, fragment: &str) -> Result<(), String> {
+    const MISSING: &str = "A download failed. Saving the page needs the network once.";
+    let script = match own() {
+        Some(script) => script,
+        None => fetched().await.ok_or(MISSING)?,
+    };
+    let title = protocol(name).map_or(name, |entry| entry.title);
+    let page = html(&script, title, fragment).map_err(|bad| format!("It could not be saved: {bad}."))?;
+    let file = Blob::new_with_options(page.as_str(), Some("text/html"));
+    dom::hand_over(&format!("{name}.html"), file);
+    Ok(())
+}
+
+/// Returns the bundled script, if this page is itself a single-file export.
+fn own() -> Option<String> {
+    let find = |selector: &str| document().query_selector(selector).ok().flatten();
+    let script = find("html[data-run] script")?.text_content()?;
+    let policy = find("meta[http-equiv]")?.get_attribute("content")?;
+    let hash = policy.split('\'').find(|word| word.starts_with("sha256-"))?;
+    Some(format!("//{hash}\n{script}"))
+}
+
+/// Downloads the bundled script, which is named after the page's script with the suffix `-one.js`.
+async fn fetched() -> Option<String> {
+    let address = document().get_element_by_id("page-script")?.get_attribute("href")?;
+    let address = format!("{}-one.js", address.strip_suffix(".js")?);
+    let response = JsFuture::from(window().fetch_with_str(&address)).await.ok()?;
+    let response = response.dyn_into::<Response>().ok().filter(Response::ok)?;
+    JsFuture::from(response.text().ok()?).await.ok()?.as_string()
+}

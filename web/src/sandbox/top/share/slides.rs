@@ -1,0 +1,251 @@
+//! Saves a run, a lab or a lecture as slides. The writers and their fonts load at the first click.
+
+use std::rc::Rc;
+
+use futures_util::future::LocalBoxFuture;
+use gloo::file::Blob;
+use gloo::timers::future::TimeoutFuture;
+use gloo::utils::window;
+use lightcone_diagram::Theme;
+use lightcone_formats::link::Document;
+use lightcone_formats::picture::Screen;
+use lightcone_formats::slides::{Deck, Slide};
+use lightcone_labs::Lab;
+use lightcone_lectures::deck::{MAX_SLIDES, Pace, SlideMaker, moments};
+use lightcone_lectures::{Item, Lecture};
+use lightcone_sim::order::Key;
+use lightcone_sim::registry::ProtocolEntry;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use super::ShareProps;
+use super::link::copy;
+use super::picture::{chosen, list};
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::base::{dom, lazy};
+use crate::state::code;
+use crate::state::run::{Run, protocol};
+
+/// Each scene lays out the whole run, so a longer one would block the page for too long.
+const MAX_EVENTS: usize = 50_000;
+const NOT_LOADED: &str = "The writer could not be loaded: a download failed. Try again.";
+const PACES: [(Pace, &str, &str); 2] =
+    [(Pace::Highlights, "highlights", "Each highlight"), (Pace::Steps, "steps", "Each step")];
+const ENDS: [(bool, &str, &str); 2] = [(false, "moment", "This moment"), (true, "end", "The end of the run")];
+
+pub type Pending<T> = LocalBoxFuture<'static, Result<T, String>>;
+/// An item's lab if it names one, and the protocols that are loaded.
+pub type FetchedItem = (Option<Rc<Lab>>, Vec<ProtocolEntry>);
+
+#[derive(Clone, PartialEq)]
+pub enum Source {
+    Run(Run, Rc<Document>, Vec<Key>),
+    Lesson(String),
+    Lab(Rc<str>, Rc<Lab>),
+    Lecture(Rc<Lecture>, Callback<Item, Pending<FetchedItem>>),
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct SaveProps {
+    pub title: String,
+    pub source: Source,
+}
+
+#[derive(Clone)]
+struct Job {
+    of: SaveProps,
+    theme: Theme,
+    is_pdf: bool,
+    status: UseStateSetter<String>,
+    latex: UseStateSetter<String>,
+}
+
+lazy::chunk! {
+    static SAVE: save_slides(Job) -> Pending<String> = |job| Box::pin(job.clone().save());
+}
+
+lazy::chunk! {
+    static PDF: slides_as_pdf(Deck) -> (Vec<u8>, String) = |deck| deck.pdf(lightcone_raster::FONTS);
+}
+
+/// The Share section.
+#[component]
+pub fn Slides(props: &ShareProps) -> Html {
+    let work = &props.work;
+    let session = work.run.session();
+    let (trace, params) = (session.trace(), &work.scenario.params);
+    let pace = use_state_eq(|| Pace::Highlights);
+    // An improvised run ends at the playhead. A prepared one still has script entries ahead.
+    let is_whole = use_state_eq(|| {
+        let has_begun = trace.notable().first().is_some_and(|&first| first <= work.now);
+        trace.is_sketch() || !has_begun || work.scenario.script.iter().any(|entry| entry.at > work.now.at)
+    });
+    let has_rule = use_state_eq(crate::sandbox::rule::is_shown);
+    if let Some(name) = props.look.lesson.clone().filter(|_| work.story().is_some()) {
+        return html! { <SaveSlides title={Item::Lesson(name.clone()).label()} source={Source::Lesson(name)} /> };
+    }
+    if work.run.events() > MAX_EVENTS {
+        return html! { <p>{ "This run has more than 50,000 events, too many for slides. Shorten it, or save a part of it under Picture." }</p> };
+    }
+    let mut document = Document { view: props.on_screen(), ..Document::from((*work.scenario).clone()) };
+    document.view.insert("rule".to_owned(), (*has_rule).into());
+    let end = if *is_whole { Key::end_of(work.scenario.until) } else { work.now };
+    let moments =
+        Screen::of(&document.view, true).map_or(Vec::new(), |screen| moments(&*session, &screen, *pace, end));
+    let count = match moments.len() {
+        1 => "One slide".to_owned(),
+        count if count > MAX_SLIDES => format!("The first {MAX_SLIDES} of {count} slides"),
+        count => format!("{count} slides"),
+    };
+    let title = params.get("title").and_then(|title| title.as_str());
+    let title =
+        title.or(protocol(&work.scenario.protocol).map(|entry| entry.title)).unwrap_or("A run").to_owned();
+    let (set_pace, set_whole, set_rule) = (pace.setter(), is_whole.setter(), has_rule.setter());
+    html! {
+        <>
+            <p>{ format!("{count} in 16:9, with the future hidden. Paging through them plays the run.") }</p>
+            <div class="share-options" hidden={trace.is_sketch()}>
+                { list("A slide for", &PACES, *pace, Callback::from(move |name: String| set_pace.set(chosen(&PACES, &name)))) }
+                { list("Up to", &ENDS, *is_whole, Callback::from(move |name: String| set_whole.set(chosen(&ENDS, &name)))) }
+            </div>
+            <label class="tick" hidden={session.pseudocode().is_none()}>
+                <input type="checkbox" checked={*has_rule} onchange={move |event: Event| set_rule.set(dom::ticked(&event))} />
+                <span>{ "With the rule that each event follows" }</span>
+            </label>
+            { props.omissions() }
+            <SaveSlides {title} source={Source::Run(work.run.clone(), Rc::new(document), moments)} />
+        </>
+    }
+}
+
+#[component]
+pub fn SaveSlides(props: &SaveProps) -> Html {
+    let (status, latex, copied) = (use_state_eq(String::new), use_state_eq(String::new), use_state_eq(|| ""));
+    let (is_dark, is_busy, field) = (use_state_eq(|| false), use_mut_ref(|| false), use_node_ref());
+    let button = |label: &'static str, is_pdf: bool| {
+        let theme = if *is_dark { Theme::Dark } else { Theme::Light };
+        let job = Job { of: props.clone(), theme, is_pdf, status: status.setter(), latex: latex.setter() };
+        let is_busy = is_busy.clone();
+        let onclick = Callback::from(move |_| {
+            if is_busy.replace(true) {
+                return;
+            }
+            let (job, is_busy) = (job.clone(), is_busy.clone());
+            spawn_local(async move {
+                job.say("Drawing the slides…".to_owned()).await;
+                job.status.set(match SAVE.fetch().await {
+                    Ok(save) => save(&job).await.unwrap_or_else(|why| why),
+                    Err(_) => NOT_LOADED.to_owned(),
+                });
+                is_busy.replace(false);
+            });
+        });
+        Button::new(Sign::Save, label, onclick).worded()
+    };
+    let oncopy = {
+        let (line, field, copied) = ((*latex).clone(), field.clone(), copied.setter());
+        Callback::from(move |_| copy(line.clone(), field.clone(), copied.clone()))
+    };
+    let set_dark = is_dark.setter();
+    html! {
+        <div class="save-slides">
+            <label>
+                <input type="checkbox" checked={*is_dark} onchange={move |event: Event| set_dark.set(dom::ticked(&event))} />
+                <span>{ "On a dark background" }</span>
+            </label>
+            <div class="row">
+                { button("Save PowerPoint", false).class("strong").html() }
+                { button("Save PDF for Beamer", true).html() }
+            </div>
+            <p class="small" aria-live="polite">
+                { if status.is_empty() { "PowerPoint gets shapes that you can edit, and speaker's notes. The PDF has no notes." } else { status.as_str() } }
+            </p>
+            <div>
+                if !latex.is_empty() {
+                    <p>{ "Put the PDF beside your LaTeX file, and this line between two frames:" }</p>
+                    <textarea ref={field} class="link" readonly=true rows="4" aria-label="LaTeX" value={(*latex).clone()} />
+                    <div class="row">
+                        { Button::new(Sign::Copy, "Copy LaTeX", oncopy).worded().html() }
+                        <span role="status" class="told">{ *copied }</span>
+                    </div>
+                }
+            </div>
+        </div>
+    }
+}
+
+/// The sandbox's address, unless only this machine can open it.
+fn published_address() -> Option<String> {
+    let host = window().location().hostname().ok()?;
+    let is_local = host.ends_with("localhost") || host.starts_with("127.") || host == "[::1]";
+    Some(dom::home()).filter(|address| address.starts_with("http") && !is_local)
+}
+
+/// A file's name without its ending, from the first words of a title.
+pub fn file_stem(title: &str) -> String {
+    let title = title.to_lowercase();
+    let words: Vec<&str> =
+        title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).take(8).collect();
+    if words.is_empty() { "lecture".to_owned() } else { words.join("-") }
+}
+
+impl Job {
+    async fn say(&self, status: String) {
+        self.status.set(status);
+        // Yield so that the browser paints the status.
+        TimeoutFuture::new(20).await;
+    }
+
+    /// Returns the sentences to show afterwards.
+    async fn save(self) -> Result<String, String> {
+        crate::sandbox::diagram::scene::load();
+        let slides = self.slides().await.map_err(|why| format!("The slides could not be drawn: {why}"))?;
+        let deck = Deck::new(&self.of.title, self.theme, slides);
+        let name = format!("{}.{}", file_stem(&deck.title), if self.is_pdf { "pdf" } else { "pptx" });
+        let (bytes, missing) = match self.is_pdf {
+            true => PDF.fetch().await.map_err(|_| NOT_LOADED)?(&deck),
+            false => (deck.pptx()?, String::new()),
+        };
+        dom::hand_over(&name, Blob::new_with_options(bytes.as_slice(), Some("application/octet-stream")));
+        self.latex.set(if self.is_pdf { deck.beamer_frame(&name) } else { String::new() });
+        let mut sentences = vec![format!("Saved {name}.")];
+        sentences.extend(deck.warning());
+        if published_address().is_none() {
+            sentences.push(
+                "The slides do not link to the live run, because only this machine can open this page."
+                    .to_owned(),
+            );
+        }
+        if !missing.is_empty() {
+            sentences.push(format!(
+                "The PDF's font lacks {missing}. PowerPoint and the command line use your machine's fonts."
+            ));
+        }
+        Ok(sentences.join(" "))
+    }
+
+    async fn slides(&self) -> Result<Vec<Slide>, String> {
+        let (registry, address) = (code::loaded(), published_address());
+        let maker = SlideMaker::new(&registry, self.theme, address.as_deref());
+        match &self.of.source {
+            Source::Run(run, document, moments) => {
+                let screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
+                Ok(maker.run(&self.of.title, &*run.session(), document, &screen, moments))
+            }
+            Source::Lesson(name) => maker.item(&Item::Lesson(name.clone()), None),
+            Source::Lab(id, lab) => maker.lab(id, lab),
+            Source::Lecture(lecture, fetch) => {
+                let mut slides = vec![Slide::new(&lecture.title, Vec::new())];
+                for (number, item) in (1..).zip(&lecture.items) {
+                    self.say(format!("Drawing item {number} of {}…", lecture.items.len())).await;
+                    let more = fetch.emit(item.clone()).await.and_then(|(lab, registry)| {
+                        SlideMaker::new(&registry, self.theme, address.as_deref()).item(item, lab)
+                    });
+                    slides.extend(more.map_err(|why| format!("item {number}: {why}"))?);
+                }
+                Ok(slides)
+            }
+        }
+    }
+}

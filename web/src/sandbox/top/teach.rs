@@ -1,0 +1,147 @@
+//! The row of classic lessons above the diagram, and the open lesson's notes. The lessons themselves are a lazily
+//! loaded chunk.
+
+use std::rc::Rc;
+
+use lightcone_formats::link::Document;
+use lightcone_labs::{Lesson, OFFERED, lessons};
+use lightcone_lectures::{Content, Item};
+use lightcone_protocols::chunk;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::lazy::{self, Fetching, NotFetched};
+use crate::base::parts::button::Button;
+use crate::state::actions::Actions;
+use crate::state::code;
+use crate::state::look::{LESSON, Look, LookAction};
+use crate::state::opening::Opening;
+use crate::state::work::{Scene, Story, Work, WorkAction};
+
+/// The labels of a lesson's three notes.
+pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
+
+lazy::chunk! {
+    /// Loads a lesson by name, with its protocol's code. Gives its first document and its story, or `None` for an unknown name.
+    static LESSONS: teach(String) -> Fetching<Option<(Document, Story)>> = |name| {
+        crate::sandbox::diagram::scene::load();
+        let lesson = lessons().iter().find(|lesson| lesson.name == *name);
+        Box::pin(async move {
+            let Some(lesson) = lesson else { return Ok(None) };
+            chunk::fetch(&Scenario::new(lesson.protocol(), 1)).await?;
+            Ok(prepare(lesson))
+        })
+    };
+}
+
+/// Turns a lesson's beats into the highlights of its run.
+fn prepare(lesson: &Lesson) -> Option<(Document, Story)> {
+    let beats = Item::Lesson(lesson.name.clone()).beats(None, &code::loaded()).ok()?;
+    let Content::Story(source) = &beats.first()?.content else { return None };
+    let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
+    first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
+    first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
+    let (mut stops, mut scenes) = (Vec::new(), Vec::new());
+    for (beat, stop) in beats.iter().zip(&source.stops) {
+        let view = Look::from_map(&stop.document.view).view;
+        stops.push((stop.document.playhead?, beat.sentence()?));
+        scenes.push(Scene { focus: view.focus.unwrap_or_default(), state: view.state });
+    }
+    let answered = Key::end_of(lesson.stops.iter().find(|stop| stop.answers)?.at);
+    let notes = [&lesson.point, &lesson.ask, &lesson.answer].map(String::clone);
+    let story = Story { scenario: first.scenario.clone(), stops, scenes, answered, notes };
+    Some((first, story))
+}
+
+pub fn open(actions: &Actions, name: &str) {
+    let (actions, name) = (actions.clone(), name.to_owned());
+    spawn_local(async move {
+        match fetched(name).await {
+            Ok(Some((document, _))) => actions.open.emit(Opening::Document(Box::new(document))),
+            Ok(None) => {}
+            Err(NotFetched) => actions.work.dispatch(WorkAction::NotLoaded(NOT_HERE.to_owned())),
+        }
+    });
+}
+
+const NOT_HERE: &str =
+    "This lesson could not be loaded. Your run is unchanged. Choose the lesson again to try once more.";
+
+pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Story)>, NotFetched> {
+    LESSONS.fetch().await?(&name).await
+}
+
+/// Loads the story of the named lesson, and hides the future while the lesson is open.
+#[hook]
+pub fn use_lesson(actions: &Actions, name: &Option<String>) {
+    let work = actions.work.clone();
+    use_effect_with(name.clone(), move |name| {
+        if work.get().is_lesson || name.is_some() {
+            work.dispatch(WorkAction::Teach(name.is_some()));
+        }
+        if let Some(name) = name.clone() {
+            spawn_local(async move {
+                if let Ok(Some((_, story))) = fetched(name).await {
+                    work.dispatch(WorkAction::SetStory(Rc::new(story)));
+                }
+            });
+        }
+    });
+}
+
+/// Copies the lesson's current scene into the look, so that links and exported pictures show it too.
+#[hook]
+pub fn use_scenes(actions: &Actions, work: &Work) {
+    let had_scene = use_mut_ref(|| false);
+    let look = actions.look.clone();
+    use_effect_with(work.scene().cloned(), move |scene| {
+        if had_scene.replace(scene.is_some()) || scene.is_some() {
+            let (focus, state) = scene.clone().map(|scene| (scene.focus, scene.state)).unzip();
+            look.dispatch(LookAction::Scene(focus, state.flatten()));
+        }
+    });
+}
+
+/// While a lesson is open: a row with every lesson, and below it the notes.
+pub fn teach(actions: &Actions, open: &Option<String>, work: &Work) -> Html {
+    let close = Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson));
+    html! {
+        <section class="teach" aria-label="Lessons" hidden={open.is_none()}>
+            <div class="lessons">
+                <span class="teach-title">{ "Lessons" }</span>
+                { choices(actions, open) }
+                { close.class("quiet").html() }
+            </div>
+            if let Some(lesson) = work.lesson_notes() { { notes(lesson, work.is_answered()) } }
+        </section>
+    }
+}
+
+pub fn choices(actions: &Actions, open: &Option<String>) -> Html {
+    let choice = |&(name, title): &(&'static str, &'static str)| {
+        let is_open = open.as_deref() == Some(name);
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_: MouseEvent| self::open(&actions, name));
+        html! { <button type="button" class="lesson" aria-pressed={is_open.to_string()} {onclick}>{ title }</button> }
+    };
+    OFFERED.iter().map(choice).collect()
+}
+
+/// Renders the lesson's notes. The answer is withheld until the run has shown it, because the class can read them.
+fn notes([point, ask, answer]: &[String; 3], is_answered: bool) -> Html {
+    let next = if is_answered {
+        html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }
+    } else {
+        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next. " }<kbd>{ "Space" }</kbd>{ " plays it. " }<kbd>{ "v" }</kbd>{ " shows it large, " }<kbd>{ "n" }</kbd>{ " opens your notes." }</span></p> }
+    };
+    html! {
+        <div class="lesson-notes" aria-live="polite">
+            <p><b>{ "Point at" }</b>{ point.to_owned() }</p>
+            <p><b>{ "Ask" }</b>{ ask.to_owned() }</p>
+            { next }
+        </div>
+    }
+}

@@ -1,0 +1,4 @@
+//! The site's search.
+
+pub mod results;
+pub mod search;

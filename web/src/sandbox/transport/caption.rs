@@ -1,0 +1,43 @@
+//! The always-visible caption that describes the latest event.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::state::lecture::Caption;
+use crate::state::words;
+use crate::state::work::Work;
+
+impl Caption {
+    pub fn at(session: &dyn Session, now: Key) -> Caption {
+        let broken = broken(session, now);
+        Caption {
+            is_wrong: broken.is_some(),
+            text: broken.unwrap_or_else(|| words::happened(session, session.scenario(), now)).into(),
+        }
+    }
+}
+
+/// Returns the caption at the playhead. During playback, uses the last notable event, because the others pass too
+/// quickly to read. The short playback to an answer may have no notable event, so it captions every event.
+#[hook]
+pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
+    let at = if work.playing && work.stop.is_none() {
+        let passed = notable.partition_point(|&stop| stop <= work.now);
+        notable[..passed].last().copied().unwrap_or(Key::end_of(Ns::ZERO))
+    } else {
+        work.now
+    };
+    let caption = use_memo((work.run.clone(), at), |(run, at)| Caption::at(&*run.session(), *at));
+    match work.story_at(at) {
+        Some(sentence) => Caption { text: sentence.to_owned().into(), ..*caption },
+        None => (*caption).clone(),
+    }
+}
+
+fn broken(session: &dyn Session, now: Key) -> Option<String> {
+    let last = session.trace().last_event(now)?;
+    let violation = session.trace().violations().iter().find(|violation| violation.event == last)?;
+    Some(words::violation(violation))
+}

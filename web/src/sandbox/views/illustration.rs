@@ -1,0 +1,71 @@
+//! The run as a cut, a ring, a tree, a grid, intervals or tiers, at the playhead.
+
+use lightcone_diagram::{Target, View, illustrate};
+use lightcone_sim::illustration::Kind;
+use yew::prelude::*;
+
+use crate::base::hooks::measure::use_size;
+use crate::render::layer::Layer;
+use crate::render::target;
+use crate::sandbox::diagram::click::{click_on, clicked};
+use crate::sandbox::views::ViewProps;
+use crate::sandbox::views::sights::{sights, title};
+use crate::state::actions::use_actions;
+use crate::state::look::{LookAction, ViewKind};
+use crate::state::pointer::Click;
+
+const CUT_HINT: &str = "Click an event to move the cut. Enter moves it at the playhead's event.";
+
+#[component]
+pub fn Illustration(props: &ViewProps) -> Html {
+    let actions = use_actions();
+    let node = use_node_ref();
+    let size = use_size(&node);
+    let (work, is_cut) = (&props.work, props.sight == ViewKind::Illustration(Kind::Cut));
+    let toggle = {
+        let (actions, work, look) = (actions.clone(), work.clone(), props.look.clone());
+        Callback::from(move |event| {
+            let cut = look.illustration_view(Kind::Cut).toggled(&*work.run.session(), work.now, event);
+            actions.look.dispatch(LookAction::Illustrate(cut));
+        })
+    };
+    let onclick = {
+        let (actions, run, toggle) = (actions.clone(), work.run.clone(), toggle.clone());
+        Callback::from(move |event: MouseEvent| {
+            let target = target::under(event.target(), run.session().trace());
+            let click = match target {
+                Some(Target::Event(id)) => return toggle.emit(id),
+                Some(target) => click_on(run.session().trace(), target),
+                None => Some(Click::Pick(None)),
+            };
+            clicked(&actions, click.unwrap_or(Click::Nothing), &event);
+        })
+    };
+    let session = work.run.session();
+    let last = session.trace().last_event(work.now).filter(|_| is_cut);
+    let onkeydown = move |event: KeyboardEvent| {
+        if let Some(last) = last.filter(|_| event.key() == "Enter") {
+            event.prevent_default();
+            toggle.emit(last);
+        }
+    };
+    let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.for_run(work).view };
+    let draw = |(width, height): (f64, f64)| {
+        let scene =
+            illustrate(&*session, &props.look.sight_name(), &view, work.now, (width, height.floor()))?;
+        Some(html! {
+            <svg class="illustration-picture lightcone" viewBox={format!("0 0 {} {}", scene.width, scene.height)} width={width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title}>
+                { for scene.layers.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
+            </svg>
+        })
+    };
+    html! {
+        <section class="pane" aria-label={title(props.sight)} data-view={props.sight.name()}>
+            <div class="toolbar" role="toolbar" aria-label="Diagram">{ sights(&actions, props.sight, &*session) }</div>
+            <div ref={node} class="illustration" tabindex="0" role="group" aria-label="Picture" {onclick} {onkeydown}>
+                { size.and_then(draw).unwrap_or_else(|| html! { <svg /> }) }
+            </div>
+            <p class="small cut-hint" hidden={!is_cut}>{ CUT_HINT }</p>
+        </section>
+    }
+}

@@ -1,0 +1,57 @@
+//! Views of a run other than the space-time diagram: as a cluster, by its logs, as a table of its events. They share the
+//! one playhead and the one selection of the page.
+
+mod cluster;
+mod illustration;
+mod logs;
+pub mod sights;
+mod table;
+
+use lightcone_sim::ids::NodeId;
+use yew::prelude::*;
+
+use crate::base::hooks::store::Handle;
+use crate::base::{lazy, style};
+use crate::state::look::{Look, ViewKind};
+use crate::state::pick::Pick;
+use crate::state::work::Work;
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct ViewProps {
+    pub sight: ViewKind,
+    pub work: Handle<Work>,
+    pub look: Handle<Look>,
+    /// Size of the smallest text.
+    pub text_px: f64,
+    pub pick: Option<Pick>,
+    /// All nodes in order.
+    pub lanes: Vec<NodeId>,
+    pub narrow: bool,
+    /// Whether the reader switched to this view, rather than the page opening with it.
+    pub chosen: bool,
+    pub options_open: bool,
+}
+
+impl ViewProps {
+    fn servers(&self) -> Vec<NodeId> {
+        let hidden = &self.look.view.hidden_nodes;
+        self.lanes.iter().copied().filter(|node| !node.is_client() && !hidden.contains(node)).collect()
+    }
+}
+
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/views.css"));
+
+lazy::chunk! {
+    /// The only entry point to the cluster, the logs, the table and the illustrations.
+    pub static VIEW: views(ViewProps) = |props| view(props.clone());
+}
+
+fn view(props: ViewProps) -> Html {
+    style::adopt(CSS);
+    match props.sight {
+        ViewKind::Cluster | ViewKind::SpaceTime => html! { <cluster::Cluster key="cluster" ..props /> },
+        ViewKind::Illustration(_) => html! { <illustration::Illustration key="illustration" ..props /> },
+        ViewKind::Logs => html! { <logs::Logs key="logs" ..props /> },
+        ViewKind::Table => html! { <table::Table key="table" ..props /> },
+    }
+}

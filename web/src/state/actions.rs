@@ -1,0 +1,197 @@
+//! The stores of one sandbox, and the commands that change them. `sandbox/open.rs` has the commands that open documents.
+
+use std::rc::Rc;
+
+use lightcone_formats::link::Document;
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+use yew::prelude::*;
+
+use crate::base::store::Store;
+use crate::state::lecture::{Lecture, Order};
+use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
+use crate::state::opening::{Opening, Scenes};
+use crate::state::pick::Pick;
+use crate::state::pointer::{Click, Phrases};
+use crate::state::preferences::{Preferences, PreferencesAction};
+use crate::state::requests::Requests;
+use crate::state::shown::Shown;
+use crate::state::verdict::Chosen;
+use crate::state::work::{Intervention, Work, WorkAction};
+
+/// The stores of one sandbox. Clones share them. Holding this value subscribes to nothing.
+#[derive(Clone, PartialEq)]
+pub struct Actions {
+    pub offer: Rc<Offer>,
+    /// The document, its run and the playhead.
+    pub work: Store<Work>,
+    pub look: Store<Look>,
+    pub preferences: Store<Preferences>,
+    pub lecture: Store<Lecture>,
+    pub pick: Store<Option<Pick>>,
+    pub pop: Store<Option<Pop>>,
+    /// The consistency verdict that is drawn on the diagram.
+    pub chosen: Store<Option<Chosen>>,
+    pub phrases: Store<Phrases>,
+    /// Takes the clicks on the diagram while a lab asks the reader to point at a mark.
+    pub onpoint: Store<Option<Callback<Click>>>,
+    pub scenes: Store<Scenes>,
+    pub requests: Requests,
+    pub shown: Shown,
+    pub root: NodeRef,
+    /// Opens a document at the reader's request. The route decides whether that adds to the browser's history.
+    pub open: Callback<Opening>,
+    /// Returns to the document that `open` replaced.
+    pub back: Callback<()>,
+}
+
+impl std::fmt::Debug for Actions {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Actions")
+    }
+}
+
+/// A menu or sheet that overlays the page. At most one is open.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Pop {
+    /// A node's menu: the node, the position in the window, and the time to act at (`None` for the playhead).
+    Lane(NodeId, (f64, f64), Option<Ns>),
+    /// The menu of faults for a node between two times, and its position in the window.
+    Span(NodeId, Ns, Ns, (f64, f64)),
+    /// A message's menu, and its position in the window.
+    Message(MsgId, (f64, f64)),
+    /// The menu of the messages that wait for a node, and its position in the window.
+    Inbox(NodeId, (f64, f64)),
+    /// The menu of the waiting timers, and its position in the window.
+    Timers((f64, f64)),
+    /// The menu of landmarks to jump to.
+    Jump,
+    Crash,
+    /// The partition editor: an initial node, and the time to act at (`None` for the playhead).
+    Partition(Option<NodeId>, Option<Ns>),
+    Share,
+    /// The site's search.
+    Topics,
+    /// Keyboard shortcuts and an introduction.
+    Help,
+    Options,
+    /// The drawing pad for search patterns.
+    Pattern,
+    /// The import sheet for dropped or chosen files.
+    Files(Vec<web_sys::File>, ImportTarget),
+    Skew,
+    /// The editor of the state at time 0.
+    Start,
+    /// The menu for changing a run during a presentation.
+    WhatIf,
+    Teach,
+    /// The overflow menu.
+    More,
+    /// The menu for changing the load.
+    Load,
+}
+
+/// The destination of an imported log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ImportTarget {
+    /// Replace the current document.
+    Here,
+    /// Show the log beside the current one.
+    Beside,
+}
+
+impl Actions {
+    /// Passes an order to the route's player.
+    pub fn order(&self, order: Order) {
+        self.offer.player.emit((self.clone(), order));
+    }
+
+    pub fn ordering(&self, order: Order) -> Callback<MouseEvent> {
+        let actions = self.clone();
+        Callback::from(move |_| actions.order(order))
+    }
+
+    pub fn act(&self, intervention: Intervention) {
+        self.work.dispatch(WorkAction::Do(intervention));
+    }
+
+    pub fn acting(&self, intervention: Intervention) -> Callback<MouseEvent> {
+        let actions = self.clone();
+        Callback::from(move |_| actions.act(intervention.clone()))
+    }
+
+    /// Returns a click handler that applies `action` at the playhead.
+    pub fn now(&self, action: Action) -> Callback<MouseEvent> {
+        self.acting(Intervention::Now(action))
+    }
+
+    /// Returns a click handler that applies `action` at `at` (`None` for the playhead), and closes the open menu to
+    /// reveal the result.
+    pub fn at_and_close(&self, at: Option<Ns>, action: Action) -> Callback<MouseEvent> {
+        let actions = self.clone();
+        let intervention = Intervention::at(at, action);
+        Callback::from(move |_| {
+            actions.pop.set(None);
+            actions.act(intervention.clone());
+        })
+    }
+
+    pub fn working(&self, action: WorkAction) -> Callback<MouseEvent> {
+        let work = self.work.clone();
+        Callback::from(move |_| work.dispatch(action.clone()))
+    }
+
+    pub fn looking(&self, action: LookAction) -> Callback<MouseEvent> {
+        let look = self.look.clone();
+        Callback::from(move |_| look.dispatch(action.clone()))
+    }
+
+    pub fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
+        let preferences = self.preferences.clone();
+        Callback::from(move |_| preferences.dispatch(action.clone()))
+    }
+
+    pub fn picking(&self, pick: Option<Pick>) -> Callback<MouseEvent> {
+        let set = self.pick.clone();
+        Callback::from(move |_| set.set(pick))
+    }
+
+    pub fn popping(&self, pop: Option<Pop>) -> Callback<MouseEvent> {
+        let set = self.pop.clone();
+        Callback::from(move |_| set.set(pop.clone()))
+    }
+
+    pub fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
+        self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
+    }
+
+    pub fn go(&self, now: Key) {
+        self.work.dispatch(WorkAction::Pause);
+        self.work.dispatch(WorkAction::Go(now));
+    }
+
+    /// Replaces the current document's scenario, and reruns it.
+    pub fn apply(&self, scenario: Scenario) {
+        self.work.dispatch(WorkAction::Apply(Box::new(scenario)));
+    }
+
+    pub fn take(&self, files: Option<web_sys::FileList>, goes: ImportTarget) {
+        let files = files.map(|files| (0..files.length()).filter_map(|place| files.get(place)).collect());
+        if let Some(files) = files.filter(|files: &Vec<_>| !files.is_empty()) {
+            self.pop.set(Some(Pop::Files(files, goes)));
+        }
+    }
+
+    pub fn open_scenario(&self, scenario: Scenario) {
+        self.open.emit(Opening::Document(Box::new(Document::from(scenario))));
+    }
+}
+
+/// Returns the enclosing sandbox's actions. Panics outside a sandbox.
+#[hook]
+pub fn use_actions() -> Actions {
+    use_context::<Actions>().expect("the app stands around every component")
+}

@@ -1,0 +1,192 @@
+//! Persists a tab's documents, undo histories and branches across reloads, as plain text in session storage.
+//!
+//! Best effort: full or blocked storage is silently ignored, and unreadable data is treated as absent.
+//! A sandbox uses the storage only if its route offers it (`Offer::has_storage`).
+
+use std::rc::Rc;
+
+use gloo::utils::window;
+use lightcone_formats::link::Document;
+use serde::{Deserialize, Serialize};
+use web_sys::Storage;
+
+use crate::state::link;
+use crate::state::work::branches::{Branch, Branches};
+use crate::state::work::{History, Moment};
+
+/// The version of the history format.
+const FORM: &str = "1";
+/// The maximum number of stored undo entries, and likewise of redo entries.
+const MOST: usize = 60;
+/// The size limit of a stored history.
+const MOST_BYTES: usize = 400_000;
+
+/// Returns session storage, or `None` if it is blocked.
+fn tab() -> Option<Storage> {
+    window().session_storage().ok().flatten()
+}
+
+pub fn get(place: &str) -> Option<String> {
+    tab()?.get_item(place).ok().flatten()
+}
+
+/// Writes to session storage. On failure, removes the key so that no stale value remains.
+pub fn set(place: &str, text: &str) {
+    if let Some(store) = tab()
+        && store.set_item(place, text).is_err()
+    {
+        let _ = store.remove_item(place);
+    }
+}
+
+/// Returns local storage, or `None` if it is blocked.
+pub fn browser() -> Option<Storage> {
+    window().local_storage().ok().flatten()
+}
+
+/// A stored document: a line with its URL fragment, a line with the previous fragment, then its JSON.
+#[derive(Debug)]
+pub struct Kept(String);
+
+impl Kept {
+    fn part(&self, place: usize) -> &str {
+        self.0.splitn(3, '\n').nth(place).unwrap_or_default()
+    }
+
+    /// Whether the document belongs to this fragment. The previous fragment matches too, because a reload right after a
+    /// change may still use the old URL.
+    pub fn is_at(&self, fragment: &str) -> bool {
+        self.part(0) == fragment || self.part(1) == fragment
+    }
+
+    /// The document's JSON.
+    pub fn file(&self) -> &str {
+        self.part(2)
+    }
+}
+
+fn document_place(number: u32) -> String {
+    format!("lightcone.document.{number}")
+}
+
+pub fn document(number: u32) -> Option<Kept> {
+    get(&document_place(number)).map(Kept)
+}
+
+/// Stores a document with its fragment. `stands` is the fragment currently in the address bar.
+pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
+    // An unloading page saves twice. The second save must keep the previous fragment that the first one recorded.
+    let again = if stands == fragment { document(number) } else { None };
+    let before = again.as_ref().map_or(stands, |kept| kept.part(1));
+    set(&document_place(number), &[fragment, before, file].join("\n"));
+}
+
+fn history_place(number: u32) -> String {
+    format!("lightcone.history.{number}")
+}
+
+/// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. Each stack is written with its
+/// top entry last.
+pub fn keep_history(number: u32, history: &History) {
+    set(&history_place(number), &text_of(history, MOST_BYTES));
+}
+
+/// Serialises a history. Returns an empty string if it exceeds `most` bytes.
+fn text_of(history: &History, most: usize) -> String {
+    let mut text = FORM.to_owned();
+    write(&mut text, '-', &history.past);
+    write(&mut text, '+', &history.future);
+    if text.len() > most {
+        text.clear();
+    }
+    text
+}
+
+fn write(text: &mut String, sign: char, moments: &[Moment]) {
+    for moment in &moments[moments.len().saturating_sub(MOST)..] {
+        let mut document = Document::from((*moment.scenario).clone());
+        document.playhead = Some(moment.now);
+        text.push('\n');
+        text.push(sign);
+        text.push_str(&link::fragment(&document));
+    }
+}
+
+/// Returns a document's stored history, or an empty one if it is missing, damaged or of another version.
+pub fn history(number: u32) -> History {
+    get(&history_place(number)).and_then(|text| read(&text)).unwrap_or_default()
+}
+
+fn branches_place(number: u32) -> String {
+    format!("lightcone.branches.{number}")
+}
+
+#[derive(Serialize, Deserialize)]
+struct KeptBranch {
+    id: u32,
+    parent: Option<u32>,
+    name: String,
+    link: String,
+    #[serde(default)]
+    history: String,
+}
+
+pub fn keep_branches(number: u32, branches: &Branches) {
+    // The branches share one size budget. Histories that exceed it are dropped.
+    let mut room = MOST_BYTES;
+    let kept = |branch: &Branch| {
+        let history = text_of(&branch.history, room);
+        room -= history.len();
+        let mut document = Document::from((*branch.scenario).clone());
+        document.playhead = Some(branch.now);
+        let link = link::fragment(&document);
+        KeptBranch { id: branch.id, parent: branch.parent, name: branch.name.clone(), link, history }
+    };
+    let list: Vec<KeptBranch> = branches.list.iter().map(kept).collect();
+    if let Ok(text) = serde_json::to_string(&(branches.current, branches.beside, list)) {
+        set(&branches_place(number), &text);
+    }
+}
+
+/// Returns a document's stored branches, or none if they are damaged.
+pub fn branches(number: u32) -> Branches {
+    let kept = get(&branches_place(number)).and_then(|text| serde_json::from_str(&text).ok());
+    let Some((current, beside, list)): Option<(u32, Option<u32>, Vec<KeptBranch>)> = kept else {
+        return Branches::default();
+    };
+    let read = |kept: KeptBranch| {
+        let document = link::from_link(&kept.link).ok()?;
+        let (scenario, now) = (Rc::new(document.scenario), document.playhead?);
+        Some(Branch {
+            id: kept.id,
+            parent: kept.parent,
+            name: kept.name,
+            scenario,
+            now,
+            history: read(&kept.history).unwrap_or_default(),
+        })
+    };
+    match list.into_iter().map(read).collect::<Option<Vec<_>>>() {
+        Some(list) if list.iter().any(|branch| branch.id == current) => {
+            Branches { list: Rc::new(list), current, beside }
+        }
+        _ => Branches::default(),
+    }
+}
+
+fn read(text: &str) -> Option<History> {
+    let mut lines = text.split('\n');
+    if lines.next() != Some(FORM) {
+        return None;
+    }
+    let (mut past, mut future) = (Vec::new(), Vec::new());
+    for line in lines {
+        let (way, fragment) = match line.strip_prefix('-') {
+            Some(fragment) => (&mut past, fragment),
+            None => (&mut future, line.strip_prefix('+')?),
+        };
+        let document = link::from_link(fragment).ok()?;
+        way.push(Moment { scenario: Rc::new(document.scenario), now: document.playhead? });
+    }
+    Some(History { past: Rc::new(past), future: Rc::new(future) })
+}

@@ -1,0 +1,39 @@
+//! The terms on which a route mounts the sandbox.
+
+use yew::{Callback, Html, Properties};
+
+use crate::base::hooks::store::Handle;
+use crate::state::actions::Actions;
+use crate::state::lecture::{Caption, Lecture, Order};
+use crate::state::work::Work;
+
+/// All that the sandbox knows about the route around it. The default offers nothing.
+#[derive(Clone, Default, PartialEq)]
+pub struct Offer {
+    /// Whether a lab or another site chooses the run, and has its own text beside it.
+    pub is_hosted: bool,
+    pub fills_window: bool,
+    /// Whether the sandbox may read and write the browser's storage.
+    pub has_storage: bool,
+    /// Whether an author has arranged each view, so that the sandbox adds no defaults.
+    pub arranges_views: bool,
+    /// Whether each scene starts its run afresh, and so looks the same however the reader reached it.
+    pub restarts_scenes: bool,
+    /// The endings of the dropped files that the route opens itself.
+    pub own_files: &'static [&'static str],
+    /// Carries out the orders of the sandbox's keys and buttons.
+    pub player: Callback<(Actions, Order)>,
+    /// Draws a presentation's part between the diagram and the transport. `None` if the route has no presentation, or
+    /// draws its own around the sandbox.
+    pub presenter: Option<Callback<StageProps, Html>>,
+    /// Called before the reader copies a link, so that the route can bring its address up to date.
+    pub oncopy: Callback<()>,
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct StageProps {
+    pub work: Handle<Work>,
+    pub lecture: Lecture,
+    pub caption: Caption,
+    pub lesson: Option<String>,
+}

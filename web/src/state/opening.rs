@@ -1,0 +1,43 @@
+//! Requests to open documents.
+
+use lightcone_formats::link::Document;
+use lightcone_sim::scenario::Scenario;
+
+use crate::state::link;
+
+/// Tracks the documents that a route has asked the sandbox to show.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Scenes {
+    /// The number of scenes opened so far.
+    pub count: u32,
+    /// The scenario of the last scene. Any other run on the screen is the reader's edit.
+    pub scenario: Option<Scenario>,
+    /// The number of the latest request to show a document. A download for an older request is discarded.
+    pub request: u32,
+    /// Whether the latest request waits for its protocol's code.
+    pub is_loading: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Opening {
+    Document(Box<Document>),
+    /// A document, a scenario to compare it with, and the names of both.
+    Compared(Box<Document>, Box<Scenario>, [String; 2]),
+    /// A URL or fragment, which may be just a protocol's name.
+    Link(String),
+    /// The contents of a file.
+    File(String),
+    /// The error from reading a file.
+    Unreadable(String),
+}
+
+impl Opening {
+    pub fn document(&self) -> Result<Document, String> {
+        match self {
+            Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),
+            Opening::Link(text) => link::from_link(text),
+            Opening::File(text) => link::from_file(text),
+            Opening::Unreadable(why) => Err(why.clone()),
+        }
+    }
+}

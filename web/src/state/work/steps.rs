@@ -1,0 +1,243 @@
+//! Stepping and playback, which extend the run when the playhead reaches its end.
+
+use std::rc::Rc;
+
+use lightcone_sim::monitor::Violation;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::{Pending, PendingWhat};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+
+use crate::state::run::Run;
+use crate::state::work::{Intervention, Work};
+use crate::state::{gesture, words};
+
+/// The amount by which a run is extended at a time.
+const MORE: Ns = Ns::s(5);
+/// The maximum time that a step looks ahead for the next event.
+const FAR: Ns = Ns::s(60);
+
+fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
+    moments.into_iter().find(|&moment| moment > now)
+}
+
+pub(super) const LAST_HIGHLIGHT: &str = "This was the last highlight: nothing notable happens after it.";
+
+impl Work {
+    /// Extends the run to at least `until`. Returns `false` if it is a recording, or would become invalid.
+    pub(super) fn reach(&mut self, until: Ns) -> bool {
+        if until > self.scenario.until {
+            if is_recorded(&self.scenario) {
+                return false;
+            }
+            let longer = Scenario { until, ..(*self.scenario).clone() };
+            if lightcone_sim::validate::check(&longer).is_err() {
+                return false;
+            }
+            self.scenario = Rc::new(longer);
+        }
+        if until > self.run.wanted() {
+            self.run = self.run.until(until);
+        }
+        true
+    }
+
+    pub(super) fn step(&mut self) {
+        self.playing = false;
+        let next = self.run.session().trace().step(self.now);
+        if let Some(next) = next {
+            if next.at > self.scenario.until {
+                self.reach(next.at);
+            }
+            return self.arrive(next);
+        }
+        if let Some(intervention) = self.waiting() {
+            return self.act(intervention);
+        }
+        if !self.run.is_done() {
+            return self.resume();
+        }
+        let far = self.now.at + FAR;
+        while self.run.is_done() && self.run.wanted() < far {
+            if !self.reach(self.run.wanted() + MORE) {
+                break;
+            }
+            let next = self.run.session().trace().step(self.now);
+            if let Some(next) = next {
+                return self.arrive(next);
+            }
+        }
+        self.say("Nothing more happens by itself.");
+    }
+
+    /// Goes to the next notable event, or else to the last event. Takes a single step instead if all messages are held,
+    /// or if no event is notable, as in most logs.
+    pub(super) fn next_highlight(&mut self) {
+        let notable = self.highlights();
+        if notable.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
+            return self.step();
+        }
+        self.playing = false;
+        let last = self.last_moment().map(Key::end_of).filter(|&last| last.at > self.now.at);
+        let next = first_after(notable, self.now).or(last);
+        match next.or_else(|| self.beyond(|trace| first_after(trace.notable(), self.now))) {
+            Some(next) => {
+                self.reach(next.at);
+                self.arrive(next);
+            }
+            None if !self.run.is_done() => self.resume(),
+            None => self.complain(LAST_HIGHLIGHT),
+        }
+    }
+
+    /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
+    fn beyond(&self, find: impl FnOnce(&Trace) -> Option<Key>) -> Option<Key> {
+        if is_recorded(&self.scenario) || self.is_lesson || !self.run.is_done() {
+            return None;
+        }
+        let until = self.scenario.until.max(self.now.at) + MORE;
+        let longer = Run::start(&Scenario { until, ..(*self.scenario).clone() }).ok()?;
+        let session = longer.session();
+        find(session.trace())
+    }
+
+    pub(super) fn previous_highlight(&mut self) {
+        let notable = self.highlights();
+        if notable.is_empty() {
+            return self.step_back();
+        }
+        self.playing = false;
+        let before = self.run.session().trace().step_back(self.now);
+        match before.and_then(|before| notable.into_iter().rfind(|&stop| stop <= before)) {
+            Some(now) => self.arrive(now),
+            None => self.now = Key::START,
+        }
+    }
+
+    /// While all messages are held, returns the intervention that triggers the first deliverable message or timer.
+    fn waiting(&self) -> Option<Intervention> {
+        let session = self.run.session();
+        if !gesture::holds_all(&*session, self.now) {
+            return None;
+        }
+        let pending = gesture::pending(&*session, self.now);
+        let can_happen = |pending: &&Pending| match pending.what {
+            PendingWhat::Message { id, .. } => !pending.doomed && !gesture::is_cut(&*session, id, self.now),
+            PendingWhat::Timer(_) => true,
+        };
+        pending.iter().find(can_happen).map(|first| match first.what {
+            PendingWhat::Message { id, .. } => Intervention::Deliver(id),
+            PendingWhat::Timer(id) => Intervention::Fire(id),
+        })
+    }
+
+    fn arrive(&mut self, now: Key) {
+        let before = self.now;
+        self.now = now;
+        let happened = || words::happened(&*self.run.session(), &self.scenario, now);
+        let description = self.story_at(now).map_or_else(happened, str::to_owned);
+        let broke = self.broke_since(before).unwrap_or_default();
+        self.say(format!("{description} {broke}").trim_end().to_owned());
+    }
+
+    /// Describes the first invariant violation between `before` and the playhead.
+    fn broke_since(&self, before: Key) -> Option<String> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let key = |violation: &Violation| trace.event(violation.event).map(|event| event.key);
+        let is_new =
+            |violation: &&Violation| key(violation).is_some_and(|key| before < key && key <= self.now);
+        trace.violations().iter().find(is_new).map(words::violation)
+    }
+
+    pub(super) fn step_back(&mut self) {
+        self.playing = false;
+        let before = self.run.session().trace().step_back(self.now);
+        match before {
+            Some(now) => self.arrive(now),
+            None => self.now = Key::START,
+        }
+    }
+
+    /// The moment of the last event, if the run has been computed to its end.
+    fn last_moment(&self) -> Option<Ns> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let last = trace.last_event(Key::end_of(self.scenario.until)).and_then(|id| trace.event(id));
+        self.run.is_done().then(|| last.map_or(Ns::ZERO, |last| last.at()))
+    }
+
+    /// Explains why the run cannot continue, if it is a recording or all messages are held.
+    fn standstill(&self) -> Option<&'static str> {
+        if is_recorded(&self.scenario) {
+            Some("The log ends here.")
+        } else {
+            gesture::holds_all(&*self.run.session(), self.now).then_some("Everything waits for you.")
+        }
+    }
+
+    /// Starts playback. At the end of the run, extends it if more events follow soon.
+    pub(super) fn play(&mut self) {
+        self.playing = true;
+        if self.last_moment().is_none_or(|end| self.now.at < end) {
+            return;
+        }
+        if self.beyond(|trace| trace.step(self.now)).is_some() {
+            self.reach(self.scenario.until.max(self.now.at) + MORE);
+        } else {
+            self.playing = false;
+            self.say(self.standstill().unwrap_or("Nothing more happens by itself."));
+        }
+    }
+
+    /// Plays up to `stop`, or jumps there if `is_still` (the user prefers reduced motion).
+    pub fn play_to(&mut self, stop: Key, is_still: bool) {
+        let stop = stop.min(Key::end_of(self.scenario.until));
+        self.playing = !is_still && stop > self.now;
+        self.stop = self.playing.then_some(stop);
+        if !self.playing {
+            self.now = stop;
+        }
+    }
+
+    pub(super) fn tick(&mut self, passed: Ns) {
+        // At the usual speed, a sketch's unit of time takes half a second.
+        let passed = if self.run.session().trace().is_sketch() { Ns(passed.0 / 5) } else { passed };
+        let mut at = self.now.at + passed;
+        if let Some(stop) = self.stop {
+            self.now = Key::end_of(at).min(stop);
+            if self.now == stop {
+                self.playing = false;
+                self.arrive(stop);
+            }
+            return;
+        }
+        if let Some(end) = self.last_moment().filter(|&end| at >= end) {
+            at = end;
+            self.playing = false;
+            self.say(self.standstill().unwrap_or("The run ends here. Press Play to extend it."));
+        }
+        if !self.run.is_done() {
+            let drawn_to = self.run.drawn_to();
+            if at > drawn_to && !self.run.is_going_on() {
+                self.playing = false;
+                self.say("The run is computed up to here.");
+            }
+            at = at.min(if self.run.hides(at) { self.run.reached() } else { drawn_to });
+        }
+        let before = self.now;
+        self.now = Key::end_of(at.max(self.now.at)).max(self.now);
+        // Pause at an invariant violation.
+        if let Some(broke) = self.broke_since(before) {
+            self.playing = false;
+            self.say(broke);
+        }
+    }
+
+    pub(super) fn restart(&mut self) {
+        self.now = crate::state::link::first_moment(&self.run);
+        self.playing = !self.quiz;
+    }
+}
