@@ -58,6 +58,7 @@ impl Step<'_, '_> {
     pub(super) fn try_to_lead(&mut self) {
         let (me, from) = (self.ctx.me(), self.first_open());
         if self.keeps_to_another(me) {
+            self.ctx.rule("leased");
             return self.wait_for_leader();
         }
         let promised = self.disk().promised.map_or(0, |ballot| ballot.round);
@@ -174,9 +175,18 @@ impl Step<'_, '_> {
         {
             pending.accepted.insert(from);
             self.ctx.rule("count-accept");
-            self.ctx.check("accepts", self.multi.have_chosen(&pending.accepted), || {
-                format!("quorum({})", pending.accepted.iter().join(", "))
-            });
+            let is_chosen = self.multi.have_chosen(&pending.accepted);
+            if self
+                .ctx
+                .check("accepts", is_chosen, || format!("quorum({})", pending.accepted.iter().join(", ")))
+            {
+                self.ctx.rule("chosen");
+            }
+
+            let open = self.first_open();
+            if is_chosen && slot > open && !self.multi.is(Variant::SkipGaps) {
+                self.ctx.note(|| format!("A quorum has accepted slot {slot}: it is chosen. Its execution waits for slot {open}."));
+            }
             self.choose();
         }
     }
@@ -191,17 +201,20 @@ impl Step<'_, '_> {
             let mut ready = pending.iter().filter(|(_, pending)| multi.have_chosen(&pending.accepted));
             slot = ready.next().map_or(open, |(slot, _)| *slot);
         }
+        let first = slot;
         while pending.get(&slot).is_some_and(|pending| multi.have_chosen(&pending.accepted)) {
             chosen.extend(pending.remove(&slot).map(|pending| pending.command));
             slot = slot.next();
         }
         if !chosen.is_empty() {
             self.ctx.note(|| {
-                format!(
-                    "Every slot up to {} has been accepted by a quorum: these commands are chosen.",
-                    slot.prev()
-                )
+                if first == open {
+format!("Every slot up to {} has been accepted by a quorum: these commands are chosen.", slot.prev())
+} else {
+format!("A quorum has accepted slot {first}. Its command is executed out of order, in place of slot {open}.")
+}
             });
+            self.ctx.rule("chosen");
             self.ctx.rule("choose");
             self.learn(open, &chosen);
         }
@@ -290,8 +303,8 @@ impl Step<'_, '_> {
         self.ctx.rule("request");
         let serial = request.serial;
         let known = self.server.machine.executed(request);
-        let reads_at_once = self.multi.is(Variant::ReadAtOnce)
-            || self.server.reads_by_lease(self.multi, self.ctx.me(), self.ctx.monotonic());
+        let has_lease = self.server.reads_by_lease(self.multi, self.ctx.me(), self.ctx.monotonic());
+        let reads_at_once = has_lease || self.multi.is(Variant::ReadAtOnce);
         let hint = match &mut self.server.role {
             Role::Leader { asked, pending, .. } => {
                 if let Some(outcome) = known {
@@ -300,6 +313,9 @@ impl Step<'_, '_> {
                 }
                 if reads_at_once && request.op.is_read() {
                     self.ctx.rule("read");
+                    if has_lease {
+                        self.ctx.rule("own-lease");
+                    }
                     // Without a lease (variant `read-at-once`), this read can be stale: another server may lead by now.
                     let ret = self.server.machine.read(&request.op);
                     return self.reply(

@@ -47,10 +47,13 @@ impl Multi {
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Multi>) -> Server {
         let mut server = Server::default();
         let mut step = Step { multi: self, server: &mut server, ctx };
+        step.ctx.rule("boot");
         step.execute();
         // The server may have granted a lease just before it crashed, so assume that it did.
-        let kept = self.has_leases() && step.disk().promised.is_some();
-        step.server.lease.heard = kept.then(|| step.ctx.monotonic());
+        if self.has_leases() && step.disk().promised.is_some() {
+            step.ctx.rule("assume");
+            step.server.lease.heard = Some(step.ctx.monotonic());
+        }
         step.wait_for_leader();
         server
     }
@@ -86,6 +89,7 @@ impl Step<'_, '_> {
             Msg::Heartbeat { ballot, chosen, sent } => {
                 if self.follows(from, *ballot) {
                     if sent.0.is_some() {
+                        self.ctx.rule("grant");
                         self.server.lease.heard = Some(self.ctx.monotonic());
                         self.ctx.send(from, Msg::Following { ballot: *ballot, sent: *sent });
                     }
@@ -233,12 +237,14 @@ impl Step<'_, '_> {
         if first > open || new.is_empty() {
             return;
         }
+        self.ctx.rule("record");
         self.ctx.persist(|disk| {
             for command in new {
                 disk.accepted.remove(&disk.chosen.last_index().next());
                 disk.chosen.push(command.clone());
             }
         });
+        self.ctx.rule("apply");
         self.execute();
     }
 
@@ -257,6 +263,7 @@ impl Step<'_, '_> {
         if let Role::Leader { asked, .. } = &mut self.server.role
             && asked.remove(&(request.client, request.serial))
         {
+            self.ctx.rule("answer");
             self.reply(request.client, request.serial, Answer::Outcome(outcome));
         }
     }

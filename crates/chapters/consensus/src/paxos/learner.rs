@@ -67,11 +67,15 @@ impl Paxos {
         let me = ctx.me();
         ctx.rule("on-ask");
         if let Some(value) = server.learner.learned.clone() {
+            ctx.rule("tell-learned");
             return self.send(server, from, Msg::Chosen { value }, ctx);
         }
         let accepted = ctx.stable().accepted.clone().filter(|_| server.acceptor.is_some());
         match accepted {
-            Some(proposal) => self.send(server, from, Msg::Accepted { proposal }, ctx),
+            Some(proposal) => {
+                ctx.rule("tell-accepted");
+                self.send(server, from, Msg::Accepted { proposal }, ctx);
+            }
             None => ctx.note(|| format!("{me} has accepted nothing, and does not answer.")),
         }
     }
@@ -89,6 +93,7 @@ impl Paxos {
         if server.learner.learned.is_some() || !self.is_acceptor(from) {
             return ctx.rule("late-accepted");
         }
+        ctx.rule("count-accept");
         let mut who = server.learner.heard.get(proposal).cloned().unwrap_or_default();
         who.insert(from);
         let (count, Proposal { ballot, value }) = (who.len(), proposal);

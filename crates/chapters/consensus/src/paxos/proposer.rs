@@ -133,6 +133,7 @@ impl Paxos {
         if *mine != ballot || !self.is_acceptor(from) {
             return ctx.rule("late-promise"); // A promise for a ballot that was given up.
         }
+        ctx.rule("count-promise");
         promises.insert(from, accepted.clone());
         if !ctx.check("promises", promises.len() >= quorum, || format!("{} ≥ {quorum}", promises.len())) {
             let so_far = promises.len();
@@ -242,6 +243,7 @@ impl Paxos {
     pub(super) fn settle(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let Some(proposer) = &mut server.proposer else { return };
         if proposer.wish.take().is_some() {
+            ctx.rule("settle");
             ctx.cancel(Timer::Retry);
         }
         proposer.phase = Phase::Idle;

@@ -57,6 +57,7 @@ impl Step<'_, '_> {
             disk.current_term = term;
             disk.voted_for = Some(me);
         });
+        self.ctx.rule("campaign");
         self.server.role = Role::Candidate { votes: Set::from([me]) };
         self.reset_election_timer();
         let rpc = self.vote_request(term);

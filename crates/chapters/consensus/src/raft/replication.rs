@@ -108,6 +108,7 @@ impl Step<'_, '_> {
             leader_commit: self.server.commit_index,
             sent: Sent(self.raft.has_leases().then(|| self.ctx.monotonic())),
         };
+        self.ctx.rule("contents");
         self.ctx.send(peer, Msg::AppendEntries(rpc));
     }
 
@@ -229,6 +230,7 @@ impl Step<'_, '_> {
             return self.answer(from, rpc, conflict);
         }
         let last_new = self.store(rpc);
+        self.ctx.rule("last-new");
         // 5. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)".
         let commit_index = rpc.leader_commit.min(last_new);
         if commit_index > self.server.commit_index {

@@ -129,6 +129,9 @@ impl Step<'_, '_> {
             disk.voted_for = None;
         });
         self.ctx.rule("step-down");
+        if was_leader {
+            self.ctx.rule("deposed");
+        }
         self.become_follower(None);
     }
 
@@ -262,6 +265,7 @@ impl Step<'_, '_> {
         // current term replies. Clients of earlier leaders must retry (§8).
         if self.is_leader() && accepted == self.term() && request.id != EARLIER_CALL {
             let reply = Reply { serial: request.serial, answer: Answer::Outcome(outcome) };
+            self.ctx.rule("answer");
             self.ctx.send(request.client, Msg::Reply(reply));
         }
     }

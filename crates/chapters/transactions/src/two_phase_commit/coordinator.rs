@@ -99,6 +99,7 @@ impl TwoPhaseCommit {
         ctx.persist(|disk| disk.last_txn = txn);
         coordinator.by_op.insert(op, txn);
         coordinator.open.insert(txn, TxnPhase::Working { op, missing: self.participants() });
+        ctx.rule("hand-out");
         for node in self.participants() {
             ctx.send(node, Msg::Work { txn, breaks_a_rule: no.contains(&node) });
         }
