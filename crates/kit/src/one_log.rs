@@ -77,8 +77,10 @@ impl<P: OneLog> Monitor<P> for OneOrder {
             };
             // A digest covers all earlier entries too, so report only a node's first mismatch.
             if *first != digest && self.told.insert(node) {
-                let text =
-                    format!("{node} executes {command} as number {index}, where {who} has executed {other}.");
+                let which = if command == *other { "another entry " } else { "" };
+                let text = format!(
+                    "{node} executes {command} as number {index}, where {who} has executed {which}{other}."
+                );
                 report.violated(text, [*event]);
             }
         }

@@ -217,7 +217,13 @@ impl Protocol for PaxosTla {
             (Event::Timer(Rule::Propose(value)), State::Proposer { proposed, .. }) => {
                 *proposed = Some(value);
                 ctx.note(|| {
-                    format!("The promises of a quorum show that v{value} is safe, so {me} proposes it.")
+                    if 2 * self.quorum() > usize::from(self.acceptors) {
+                        format!("The promises of a quorum show that v{value} is safe, so {me} proposes it.")
+                    } else {
+                        format!(
+                            "{me} proposes v{value}, but its quorum is too small to show that this is safe."
+                        )
+                    }
                 });
                 let vote = (self.ballot(ctx.me()), value);
                 for acceptor in self.acceptors() {

@@ -147,7 +147,13 @@ impl Client {
         self.tries += 1;
         if self.tries >= TRIES && self.phase != Phase::Commit {
             let me = ctx.me();
-            ctx.note(|| format!("{me} aborts. Nobody will see any write of this transaction."));
+            ctx.note(|| {
+                if params.variant == Variant::CommitAtOnce {
+                    format!("{me} gives up. Any of its writes that reached a server stay visible.")
+                } else {
+                    format!("{me} aborts. Nobody will see any write of this transaction.")
+                }
+            });
             (self.waits, self.read) = (Map::new(), Map::new());
             return self.finish(Ret::NoAnswer, params, ctx);
         }

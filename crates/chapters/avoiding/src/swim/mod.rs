@@ -244,9 +244,7 @@ impl Swim {
     fn on_suspicion(&self, member: &mut Member, suspect: NodeId, ctx: &mut Ctx<'_, Swim>) {
         let known = member.members.of(suspect);
         if known.health == Health::Suspect {
-            ctx.note(|| {
-                format!("{suspect} has not refuted the suspicion, so {} declares it dead.", member.me)
-            });
+            ctx.note(|| format!("No refutation from {suspect} has come, so {} declares it dead.", member.me));
             self.hear(member, (suspect, Standing { health: Health::Dead, ..known }), ctx);
         }
     }
@@ -287,7 +285,11 @@ impl Swim {
             let raise = u32::from(self.params.variant != Variant::SameIncarnation);
             let incarnation = said.incarnation + raise;
             ctx.note(|| {
-                format!("{me} learns that it is suspected, and refutes that with incarnation {incarnation}.")
+                if raise == 0 {
+format!("{me} learns that it is suspected, but keeps incarnation {incarnation}: that refutes nothing.")
+} else {
+format!("{me} learns that it is suspected, and refutes that with incarnation {incarnation}.")
+}
             });
             member.members.say(me, Standing { incarnation, ..mine });
         }

@@ -69,7 +69,15 @@ impl Bully {
         let me = ctx.me();
         match step {
             Step::LookAbove => {
-                ctx.note(|| format!("No node above {me} has answered, so {me} halts the nodes below it."));
+                ctx.note(|| {
+                    if self.params.variant == Variant::NoHalt {
+                        format!(
+                            "No node above {me} has answered. {me} asks who is up below it, and halts nobody."
+                        )
+                    } else {
+                        format!("No node above {me} has answered, so {me} halts the nodes below it.")
+                    }
+                });
                 ctx.persist(|vector| {
                     vector.standing = Standing::Election;
                     vector.halted_by = Some(me);
@@ -79,7 +87,13 @@ impl Bully {
             }
             Step::HaltOthers => {
                 let up = names(&ctx.stable().up);
-                ctx.note(|| format!("{me} becomes the coordinator. Halted for it: {up}."));
+                ctx.note(|| {
+                    if self.params.variant == Variant::NoHalt {
+                        format!("{me} becomes the coordinator. Up, but not halted: {up}.")
+                    } else {
+                        format!("{me} becomes the coordinator. Halted for it: {up}.")
+                    }
+                });
                 ctx.persist(|vector| {
                     vector.coordinator = Some(me);
                     vector.standing = Standing::Reorganization;
@@ -141,7 +155,8 @@ impl Bully {
             }
             Step::Announce | Step::Reorganize => {
                 ctx.note(|| {
-                    format!("{to} halted for {me}, but does not answer any more: {me} begins again.")
+                    let did = if self.params.variant == Variant::NoHalt { "answered" } else { "halted for" };
+                    format!("{to} {did} {me}, but does not answer any more: {me} begins again.")
                 });
                 self.election(server, ctx);
             }
@@ -196,7 +211,13 @@ impl Bully {
                 });
             }
             Procedure::NewCoordinator(by) | Procedure::Ready(by, _) => {
-                ctx.note(|| format!("Another election has begun since {by} halted {me}: {by} is too late."));
+                ctx.note(|| {
+                    if self.params.variant == Variant::NoHalt {
+                        format!("{me} no longer waits for a task from {by}.")
+                    } else {
+                        format!("Another election has begun since {by} halted {me}: {by} is too late.")
+                    }
+                });
             }
         }
         let (is_halted, is_calling) =

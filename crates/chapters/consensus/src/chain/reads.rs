@@ -50,6 +50,10 @@ impl Step<'_, '_> {
         let newest = self.disk().history.newest(key).cloned();
         let is_dirty = newest.as_ref().is_some_and(|update| update.number > self.disk().acked);
         if !is_dirty || self.chain.is(Variant::DirtyReads) {
+            if is_dirty {
+                self.ctx
+                    .note(|| format!("{me} answers with a dirty version of {key}, without asking the tail."));
+            }
             return self.answer(id, newest.as_ref());
         }
         self.ctx.note(|| {

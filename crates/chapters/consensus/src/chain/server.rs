@@ -127,8 +127,13 @@ impl Step<'_, '_> {
             }
         });
         if joins {
-            self.ctx
-                .note(|| format!("{me} joins as the new tail, and first needs its predecessor's history."));
+            self.ctx.note(|| {
+                if is_complete {
+                    format!("{me} joins as the new tail, and answers reads before it has any history.")
+                } else {
+                    format!("{me} joins as the new tail, and first needs its predecessor's history.")
+                }
+            });
         }
         let successor = self.config().successor(me);
         self.server.is_heard = false;

@@ -114,6 +114,7 @@ impl Step<'_, '_> {
             let mut silent = Commit::all(&self.commit.managers).filter(|manager| of(*manager).is_none());
             let silent = silent.join(", ");
             match silent.is_empty() {
+                _ if ignores => format!("{me} ignores any votes on {txn} that the acceptors report, and proposes no."),
                 true => format!("The acceptors know every resource manager's vote on {txn}: {me} proposes those votes again."),
                 false => format!("No acceptor that answered knows the vote of {silent} on {txn}: {me} proposes no."),
             }

@@ -34,7 +34,14 @@ impl Step<'_, '_> {
         accepted.insert(from, votes.clone());
         let Some(decision) = self.commit.outcome(accepted) else { return };
         self.server.heard.remove(&(txn, ballot));
-        self.ctx.note(|| format!("The deciding votes have a quorum of acceptors: {decision} {txn}."));
+        self.ctx.note(|| {
+            let quorum = self.commit.quorum();
+            if quorum > usize::from(self.commit.params.faults) {
+                format!("The deciding votes have a quorum of acceptors: {decision} {txn}.")
+            } else {
+                format!("The deciding votes have a quorum of only {quorum}, one too few: {decision} {txn}.")
+            }
+        });
         if self.commit.params.faster {
             self.end(txn, decision);
         } else {

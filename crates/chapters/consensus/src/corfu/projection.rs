@@ -52,8 +52,9 @@ impl Step<'_, '_> {
         let me = self.ctx.me();
         let epoch = self.client.heard.max(before.epoch) + 1;
         self.client.heard = epoch;
-        self.ctx
-            .note(|| format!("{me} seals the servers with epoch {epoch}: they will refuse earlier epochs."));
+        self.ctx.note(|| {
+            format!("{me} seals the servers with epoch {epoch}: it asks them to refuse earlier epochs.")
+        });
         self.client.phase = Phase::Seal { epoch, before, sealed: Map::new() };
         for server in self.ctx.servers().filter(|server| *server != self.corfu.auxiliary()).collect_vec() {
             self.ctx.send(server, Msg::Seal(epoch));

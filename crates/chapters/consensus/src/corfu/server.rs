@@ -123,6 +123,9 @@ impl Corfu {
         let known = ctx.stable().entries.get(&position).cloned();
         let known = known.filter(|known| known == command || !self.is(Variant::Overwrite));
         if known.is_none() {
+            if ctx.stable().entries.contains_key(&position) {
+                ctx.note(|| format!("Position {position} is taken, and is overwritten."));
+            }
             ctx.persist(|disk| _ = disk.entries.insert(position, command.clone()));
         } else if known.as_ref() != Some(command) {
             ctx.note(|| format!("Position {position} is taken."));

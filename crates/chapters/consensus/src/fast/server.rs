@@ -156,7 +156,13 @@ impl Step<'_, '_> {
         let has_voted = voted.is_some_and(|vote| vote.round == round);
         if !has_voted || self.fast.is(Variant::VoteTwice) {
             let me = self.ctx.me();
-            self.ctx.note(|| format!("In round {round}, {me} may vote for any value: {value} came first."));
+            self.ctx.note(|| {
+                if has_voted {
+                    format!("{me} has voted in round {round} already, and votes again, for {value}.")
+                } else {
+                    format!("In round {round}, {me} may vote for any value: {value} came first.")
+                }
+            });
             self.vote(Vote { round, value: value.clone() });
         }
     }
@@ -192,8 +198,13 @@ impl Step<'_, '_> {
         let same = self.server.votes.add(from, vote);
         let (round, value) = (vote.round, &vote.value);
         if same >= self.fast.quorums.of(round) {
-            self.ctx
-                .note(|| format!("{same} acceptors have voted for {value} in round {round}: it is chosen."));
+            self.ctx.note(|| {
+                if self.fast.is(Variant::QuorumTooSmall) {
+                    format!("{same} acceptors have voted for {value} in round {round}: it counts as chosen.")
+                } else {
+                    format!("{same} acceptors have voted for {value} in round {round}: it is chosen.")
+                }
+            });
             self.learn(value);
             let is_coordinator = round.coordinator() == self.ctx.me();
             if is_coordinator && self.fast.params.recovery == Recovery::Coordinated {

@@ -204,7 +204,7 @@ pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {
 
 fn answer(answer: &Answer) -> (String, String) {
     match answer {
-        Answer::Outcome(ApplyResult::Done(ret)) => (ret.to_string(), format!("chosen and executed: {ret}.")),
+        Answer::Outcome(ApplyResult::Done(ret)) => (ret.to_string(), format!("executed: {ret}.")),
         Answer::Outcome(ApplyResult::Stale { latest }) => {
             ("stale".to_owned(), format!("too old, {latest} were executed."))
         }

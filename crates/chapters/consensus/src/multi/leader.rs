@@ -118,13 +118,19 @@ impl Step<'_, '_> {
                 found.insert(*slot, proposal);
             }
         }
-        if self.multi.is(Variant::IgnoreAccepted) {
+        let ignores_reports = self.multi.is(Variant::IgnoreAccepted) && !found.is_empty();
+        if ignores_reports {
             found = Map::new();
         }
         let last = found.keys().last().copied().unwrap_or(open.prev());
         self.ctx.note(|| match last < open {
+            true if ignores_reports => {
+                format!(
+                    "{me} leads with ballot {ballot}, and ignores the accepted commands that were reported."
+                )
+            }
             true => {
-                format!("{me} leads with ballot {ballot}. Nobody has accepted anything that is not chosen.")
+                format!("{me} leads with ballot {ballot}. No promise reports a command in an open slot.")
             }
             false => {
                 format!("{me} leads with ballot {ballot}, and first finishes slots {open} to {last} (§3).")
@@ -315,6 +321,9 @@ format!("A quorum has accepted slot {first}. Its command is executed out of orde
                     self.ctx.rule("read");
                     if has_lease {
                         self.ctx.rule("own-lease");
+                    } else {
+                        self.ctx
+                            .note(|| "The leader answers without asking whether it still leads.".to_owned());
                     }
                     // Without a lease (variant `read-at-once`), this read can be stale: another server may lead by now.
                     let ret = self.server.machine.read(&request.op);

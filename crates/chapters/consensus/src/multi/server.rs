@@ -187,6 +187,10 @@ impl Step<'_, '_> {
             self.ctx.send(leader, Msg::Nack { promised });
             return false;
         }
+        if !is_allowed {
+            let me = self.ctx.me();
+            self.ctx.note(|| format!("{me} follows ballot {ballot}, although it has promised a higher one."));
+        }
         self.ctx.rule("follow");
         if promised.is_none_or(|promised| promised < ballot) {
             self.ctx.persist(|disk| disk.promised = Some(ballot));

@@ -58,6 +58,9 @@ impl Paxos {
                 proposal.value, proposal.ballot
             ),
         });
+        if self.params.variant == Variant::PromiseNotPersisted {
+            ctx.note(|| "A restart will lose this promise.".to_owned());
+        }
         ctx.rule("send-promise");
         self.send(server, from, Msg::Promise { ballot, accepted }, ctx);
     }
@@ -98,7 +101,11 @@ impl Paxos {
             ctx.persist(|disk| disk.accepted = Some(proposal.clone()));
         }
         ctx.note(|| {
-            format!("{me} has promised no ballot above {ballot}, so it accepts {value}, writes that to disk, and tells the learners.")
+            let recalls = match self.params.variant {
+                Variant::PromiseNotPersisted => "remembers no promise",
+                _ => "has promised no ballot",
+            };
+            format!("{me} {recalls} above {ballot}, so it accepts {value}, writes that to disk, and tells the learners.")
         });
         ctx.rule("send-accepted");
         self.notify_learners(server, proposal, ctx);

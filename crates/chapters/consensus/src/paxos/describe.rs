@@ -159,14 +159,18 @@ pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {
             "accept",
             format!("accept {ballot} {value}"),
             format!(
-                "By now a majority has promised {ballot}: {} asks to accept {value} in it.",
+                "By now {} has promised {ballot}: {} asks to accept {value} in it.",
+                paxos.quorum_in_words(),
                 ballot.proposer
             ),
         ),
         Msg::Accepted { proposal: Proposal { ballot, value } } => (
             "accepted",
             format!("accepted {ballot} {value}"),
-            format!("I have accepted {value} in {ballot}. Once a majority says so, it is chosen."),
+            format!(
+                "I have accepted {value} in {ballot}. Once {} says so, it is chosen.",
+                paxos.quorum_in_words()
+            ),
         ),
         Msg::Nack { ballot, promised } => (
             "nack",
@@ -177,7 +181,8 @@ pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {
             ("ask", "chosen?".to_owned(), "What have you accepted? I do not know what is chosen.".to_owned())
         }
         Msg::Chosen { value } => {
-            ("chosen", format!("chosen {value}"), format!("{value} is chosen, for good."))
+            let outcome = if paxos.is_choice_final() { "is chosen, for good" } else { "counts as chosen" };
+            ("chosen", format!("chosen {value}"), format!("{value} {outcome}."))
         }
     };
     let epoch = match msg {

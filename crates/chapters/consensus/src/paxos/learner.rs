@@ -103,7 +103,9 @@ impl Paxos {
                 .note(|| format!("{me} knows that {count} of {acceptors} acceptors accepted {value} in {ballot}. It takes {quorum} to choose."));
         }
         ctx.note(|| {
-            format!("{count} of {acceptors} acceptors accepted {value} in {ballot}: it is chosen, for good.")
+            let outcome =
+                if self.is_choice_final() { "it is chosen, for good" } else { "it counts as chosen" };
+            format!("{count} of {acceptors} acceptors accepted {value} in {ballot}: {outcome}.")
         });
         ctx.rule("learn");
         self.learn(server, value, ctx);

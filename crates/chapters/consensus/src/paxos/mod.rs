@@ -163,6 +163,19 @@ impl Paxos {
         }
     }
 
+    fn quorum_in_words(&self) -> String {
+        if self.quorum() == self.majority() {
+            "a majority".to_owned()
+        } else {
+            format!("a quorum of only {} in {}", self.quorum(), self.acceptors.len())
+        }
+    }
+
+    /// Whether a chosen value is the only one ever chosen.
+    fn is_choice_final(&self) -> bool {
+        matches!(self.params.variant, Variant::Correct | Variant::InventValue)
+    }
+
     /// Encodes a ballot as the paper's proposal number. Different proposers get disjoint sets of numbers (§2.5).
     pub fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);

@@ -67,7 +67,13 @@ impl Paxos {
         let me = ctx.me();
         ctx.rule("request");
         if let Some(chosen) = server.learner.learned.clone() {
-            ctx.note(|| format!("{chosen} is chosen already, and nothing else ever will be."));
+            ctx.note(|| {
+                if !self.is_choice_final() {
+                    format!("{me} has learned {chosen} already.")
+                } else {
+                    format!("{chosen} is chosen already, and nothing else ever will be.")
+                }
+            });
             ctx.rule("known");
             return self.send(server, from, Msg::Chosen { value: chosen }, ctx);
         }
@@ -194,7 +200,8 @@ impl Paxos {
             }
             (_, None) => {
                 ctx.note(|| {
-                    format!("{me} has the promises of a majority, none of which has accepted anything. So it proposes {wish}.")
+                    let quorum = self.quorum_in_words();
+                    format!("{me} has the promises of {quorum}, none of which has accepted anything. So it proposes {wish}.")
                 });
                 ctx.rule("own");
                 wish.clone()

@@ -156,6 +156,10 @@ impl Step<'_, '_> {
                 .ctx
                 .note(|| format!("{from} lies: this does not follow from what the others have prepared."));
         }
+        if !is_right {
+            self.ctx
+                .note(|| format!("{from} lies about what was prepared, but this variant does not check."));
+        }
         self.enter(new);
     }
 

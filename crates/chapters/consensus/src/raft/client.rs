@@ -97,6 +97,8 @@ impl Caller<Raft> for Client {
         let next = self.calls.server();
         let then = if raft.is(Variant::NoSessions) {
             "it is executed twice"
+        } else if raft.is(Variant::SnapshotWithoutSessions) {
+            "a server that starts from a snapshot may execute it twice"
         } else {
             "its number keeps it from being executed twice (§8)"
         };

@@ -4,11 +4,11 @@ use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, command
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
-use super::Raft;
 use super::messages::{
     Answer, AppendEntries, AppendEntriesReply, Appended, Msg, Reply, RequestVote, RequestVoteReply,
 };
 use super::state::{Client, Progress, Role, Server, Stable, State};
+use super::{Raft, Variant};
 
 const LOG_SHOWN: u64 = 20;
 
@@ -35,11 +35,14 @@ pub(super) fn view(raft: &Raft, state: &State, stable: &Stable) -> View {
 }
 
 fn server_view(raft: &Raft, server: &Server, stable: &Stable) -> View {
-    let view = View::default()
-        .durable("currentTerm", stable.current_term)
-        .durable("votedFor", or_dash(stable.voted_for))
-        .field("commitIndex", server.commit_index)
-        .field("lastApplied", server.last_applied);
+    let view = View::default().durable("currentTerm", stable.current_term);
+    let vote = or_dash(stable.voted_for);
+    let view = if raft.is(Variant::VoteNotPersisted) {
+        view.field("votedFor", vote)
+    } else {
+        view.durable("votedFor", vote)
+    };
+    let view = view.field("commitIndex", server.commit_index).field("lastApplied", server.last_applied);
     let view = match &stable.snapshot {
         Some(snapshot) => view.durable("snapshot", format!("up to {}", snapshot.last_included_index)),
         None => view,
@@ -144,14 +147,14 @@ fn peers(progress: &[Progress], me: Option<NodeId>, number: impl Fn(&Progress) -
     list(servers.filter(|&(server, _)| Some(server) != me).map(|(peer, p)| format!("{peer}:{}", number(p))))
 }
 
-pub(super) fn describe(msg: &Msg) -> MsgView {
+pub(super) fn describe(raft: &Raft, msg: &Msg) -> MsgView {
     match msg {
         Msg::RequestVote(rpc) | Msg::RequestVoteNow(rpc) => request_vote(rpc),
         Msg::RequestVoteReply(reply) => request_vote_reply(reply),
         Msg::AppendEntries(rpc) => append_entries(rpc),
-        Msg::AppendEntriesReply(reply) => append_entries_reply(reply),
+        Msg::AppendEntriesReply(reply) => append_entries_reply(raft, reply),
         Msg::Request(request) => client_request(request),
-        Msg::Reply(reply) => client_reply(reply),
+        Msg::Reply(reply) => client_reply(raft, reply),
         Msg::PreVote(rpc) => pre_vote(rpc),
         Msg::PreVoteReply(reply) => pre_vote_reply(reply),
         Msg::Heartbeat(rpc) => MsgView {
@@ -278,9 +281,12 @@ fn entry_text(entry: &Entry) -> String {
     command_text(&entry.command)
 }
 
-fn append_entries_reply(reply: &AppendEntriesReply) -> MsgView {
+fn append_entries_reply(raft: &Raft, reply: &AppendEntriesReply) -> MsgView {
     let term = reply.term;
     let (label, sentence) = match &reply.result {
+        Appended::Match(index) if raft.is(Variant::NoConsistencyCheck) => {
+            (format!("ok {index}"), format!("I have entries up to {index}, unchecked (term {term})."))
+        }
         Appended::Match(index) => {
             (format!("ok {index}"), format!("My log agrees with yours up to {index} (term {term})."))
         }
@@ -308,11 +314,13 @@ fn client_request(request: &Request) -> MsgView {
     }
 }
 
-fn client_reply(reply: &Reply) -> MsgView {
+fn client_reply(raft: &Raft, reply: &Reply) -> MsgView {
     let serial = reply.serial;
     let (label, sentence) = match &reply.answer {
         Answer::Outcome(ApplyResult::Done(ret)) => {
-            (ret.to_string(), format!("Request {serial} is committed and executed: {ret}."))
+            let may_skip_commit = raft.reads_locally() || raft.is(Variant::ApplyUncommitted);
+            let done = if may_skip_commit { "executed" } else { "committed and executed" };
+            (ret.to_string(), format!("Request {serial} is {done}: {ret}."))
         }
         Answer::Outcome(ApplyResult::Stale { latest }) => {
             ("stale".to_owned(), format!("Request {serial} is too old: {latest} were executed."))

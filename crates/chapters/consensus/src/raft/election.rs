@@ -140,10 +140,12 @@ impl Step<'_, '_> {
             return false;
         }
         self.ctx.note(|| {
-            format!(
-                "{me} grants {candidate} its vote of term {term}: it has given it to no other, and {candidate}'s log \
-                 (index {}, term {}) is at least as up to date as its own (index {index}, term {last_term}). \
-                 Persisted before answering.",
+            let (compared, skipped) = if up_to_date { ("at least as up to date as", "") } else { ("less up to date than", ", but this variant does not check") };
+let kept = if self.raft.is(Variant::VoteNotPersisted) { "A restart will lose this vote" } else { "Persisted before answering" };
+let free = if self.raft.is(Variant::VoteNotPersisted) { "remembers no other vote" } else { "has given it to no other" };
+format!(
+                "{me} grants {candidate} its vote of term {term}: it {free}, and {candidate}'s log \
+                 (index {}, term {}) is {compared} its own (index {index}, term {last_term}){skipped}. {kept}.",
                 rpc.last_log_index, rpc.last_log_term
             )
         });
@@ -217,6 +219,7 @@ impl Step<'_, '_> {
         if self.raft.is(Variant::LeaderTruncates) && uncommitted <= last {
             self.ctx.rule("truncate");
             // The broken variant deletes the entries above its commit index, although they may be committed.
+            self.ctx.note(|| format!("{me} deletes its own log from {uncommitted} on."));
             self.ctx.persist(|disk| disk.log.delete_from(uncommitted));
         }
         self.ctx.rule("announce");

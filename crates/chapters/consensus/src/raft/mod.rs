@@ -236,7 +236,7 @@ impl Protocol for Raft {
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
-        describe::describe(msg)
+        describe::describe(self, msg)
     }
 
     fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {

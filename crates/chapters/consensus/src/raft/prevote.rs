@@ -51,6 +51,9 @@ impl Step<'_, '_> {
         let up_to_date = self.log().is_no_newer_than(rpc.last_log_term, rpc.last_log_index)
             || self.raft.is(Variant::VoteWithoutLogCheck);
         self.ctx.note(|| match (has_vote, up_to_date) {
+            (true, true) if self.raft.is(Variant::PreVoteBeginsTerm) => {
+                format!("{me} would vote for {candidate} in term {term}, which it has entered already.")
+            }
             (true, true) => format!(
                 "{me} would vote for {candidate} in term {}. This binds it to nothing (§9.6).",
                 rpc.term

@@ -100,6 +100,9 @@ impl Step<'_, '_> {
         }
         self.ctx.note(|| match is_trusting {
             true => format!("{me} assumes that it still leads, and answers from its log up to {applied}."),
+            false if self.raft.is(Variant::CountOldHeartbeats) => format!(
+                "{me} counts answers to heartbeats of any term: it answers from its log up to {applied}."
+            ),
             false => format!(
                 "Most servers confirm that {me} leads: it answers from its log up to {applied} (§6.4)."
             ),

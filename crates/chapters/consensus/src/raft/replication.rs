@@ -16,9 +16,11 @@ impl Step<'_, '_> {
     pub(super) fn append_as_leader(&mut self, command: Command) {
         let (term, index) = (self.term(), self.log().last_index().next());
         self.ctx.note(|| {
-            format!(
-                "It becomes entry {index} of term {term}, and is executed once a majority stores it (§5.3)."
-            )
+            if self.raft.is(Variant::ApplyUncommitted) {
+format!("It becomes entry {index} of term {term}, and is executed at once.")
+} else {
+format!("It becomes entry {index} of term {term}, and is executed once a majority stores it (§5.3).")
+}
         });
         self.ctx.rule("append");
         self.ctx.persist(|disk| disk.log.append(Entry { term, command }));
@@ -195,12 +197,20 @@ impl Step<'_, '_> {
             });
             return;
         }
+
+        let counts_itself = self.raft.is(Variant::RemovedLeaderCounts) && !self.config().voters.contains(&me);
         self.ctx.rule("commit");
         self.server.commit_index = n;
         self.ctx.note(|| {
-            format!(
-                "By now a majority stores the log up to {n}: it is committed, and {me} executes it (§5.3)."
-            )
+            if counts_itself {
+format!("{me} is no voter, but counts its own copy: it commits the log up to {n}.")
+} else if !is_current {
+format!("A majority stores entry {n}. {me} commits it, although it is of the older term {of_term}.")
+} else if self.server.last_applied >= n {
+format!("By now a majority stores the log up to {n}: it is committed (§5.3).")
+} else {
+format!("By now a majority stores the log up to {n}: it is committed, and {me} executes it (§5.3).")
+}
         });
     }
 }
@@ -237,7 +247,8 @@ impl Step<'_, '_> {
             self.ctx.rule("learn");
             self.server.commit_index = commit_index;
             self.ctx.note(|| {
-                format!("{me} learns that the log is committed up to {commit_index}, and executes it.")
+                let then = if self.server.last_applied < commit_index { ", and executes it" } else { "" };
+                format!("{me} learns that the log is committed up to {commit_index}{then}.")
             });
         }
         self.apply();
@@ -257,14 +268,20 @@ impl Step<'_, '_> {
     fn conflict_with(&mut self, rpc: &AppendEntries) -> Option<Appended> {
         let (me, prev_log_index) = (self.me(), rpc.prev_log_index);
         let mine = self.log().term_at(prev_log_index);
-        // Discarded entries were committed, so they match on every server. The broken variant skips the check.
+        // Discarded entries were committed, so they match on every server.
         let values = || format!("{} ≠ {}", mine.text_or("none"), rpc.prev_log_term);
         if prev_log_index < self.log().discarded()
             || !self.ctx.check("differs", mine != Some(rpc.prev_log_term), values)
-            || self.raft.is(Variant::NoConsistencyCheck)
         {
             return None;
         }
+        if self.raft.is(Variant::NoConsistencyCheck) {
+            self.ctx.note(|| {
+                format!("{me}'s log does not agree at {prev_log_index}, but this variant does not check.")
+            });
+            return None;
+        }
+
         let log = self.log();
         // Committed entries match the leader's, so do not search below the commit index.
         let retry_at = match mine {

@@ -32,11 +32,13 @@ impl Raft {
             Step { raft: self, server: &mut server, ctx }.start_as(given);
             return server;
         }
+
+        let me = ctx.me();
         if self.is(Variant::VoteNotPersisted) && ctx.stable().voted_for.is_some() {
             // The broken variant erases the vote, as if it had never been persisted.
+            ctx.note(|| format!("{me} has forgotten its vote."));
             ctx.persist(|disk| disk.voted_for = None);
         }
-        let me = ctx.me();
         ctx.rule("boot");
         ctx.note(|| format!("{me} starts as a follower and waits for a leader to be heard (§5.2)."));
         if self.has_leases() && ctx.stable().current_term > Term(0) {

@@ -52,7 +52,11 @@ impl Step<'_, '_> {
             machine.forget_sessions();
         }
         self.ctx.note(|| {
-            format!("{me} saves its state up to entry {index}, and discards its log up to there (§7).")
+            let omitted =
+                if self.raft.is(Variant::SnapshotWithoutSessions) { " without the sessions" } else { "" };
+            format!(
+                "{me} saves its state up to entry {index}{omitted}, and discards its log up to there (§7)."
+            )
         });
         let members = LastMembers(self.log().members_at(index).map(|(_, members)| members.clone()));
         let snapshot =

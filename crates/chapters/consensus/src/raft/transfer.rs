@@ -44,7 +44,13 @@ impl Step<'_, '_> {
             self.ctx.note(|| format!("{target} has not taken over in time: {me} leads on (§3.10)."));
             self.plan_transfer();
         } else if let Some(target) = self.most_up_to_date() {
-            self.ctx.note(|| format!("{me} hands over to {target}, and takes no more requests (§3.10)."));
+            self.ctx.note(|| {
+                if self.raft.is(Variant::ServeWhileTransferring) {
+                    format!("{me} hands over to {target}, but still takes requests.")
+                } else {
+                    format!("{me} hands over to {target}, and takes no more requests (§3.10).")
+                }
+            });
             self.server.transfer = Some(target);
             let params = &self.raft.params;
             self.ctx.set_timer(Timer::Transfer, params.election_timeout_min, params.election_timeout_max);

@@ -38,6 +38,9 @@ impl Vote {
             Some(first) => {
                 ctx.note(|| format!("{me} lies: it voted for {first}, and votes for {value} as well."))
             }
+            None if self.params.variant == Variant::Foregone => {
+                ctx.note(|| format!("{me} votes for {value}, whatever was proposed."))
+            }
             None => ctx.note(|| format!("{me} hears of {value} first, and gives it its only vote.")),
         }
         // Persist before sending, or the acceptor could vote again after a crash.

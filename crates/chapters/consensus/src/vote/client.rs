@@ -21,7 +21,10 @@ impl Vote {
         if votes < quorum {
             return ctx.note(|| format!("{me} has {votes} of the {quorum} votes that {value} needs."));
         }
-        ctx.note(|| format!("{quorum} votes for {value}: it is chosen."));
+        ctx.note(|| {
+            let votes = if quorum == 1 { "vote" } else { "votes" };
+            format!("{quorum} {votes} for {value}: it is chosen.")
+        });
         self.learn(client, value, ctx);
     }
 

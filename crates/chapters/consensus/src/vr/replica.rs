@@ -189,6 +189,7 @@ impl Step<'_, '_> {
         });
         if self.vr.is(Variant::TruncateFirst) {
             // The broken variant follows the paper: it truncates its log and enters the view immediately.
+            self.ctx.note(|| format!("{me} cuts its log there before the rest has come."));
             self.replica.log.delete_from(commit.next());
             self.enter(view);
         }

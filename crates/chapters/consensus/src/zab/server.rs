@@ -128,7 +128,11 @@ impl Step<'_, '_> {
         }
         let (me, held) = (self.ctx.me(), self.held());
         self.ctx.note(|| {
-            format!("{me} promises epoch {epoch}: it accepts nothing of an earlier one. It tells {from} its history.")
+            if self.zab.is(Variant::IgnorePromise) {
+format!("{me} promises epoch {epoch}, but still accepts older proposals. It tells {from} its history.")
+} else {
+format!("{me} promises epoch {epoch}: it accepts nothing of an earlier one. It tells {from} its history.")
+}
         });
         self.ctx.send(from, Msg::AckEpoch { epoch, held });
     }

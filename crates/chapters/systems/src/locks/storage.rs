@@ -24,6 +24,9 @@ pub(super) fn on(variant: Variant, event: Event<'_, Locks>, ctx: &mut Ctx<'_, Lo
     if is_fenced {
         ctx.note(|| format!("{me} refuses token {token}: it has seen token {highest}."));
     } else if !is_repeated {
+        if token < highest {
+            ctx.note(|| format!("{me} takes token {token}, although it has seen token {highest}."));
+        }
         ctx.persist(|disk| {
             disk.storage.serials.insert(from, serial);
             (disk.storage.value, disk.storage.highest) = (Some((value.clone(), token)), highest.max(token));

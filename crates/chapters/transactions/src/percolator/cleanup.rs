@@ -16,7 +16,11 @@ impl Step<'_, '_> {
         let me = self.ctx.me();
         self.ctx.note(|| {
             let Lock { client, primary, .. } = &lock;
-            format!("{me} finds {client}'s lock on {key}, and checks its primary lock on {primary}.")
+            if self.percolator.is(Variant::IgnorePrimary) {
+                format!("{me} finds {client}'s lock on {key}, and removes it without checking the primary.")
+            } else {
+                format!("{me} finds {client}'s lock on {key}, and checks its primary lock on {primary}.")
+            }
         });
         self.enter(if self.percolator.is(Variant::IgnorePrimary) {
             Phase::Clean(key, lock, Fate::RolledBack, then)

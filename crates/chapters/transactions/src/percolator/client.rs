@@ -296,8 +296,15 @@ impl Step<'_, '_> {
         let Some(running) = &self.client.running else { return };
         let keys = running.program.writes.keys().cloned().collect_vec();
         let (start, commit) = (running.start, running.commit);
-        self.ctx
-            .note(|| format!("The primary is committed at timestamp {commit}, so the whole transaction is."));
+        self.ctx.note(|| {
+            if self.percolator.is(Variant::IgnorePrimary) {
+                format!(
+                    "The primary is committed at timestamp {commit}, but others may remove the other locks."
+                )
+            } else {
+                format!("The primary is committed at timestamp {commit}, so the whole transaction is.")
+            }
+        });
         self.finish_others(&keys[1..], Fate::Committed(commit));
         self.client.committed = Some((start, keys));
         self.end();

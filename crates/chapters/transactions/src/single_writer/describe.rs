@@ -5,7 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
-use super::{Database, Msg, Record, State, Topic};
+use super::{Database, Msg, Record, State, Topic, Variant};
 
 pub(super) fn status(state: &State) -> Status {
     match state {
@@ -68,7 +68,7 @@ pub(super) fn pictures(state: Option<&State>, disk: &Record) -> Vec<Picture> {
     vec![crate::pictures::items(&database.items), Picture::value("database", Item::new(database))]
 }
 
-pub(super) fn message(msg: &Msg) -> MsgView {
+pub(super) fn message(variant: Variant, msg: &Msg) -> MsgView {
     let routine =
         |kind, label: String, sentence: String| MsgView { kind, label, sentence, epoch: None, routine: true };
     let plain = |kind, label: String, sentence: String| MsgView {
@@ -108,7 +108,12 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::News(database) => plain(
             "news",
             database.to_string(),
-            format!("Transaction {} is stored: this is the database.", database.t),
+            match variant {
+                Variant::AnswerEarly => {
+                    format!("Transaction {} has run, but may not be stored yet.", database.t)
+                }
+                _ => format!("Transaction {} is stored: this is the database.", database.t),
+            },
         ),
         Msg::Heartbeat(database) => routine(
             "heartbeat",

@@ -233,7 +233,7 @@ impl Protocol for SingleWriter {
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
+        describe::message(self.params.variant, msg)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {

@@ -27,6 +27,7 @@ impl ThreePhaseCommit {
                 });
                 if self.params.variant == Variant::DecideAlone {
                     let commits = ctx.stable().phases.get(&txn) == Some(&Phase::Committable);
+                    ctx.note(|| format!("{me} decides {txn} alone, without asking the others."));
                     return self.end(all, txn, commits, ctx);
                 }
                 open.down.insert(coordinator);
@@ -128,8 +129,7 @@ impl ThreePhaseCommit {
             self.decide(all, txn, true, ctx);
         } else if !is_any(Phase::Committable) {
             ctx.note(|| {
-                "All servers are uncertain, so nobody has committed: all abort (termination rule 3)."
-                    .to_owned()
+                "All servers that answered are uncertain, so all abort (termination rule 3).".to_owned()
             });
             self.decide(all, txn, false, ctx);
         } else {

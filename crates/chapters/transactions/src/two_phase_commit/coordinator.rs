@@ -216,6 +216,8 @@ impl TwoPhaseCommit {
                     disk.aborted_early.insert(op, txn);
                 }
             });
+        } else {
+            ctx.note(|| format!("{COORDINATOR} announces the decision without writing it to disk."));
         }
         coordinator.decided.insert(txn, decision);
         let before =

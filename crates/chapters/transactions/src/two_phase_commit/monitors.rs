@@ -8,7 +8,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Record, Txn};
 use super::participant::Uncertain;
-use super::{State, TwoPhaseCommit};
+use super::{State, TwoPhaseCommit, Variant};
 
 /// A monitor's read position in each process's log.
 #[derive(Clone, Debug, Default)]
@@ -67,6 +67,8 @@ impl Monitor<TwoPhaseCommit> for Atomicity {
 pub struct Unanimity {
     reading: Reading,
     uncertain: Map<NodeId, Map<Txn, Uncertain>>,
+    /// The transactions on which each participant has not voted yet. Kept only if votes are not logged.
+    working: Map<NodeId, Vec<Txn>>,
     yes: Map<Txn, Set<NodeId>>,
     broken: bool,
 }
@@ -93,7 +95,16 @@ impl Monitor<TwoPhaseCommit> for Unanimity {
         let node = seen.event.node;
         if let Some(State::Participant(participant)) = seen.state {
             self.note_votes(node, &participant.uncertain);
+            if seen.protocol.params.variant == Variant::VoteNotPersisted {
+                self.working.insert(node, participant.working.keys().copied().collect());
+            }
+        } else {
+            // The participant may have sent an unlogged yes in the step in which it crashed.
+            for txn in self.working.remove(&node).unwrap_or_default() {
+                self.yes.or_default(txn).insert(node);
+            }
         }
+
         for record in self.reading.new_records(&seen) {
             // If a participant crashes during the step in which it votes, only its log shows the vote.
             if let Record::Yes { txn } = record {

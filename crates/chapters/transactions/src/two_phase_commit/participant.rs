@@ -112,7 +112,12 @@ impl TwoPhaseCommit {
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| {
-            format!("{me} votes yes on {txn}. It is uncertain: it may neither commit nor abort on its own.")
+            let then = match self.params.variant {
+                Variant::DecideAlone => "It is uncertain, but will abort on its own after a timeout",
+                Variant::VoteNotPersisted => "A restart will lose this vote",
+                _ => "It is uncertain: it may neither commit nor abort on its own",
+            };
+            format!("{me} votes yes on {txn}. {then}.")
         });
         // Log the vote first. Otherwise a crash would lose both the vote and the work.
         if self.params.variant != Variant::VoteNotPersisted {
@@ -261,7 +266,7 @@ fn on_decision_request(
     if participant.has_not_voted(txn) {
         let me = ctx.me();
         ctx.rule("free");
-        ctx.note(|| format!("{me} has not voted yes on {txn}, so nobody has committed it. {me} aborts, which frees {from}."));
+        ctx.note(|| format!("{me} has no record of a yes vote on {txn}. It aborts, which frees {from}."));
         participant.decide(txn, Decision::Abort, ctx);
     }
     if let Some(&decision) = participant.decided.get(&txn) {
