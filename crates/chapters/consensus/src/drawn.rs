@@ -17,8 +17,18 @@ pub(crate) fn counted(committed: Index, last: Index) -> Option<Index> {
     (last > Index(0)).then(|| committed.next().min(last))
 }
 
+/// Names `index` if it is decided. Otherwise an idle leader that is cut off would go on showing "a majority".
+pub(crate) fn settled(noun: &str, index: Index, decided: Index) -> Option<String> {
+    (index <= decided).then(|| format!("{noun} {index}"))
+}
+
 /// Draws the number of logs that contain `entry`, against the majority needed. `logs` yields each log's last index.
-pub(crate) fn copies(entry: Index, logs: impl Iterator<Item = Index>, servers: usize) -> Picture {
+pub(crate) fn copies(
+    entry: Index,
+    committed: Index,
+    logs: impl Iterator<Item = Index>,
+    servers: usize,
+) -> Picture {
     let have = logs.filter(|&last| last >= entry).count();
-    Picture::count("copies", have, majority(servers), servers)
+    Picture::count("copies", have, majority(servers), servers).settled(settled("entry", entry, committed))
 }

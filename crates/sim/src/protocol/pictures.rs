@@ -12,6 +12,8 @@ pub struct Picture {
     pub form: Form,
     /// The epoch that sets the picture's colour; `None`: no colour.
     pub epoch: Option<u64>,
+    /// For a count that is over, its subject: `entry 2`. Such a count does not say whom the node can still reach.
+    pub settled: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +137,7 @@ impl Item {
 
 impl Picture {
     pub fn new(name: &'static str, form: Form) -> Picture {
-        Picture { name, form, epoch: None }
+        Picture { name, form, epoch: None, settled: None }
     }
 
     pub fn value(name: &'static str, item: Item) -> Picture {
@@ -157,5 +159,10 @@ impl Picture {
     #[must_use]
     pub fn of_epoch(self, epoch: u64) -> Picture {
         Picture { epoch: Some(epoch), ..self }
+    }
+
+    #[must_use]
+    pub fn settled(self, subject: Option<String>) -> Picture {
+        Picture { settled: subject, ..self }
     }
 }

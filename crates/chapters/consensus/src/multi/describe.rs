@@ -87,7 +87,10 @@ pub(super) const LEGEND: Legend = Legend {
         ),
         ("promised", "The server rejects every ballot below this one."),
         ("promises", "So many servers have promised this server's ballot."),
-        ("accepts", "The leader knows that so many servers have accepted its first open slot."),
+        (
+            "accepts",
+            "The leader knows that so many servers have accepted its first open slot, or else its last.",
+        ),
         ("store", "The chosen commands have produced these keys and values."),
         ("leader", "The follower takes this server for the leader."),
         ("proposed", "The leader waits for a quorum in these slots."),
@@ -131,7 +134,10 @@ pub(super) fn pictures(multi: &Multi, state: Option<&State>, stable: &Stable) ->
             // slot chosen, show a full quorum.
             let chosen = (stable.chosen.last_index() > *inherited).then(|| multi.accept_quorum());
             let have = pending.values().next().map(|slot| slot.accepted.len()).or(chosen);
-            pictures.extend(have.map(|have| count("accepts", have, multi.accept_quorum(), *ballot)));
+            let settled = pending.is_empty().then(|| format!("slot {}", stable.chosen.last_index()));
+            pictures.extend(
+                have.map(|have| count("accepts", have, multi.accept_quorum(), *ballot).settled(settled)),
+            );
         }
         Role::Follower { .. } => {}
     }

@@ -104,8 +104,10 @@ pub(super) fn pictures(pbft: &Pbft, state: Option<&State>, stable: &Stable) -> V
     let mut pictures = vec![Picture::set("phase", phases).of_epoch(stable.view + 1)];
     let Some(State::Replica(replica)) = state else { return pictures };
     if let Some((&n, proposal)) = open().next().or(stable.accepted.get_max().map(|(n, last)| (n, last))) {
-        let count =
-            |name, have| Picture::count(name, have, pbft.quorum(), servers).of_epoch(proposal.view + 1);
+        let count = |name, have| {
+            let settled = drawn::settled("no.", n, stable.executed.last_index());
+            Picture::count(name, have, pbft.quorum(), servers).of_epoch(proposal.view + 1).settled(settled)
+        };
         let what = (proposal.view, proposal.digest);
         // The primary's pre-prepare counts as its prepare.
         let backups = votes(&replica.prepares, n, what).filter(|&node| node != pbft.primary(proposal.view));

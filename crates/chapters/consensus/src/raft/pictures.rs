@@ -18,7 +18,7 @@ pub(super) const LEGEND: Legend = Legend {
     ],
     progress: &[
         ("votes", "So many servers have voted for the candidate."),
-        ("copies", "The leader knows that so many servers store the entry that it is committing."),
+        ("copies", "The leader knows that so many servers store its first open entry, or else its last."),
     ],
     others: &[
         ("lease", "For this long, the leader may answer reads without asking the others."),
@@ -61,7 +61,8 @@ pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Pi
                     is_me(voter)
                         || progress.get(usize::from(voter.number())).is_some_and(|it| it.match_index >= index)
                 };
-                pictures.push(count("copies", &stores));
+                let settled = drawn::settled("entry", index, server.commit_index);
+                pictures.push(count("copies", &stores).settled(settled));
             }
             let answered = |voter: NodeId| {
                 let at = server.lease.answered.get(usize::from(voter.number()))?;

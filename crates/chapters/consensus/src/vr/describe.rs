@@ -71,7 +71,8 @@ pub(super) fn pictures(vr: &Vr, state: Option<&State>) -> Vec<Picture> {
     let leads = replica.status == Status::Normal && replica.is_primary();
     let entry = drawn::counted(replica.commit, replica.log.last_index()).filter(|_| leads);
     let logs = replica.prepared.values().copied().chain([replica.log.last_index()]);
-    let copies = entry.map(|entry| drawn::copies(entry, logs, vr.servers).of_epoch(replica.view));
+    let copies =
+        entry.map(|entry| drawn::copies(entry, replica.commit, logs, vr.servers).of_epoch(replica.view));
     copies.into_iter().chain([drawn::store(&replica.machine)]).collect_vec()
 }
 

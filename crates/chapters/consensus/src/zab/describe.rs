@@ -94,7 +94,8 @@ pub(super) fn pictures(zab: &Zab, state: Option<&State>, stable: &Stable) -> Vec
         && let Some(entry) = drawn::counted(server.delivered, stable.history.last_index())
     {
         pictures.push(
-            drawn::copies(entry, leading.accepted.values().copied(), zab.servers).of_epoch(leading.epoch),
+            drawn::copies(entry, server.delivered, leading.accepted.values().copied(), zab.servers)
+                .of_epoch(leading.epoch),
         );
     }
     pictures

@@ -122,7 +122,7 @@ pub(crate) fn cell(
             (cells.map(text).collect(), Order::Table(columns))
         }
         &Form::Count { have, need, of } => {
-            let signs = count(have, need, of).into_iter().enumerate();
+            let signs = count(have, need, of, picture.settled.as_deref()).into_iter().enumerate();
             (signs.map(|(place, sign)| piece(sign, differs && place == 0)).collect(), Order::Figure(1))
         }
         form => {
@@ -140,7 +140,8 @@ pub(crate) fn cell(
 }
 
 /// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`.
-pub(crate) fn count(have: u32, need: u32, of: u32) -> Vec<Sign> {
+/// A count that is over names its subject instead.
+fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> Vec<Sign> {
     let verdict = match need {
         _ if have < need => "too few",
         _ if have >= of => "all",
@@ -153,7 +154,8 @@ pub(crate) fn count(have: u32, need: u32, of: u32) -> Vec<Sign> {
     } else {
         Sign::Text(format!("{have} of {of}, needs {need}"), SAID)
     };
-    vec![figure, Sign::Text(verdict.to_owned(), SAID)]
+    let words = settled.map_or_else(|| verdict.to_owned(), |subject| format!("of {subject}"));
+    vec![figure, Sign::Text(words, SAID)]
 }
 
 /// Renders a clock or countdown from the node's own clock. Empty for other forms.

@@ -53,7 +53,8 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
                 open.retain(|(at, count)| (at.node, count.name) != (event.node, picture.name));
             }
             if have >= need && had.is_some_and(|had| had < need) {
-                reached.push((event, picture));
+                // At this event the quorum is news, so show the verdict.
+                reached.push((event, picture.settled(None)));
             } else if have < need && had.is_some_and(|had| had < have) {
                 open.push((event, picture));
             }
