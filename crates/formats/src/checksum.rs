@@ -79,7 +79,7 @@ impl Seal {
         let marks = MARKS.min(events as usize);
         let places = (1..=marks).filter_map(|mark| place(events, marks, mark).checked_sub(1));
         let moments = places.filter_map(|last| timed(trace, last)).map(|(_, key)| key).chain([at]);
-        let mut hashes = session.hashes(&moments.collect::<Vec<Key>>());
+        let mut hashes = hashes(session, &moments.collect::<Vec<Key>>());
         let hash = hashes
             .pop()
             .map(|[a, b, c, d, e, f, ..]| ShortHash([a, b, c, d, e, f]))
@@ -133,6 +133,18 @@ impl Seal {
     }
 }
 
+/// The run's hashes, inverted from its first revised step on, so that they differ from those of an earlier release.
+fn hashes(session: &dyn Session, moments: &[Key]) -> Vec<[u8; 32]> {
+    let revised = session.trace().revised();
+    let mut hashes = session.hashes(moments);
+    for (hash, &moment) in hashes.iter_mut().zip(moments) {
+        if revised.is_some_and(|revised| revised <= moment) {
+            *hash = hash.map(|byte| !byte);
+        }
+    }
+    hashes
+}
+
 /// The number of events that a mark covers. `mark` counts from 1.
 fn place(events: u32, marks: usize, mark: usize) -> usize {
     (u64::from(events) * mark as u64 / marks as u64) as usize
@@ -140,7 +152,7 @@ fn place(events: u32, marks: usize, mark: usize) -> usize {
 
 fn mark_of(session: &dyn Session, events: usize) -> Option<[u8; 2]> {
     let (_, key) = timed(session.trace(), events.checked_sub(1)?)?;
-    let [first, second, ..] = session.hash(key);
+    let [first, second, ..] = hashes(session, &[key]).pop()?;
     Some([first, second])
 }
 
@@ -150,7 +162,7 @@ fn timed(trace: &Trace, place: usize) -> Option<(EventId, Key)> {
 }
 
 fn short(session: &dyn Session, at: Key) -> ShortHash {
-    let [a, b, c, d, e, f, ..] = session.hash(at);
+    let [a, b, c, d, e, f, ..] = hashes(session, &[at]).pop().unwrap_or_default();
     ShortHash([a, b, c, d, e, f])
 }
 

@@ -88,6 +88,7 @@ impl Engine {
             reached: Ns::ZERO,
             is_timed: true,
             is_sketch: false,
+            revised: None,
             marks: Vec::new(),
             vectors: Vectors::new(set.len()),
         };

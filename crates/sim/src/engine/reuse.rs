@@ -174,6 +174,7 @@ impl Engine {
         self.trace.order = head(&old.trace.order, snapshot.count);
         self.trace.violations = head(&old.trace.violations, snapshot.violations);
         self.trace.vectors = old.trace.vectors.head(snapshot.vectors);
+        self.trace.revised = old.trace.revised.filter(|&key| old.trace.count_until(key) <= snapshot.count);
         self.trace.reached = snapshot.key.at;
         for (index, &count) in snapshot.counts.iter().enumerate() {
             self.take_over(old, index, count);

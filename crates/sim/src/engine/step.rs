@@ -286,6 +286,9 @@ impl Engine {
         let activation = Activation { event: id, at: key.instant(), cause, number };
         let input = activation.prepare(&self.plan, &self.trace.lanes[index], &mut self.machine.ctx.setting);
         let writes = self.machine.activate(index, input);
+        if self.machine.ctx.is_revised {
+            self.trace.revised.get_or_insert(key);
+        }
         self.carry_out(key, me, index, event);
         let crash = self.plan.crash_inside(id);
         self.nodes[index].is_up = crash.is_none();

@@ -80,6 +80,8 @@ pub(crate) struct AnyCtx {
     pub served: Option<Vec<Served>>,
     /// The lines of pseudocode that the handler has run. Empty unless notes are wanted.
     pub marks: Vec<Mark>,
+    /// Whether the handler has called `Ctx::mark_revised`.
+    pub is_revised: bool,
 }
 
 impl AnyCtx {
@@ -98,6 +100,7 @@ impl AnyCtx {
             disks: None,
             served: None,
             marks: Vec::new(),
+            is_revised: false,
         }
     }
 
@@ -116,6 +119,7 @@ impl AnyCtx {
     #[inline]
     pub fn clear(&mut self) {
         (self.picks, self.effect_count) = (0, 0);
+        self.is_revised = false;
         self.effects.clear();
         self.served.iter_mut().for_each(Vec::clear);
         if std::mem::take(&mut self.message_count) > 0 {
@@ -138,6 +142,7 @@ impl AnyCtx {
     /// Takes back the pick state that [`AnyCtx::enter`] passed on, and collects the marks and served requests.
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
+        self.is_revised |= inner.is_revised;
         for mark in inner.marks.drain(..) {
             self.keep(Mark { effects: self.effect_count + mark.effects, ..mark });
         }

@@ -125,6 +125,12 @@ impl<P: Protocol> Ctx<'_, P> {
         }
     }
 
+    /// Reports that an earlier release computed a wrong state or answer in this step. A run's hash covers neither, so
+    /// without this a saved run could not tell that it differs. Has no effect on the run or its hash.
+    pub fn mark_revised(&mut self) {
+        self.any.is_revised = true;
+    }
+
     /// Completes a client's operation (clients only).
     pub fn reply(&mut self, op: OpId, ret: P::Ret) {
         self.any.reply(op, shared(ret));

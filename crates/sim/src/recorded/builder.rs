@@ -33,6 +33,7 @@ impl TraceBuilder {
             reached: Ns::ZERO,
             is_timed: false,
             is_sketch: true,
+            revised: None,
             marks: Vec::new(),
             vectors: Vectors::new(nodes.len()),
         })

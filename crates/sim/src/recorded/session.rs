@@ -103,6 +103,7 @@ impl Replay {
             reached: Ns::ZERO,
             is_timed: recording.is_timed,
             is_sketch: false,
+            revised: None,
             marks: Vec::new(),
             vectors: Vectors::new(recording.lanes.len()),
         };

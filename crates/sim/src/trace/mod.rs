@@ -35,6 +35,7 @@ pub struct Trace {
     pub(crate) reached: Ns,
     pub(crate) is_timed: bool,
     pub(crate) is_sketch: bool,
+    pub(crate) revised: Option<Key>,
     pub(crate) marks: Vec<Mark>,
     pub(crate) vectors: Vectors,
 }
@@ -110,6 +111,11 @@ impl Lane {
 }
 
 impl Trace {
+    /// The first step that called [`Ctx::mark_revised`](crate::protocol::Ctx::mark_revised).
+    pub fn revised(&self) -> Option<Key> {
+        self.revised
+    }
+
     pub fn nodes(&self) -> Nodes {
         self.nodes
     }
