@@ -50,6 +50,19 @@ fn a_link_from_a_run_that_differs_says_from_where() {
     assert_eq!((changed.code, changed.err.as_str()), (0, ""));
 }
 
+/// Release c14cffc saved these links. In the run of `hat` only an answer differs, which the run's hash does not cover.
+#[test]
+fn a_released_link_of_a_corrected_run_says_that_it_differs_until_it_is_saved_again() {
+    for link in include_str!("corrected_links.txt").lines() {
+        let said = lightcone(&["run", link]);
+        assert_eq!(said.code, 0);
+        assert!(said.err.contains("this run differs from when it was saved"), "{link}: {}", said.err);
+
+        let saved_again = lightcone(&["link", link]).out;
+        assert_eq!(lightcone(&["run", saved_again.trim()]).err, "");
+    }
+}
+
 /// This link was saved by release 9c1913a, in which the client kept alternating between the cut-off servers C and D.
 #[test]
 fn a_released_link_with_a_trapped_client_opens_and_says_that_its_run_differs() {

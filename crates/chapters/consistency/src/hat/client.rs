@@ -105,8 +105,13 @@ impl Client {
                 Step::Wait(span) => return ctx.set_timer_after(Timer::Think, *span),
                 Step::Read(items) => match running.known(params.guarantee, &self.seen, items) {
                     Some(seen) => {
-                        ctx.note(|| format!("{me} has read {items} before, and uses the same result again."));
-                        running.did.push((items.clone(), ActionResult::Read(seen)));
+                        ctx.note(|| match running.own_writes(items).next() {
+                            Some(_) => {
+                                format!("{me} reads {items} without a server, and sees its own writes.")
+                            }
+                            None => format!("{me} has read {items} before, and uses the same result again."),
+                        });
+                        running.record_read(items, seen, ctx);
                     }
                     None => {
                         running.waits = Waits::Read(items.clone());
@@ -218,7 +223,7 @@ impl Client {
         // A transaction reads its own buffered writes.
         let own = running.kept.iter().filter(|write| items.has(&write.key));
         let seen = found.iter().chain(own).map(|write| (write.key.clone(), write.value.clone())).collect();
-        running.did.push((items.clone(), ActionResult::Read(seen)));
+        running.record_read(&items, seen, ctx);
         self.seen.push((items, found));
         self.proceed(params, ctx);
     }
@@ -278,6 +283,27 @@ impl Client {
 }
 
 impl Running {
+    /// The transaction's writes to `items`, buffered or sent, oldest first.
+    fn own_writes(&self, items: &Items) -> impl Iterator<Item = (Key, EcoString)> {
+        self.did.iter().filter_map(|action| match action {
+            (Items::One(key), ActionResult::Write(value)) if items.has(key) => {
+                Some((key.clone(), value.clone()))
+            }
+            _ => None,
+        })
+    }
+
+    /// Records a read's result. The transaction's own writes override a cached result, and the answer of a server that
+    /// lacks them.
+    fn record_read(&mut self, items: &Items, found: Map<Key, EcoString>, ctx: &mut Ctx<'_, Hat>) {
+        let mut result = found.clone();
+        result.extend(self.own_writes(items));
+        if result != found {
+            ctx.mark_revised();
+        }
+        self.did.push((items.clone(), ActionResult::Read(result)));
+    }
+
     /// Answers a read locally, from the transaction's own writes or, with cut isolation, its earlier reads. Returns
     /// `None` if a server must be asked.
     fn known(

@@ -42,6 +42,13 @@ pub struct Current {
     pub is_sent: bool,
 }
 
+impl Current {
+    /// The `t` of the database on which the transaction runs. `next.t` is raised only when the transaction has ended.
+    fn base(&self) -> u32 {
+        if self.is_sent { self.next.t - 1 } else { self.next.t }
+    }
+}
+
 impl SingleWriter {
     pub(super) fn on_writer(
         &self,
@@ -173,7 +180,7 @@ impl SingleWriter {
             writer.current = None;
             self.publish(&Msg::News(record.database.clone()), ctx);
             self.start_next(writer, ctx);
-        } else if record.database.t >= current.next.t {
+        } else if record.database.t > current.base() {
             ctx.note(|| format!("The database has changed, so {me} runs the transaction again."));
             let task = current.task.clone();
             writer.current = None;
