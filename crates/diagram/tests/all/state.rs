@@ -117,7 +117,7 @@ fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
 #[test]
 fn an_idle_leader_that_is_cut_off_names_the_entry_that_it_counts() {
     let session = minority();
-    let scene = framed(&*session, &about(&["all"], 1_000, 1_200), SPACE, 1_200);
+    let scene = framed(&*session, &showing(&["copies"]), SPACE, 1_200);
     assert_eq!(title(&scene, "E, copies"), "E, copies: 5 of 5, needs 3, of entry 1");
 }
 

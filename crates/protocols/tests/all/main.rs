@@ -14,4 +14,6 @@ mod paths;
 mod reference;
 mod rules;
 mod slow_disk;
+mod transactions;
 mod transport;
+mod variants;

@@ -167,6 +167,29 @@ fn a_refusal_shows_its_values_and_the_promise_behind_it() {
 }
 
 #[test]
+fn a_slot_after_a_gap_is_chosen_and_only_its_execution_waits() {
+    let mut script = script("multi_paxos", 3);
+    script.fire(50, C, "no leader heard");
+    script.partition(205, &[C], &[A, B], 214);
+    script.op(200, C1, "put x 1", C);
+    script.op(207, C2, "put y 2", C);
+
+    let story = script.play(240);
+    let card = Card::at(story.session(), Some(event(&story, C, 237, ""))).unwrap();
+    assert_eq!(lit(&card).last(), Some(&"the slot is chosen"));
+    assert!(story.noted(C, "slot 2: it is chosen. Its execution waits for slot 1"));
+}
+
+#[test]
+fn every_line_fits_the_card() {
+    for protocol in ["paxos", "multi_paxos", "raft", "2pc"] {
+        for line in lines(&unlit_card(usual(protocol))) {
+            assert!(2 * line.depth + line.text.chars().count() <= 36, "{}", line.text);
+        }
+    }
+}
+
+#[test]
 fn lines_after_a_crash_stay_dark() {
     let mut script = duel();
     let event = event(&script.play(100), B, 0, "prepare 1.A");

@@ -286,10 +286,10 @@ impl Swim {
             let incarnation = said.incarnation + raise;
             ctx.note(|| {
                 if raise == 0 {
-format!("{me} learns that it is suspected, but keeps incarnation {incarnation}: that refutes nothing.")
-} else {
-format!("{me} learns that it is suspected, and refutes that with incarnation {incarnation}.")
-}
+                    format!("{me} learns that it is suspected, but keeps incarnation {incarnation}: that refutes nothing.")
+                } else {
+                    format!("{me} learns that it is suspected, and refutes that with incarnation {incarnation}.")
+                }
             });
             member.members.say(me, Standing { incarnation, ..mine });
         }

@@ -191,7 +191,9 @@ impl Step<'_, '_> {
 
             let open = self.first_open();
             if is_chosen && slot > open && !self.multi.is(Variant::SkipGaps) {
-                self.ctx.note(|| format!("A quorum has accepted slot {slot}: it is chosen. Its execution waits for slot {open}."));
+                self.ctx.note(|| {
+                    format!("A quorum has accepted slot {slot}: it is chosen. Its execution waits for slot {open}.")
+                });
             }
             self.choose();
         }
@@ -215,10 +217,10 @@ impl Step<'_, '_> {
         if !chosen.is_empty() {
             self.ctx.note(|| {
                 if first == open {
-format!("Every slot up to {} has been accepted by a quorum: these commands are chosen.", slot.prev())
-} else {
-format!("A quorum has accepted slot {first}. Its command is executed out of order, in place of slot {open}.")
-}
+                    format!("Every slot up to {} has been accepted by a quorum: these commands are chosen.", slot.prev())
+                } else {
+                    format!("A quorum has accepted slot {first}. Its command is executed out of order, in place of slot {open}.")
+                }
             });
             self.ctx.rule("chosen");
             self.ctx.rule("choose");

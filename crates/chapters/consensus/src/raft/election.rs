@@ -140,10 +140,15 @@ impl Step<'_, '_> {
             return false;
         }
         self.ctx.note(|| {
-            let (compared, skipped) = if up_to_date { ("at least as up to date as", "") } else { ("less up to date than", ", but this variant does not check") };
-let kept = if self.raft.is(Variant::VoteNotPersisted) { "A restart will lose this vote" } else { "Persisted before answering" };
-let free = if self.raft.is(Variant::VoteNotPersisted) { "remembers no other vote" } else { "has given it to no other" };
-format!(
+            let (compared, skipped) = match up_to_date {
+                true => ("at least as up to date as", ""),
+                false => ("less up to date than", ", but this variant does not check"),
+            };
+            let (free, kept) = match self.raft.params.variant {
+                Variant::VoteNotPersisted => ("remembers no other vote", "A restart will lose this vote"),
+                _ => ("has given it to no other", "Persisted before answering"),
+            };
+            format!(
                 "{me} grants {candidate} its vote of term {term}: it {free}, and {candidate}'s log \
                  (index {}, term {}) is {compared} its own (index {index}, term {last_term}){skipped}. {kept}.",
                 rpc.last_log_index, rpc.last_log_term

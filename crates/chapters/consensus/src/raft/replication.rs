@@ -17,10 +17,10 @@ impl Step<'_, '_> {
         let (term, index) = (self.term(), self.log().last_index().next());
         self.ctx.note(|| {
             if self.raft.is(Variant::ApplyUncommitted) {
-format!("It becomes entry {index} of term {term}, and is executed at once.")
-} else {
-format!("It becomes entry {index} of term {term}, and is executed once a majority stores it (§5.3).")
-}
+                format!("It becomes entry {index} of term {term}, and is executed at once.")
+            } else {
+                format!("It becomes entry {index} of term {term}, and is executed once a majority stores it (§5.3).")
+            }
         });
         self.ctx.rule("append");
         self.ctx.persist(|disk| disk.log.append(Entry { term, command }));
@@ -203,14 +203,14 @@ format!("It becomes entry {index} of term {term}, and is executed once a majorit
         self.server.commit_index = n;
         self.ctx.note(|| {
             if counts_itself {
-format!("{me} is no voter, but counts its own copy: it commits the log up to {n}.")
-} else if !is_current {
-format!("A majority stores entry {n}. {me} commits it, although it is of the older term {of_term}.")
-} else if self.server.last_applied >= n {
-format!("By now a majority stores the log up to {n}: it is committed (§5.3).")
-} else {
-format!("By now a majority stores the log up to {n}: it is committed, and {me} executes it (§5.3).")
-}
+                format!("{me} is no voter, but counts its own copy: it commits the log up to {n}.")
+            } else if !is_current {
+                format!("A majority stores entry {n}. {me} commits it, although it is of the older term {of_term}.")
+            } else if self.server.last_applied >= n {
+                format!("By now a majority stores the log up to {n}: it is committed (§5.3).")
+            } else {
+                format!("By now a majority stores the log up to {n}: it is committed, and {me} executes it (§5.3).")
+            }
         });
     }
 }

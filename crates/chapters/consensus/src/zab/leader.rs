@@ -238,10 +238,10 @@ impl Step<'_, '_> {
         if is_new {
             self.ctx.note(|| {
                 if self.zab.is(Variant::BroadcastEarly) {
-format!("A quorum has the history of epoch {epoch}. {me} did not wait for that to take requests.")
-} else {
-format!("{me} begins to broadcast (phase 3): a quorum has the history of epoch {epoch}.")
-}
+                    format!("A quorum has the history of epoch {epoch}. {me} did not wait for that to take requests.")
+                } else {
+                    format!("{me} begins to broadcast (phase 3): a quorum has the history of epoch {epoch}.")
+                }
             });
             self.on_ping_timer();
             self.ctx.set_timer_after(Timer::Election, self.zab.params.leader_timeout_max);

@@ -129,10 +129,10 @@ impl Step<'_, '_> {
         let (me, held) = (self.ctx.me(), self.held());
         self.ctx.note(|| {
             if self.zab.is(Variant::IgnorePromise) {
-format!("{me} promises epoch {epoch}, but still accepts older proposals. It tells {from} its history.")
-} else {
-format!("{me} promises epoch {epoch}: it accepts nothing of an earlier one. It tells {from} its history.")
-}
+                format!("{me} promises epoch {epoch}, but still accepts older proposals. It tells {from} its history.")
+            } else {
+                format!("{me} promises epoch {epoch}: it accepts nothing of an earlier one. It tells {from} its history.")
+            }
         });
         self.ctx.send(from, Msg::AckEpoch { epoch, held });
     }

@@ -129,8 +129,12 @@ impl<I, A: Clone> Server<I, A> {
             let answer = protocol.run(&mut items, question, ctx);
             if items == self.items {
                 ctx.note(|| {
-                    "The request changes nothing, so the leader answers under its lease, without the log."
-                        .to_owned()
+                    let how = if protocol.trusts_itself() {
+                        "without checking that it leads"
+                    } else {
+                        "under its lease, without the log"
+                    };
+                    format!("The request changes nothing, so the leader answers {how}.")
                 });
                 return ctx.send(call.client, GroupMsg::Answer(call, answer));
             }
