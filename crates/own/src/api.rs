@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use serde_json::Value as Json;
 
 use crate::declarations::{Declared, Purpose, Settings, time};
-use crate::js::{Heap, Host, Kind, Result, Value, refuse};
+use crate::js::{Graph, Heap, Host, Kind, Result, Value, refuse};
 use crate::names::LONGEST;
 use crate::protocol::{Msg, Own, World};
 
@@ -67,8 +67,8 @@ pub(crate) struct Start {
     pub declared: Vec<Declared>,
     pub functions: Vec<Value>,
     pub settings: Settings,
-    /// The disk from before the start.
-    pub stored: Vec<Value>,
+    /// The number of calls of `durable` so far.
+    disks: usize,
 }
 
 pub(crate) struct Api<'a, 'c> {
@@ -164,25 +164,21 @@ impl<'a, 'c> Api<'a, 'c> {
 
     /// Writes the program's changes to the disk, if there are any.
     pub fn write_disk(&mut self, heap: &mut Heap) -> Result<()> {
-        if !std::mem::take(&mut heap.has_changed) {
-            return Ok(());
+        if std::mem::take(&mut heap.has_unwritten) {
+            self.persist(&heap.freeze_disk()?);
         }
-        let roots = heap
-            .disks
-            .clone()
-            .iter()
-            .map(|root| heap.freeze_data(root, "the disk"))
-            .collect::<Result<Vec<_>>>()?;
+        Ok(())
+    }
+
+    pub fn persist(&mut self, stored: &Graph) {
         if let Effects::Real(ctx) = &mut self.effects
-            && ctx.stable().roots.get(..roots.len()) != Some(&roots[..])
+            && ctx.stable().stored != *stored
         {
-            // A top level may send before its last `durable`, so keep the later parts.
             ctx.persist(|disk| {
-                disk.roots.splice(..roots.len().min(disk.roots.len()), roots);
+                disk.stored = stored.clone();
                 disk.owner = self.me;
             });
         }
-        Ok(())
     }
 
     fn server(&self, heap: &Heap, value: &Value) -> Result<NodeId> {
@@ -296,13 +292,9 @@ impl<'a, 'c> Api<'a, 'c> {
         if !matches!(heap.kind(initial), Some(Kind::Object | Kind::Array | Kind::Map | Kind::Set)) {
             return refuse("`durable` takes an object, as in `const disk = durable({ term: 0 })`");
         }
-        let stored = self.start("durable")?.stored.get(heap.disks.len()).cloned();
-        let disk = stored
-            .map_or_else(|| heap.freeze_data(initial, "the disk"), Ok)
-            .and_then(|disk| heap.thaw(disk))?;
-        heap.disks.push(disk.clone());
-        heap.has_changed = true;
-        Ok(disk)
+        let start = self.start("durable")?;
+        start.disks += 1;
+        heap.durable(start.disks - 1, initial)
     }
 
     fn param(&mut self, heap: &mut Heap, key: &Value, usual: &Value) -> Result<Value> {
@@ -439,11 +431,11 @@ impl Host for Api<'_, '_> {
     }
 
     fn missing(&self, name: &str) -> Option<String> {
-        let text = || {
-            format!(
-                "each server has its own `{name}`, and this function sees the whole system. Use its argument, as in `nodes[0].{name}`"
-            )
+        let advice = match self.effects {
+            _ if self.me.is_some() => return None,
+            Effects::Forbidden("judge" | "label") => "Use only its arguments".to_owned(),
+            _ => format!("Use its argument, as in `nodes[0].{name}`"),
         };
-        self.me.is_none().then(text)
+        Some(format!("each server has its own `{name}`, and this function sees the whole system. {advice}"))
     }
 }

@@ -6,7 +6,7 @@ use lightcone_sim::illustration::{Form, Illustration, Kind, Replay, Ring, RingKe
 use crate::declarations::Purpose;
 use crate::js::{Heap, Result, Value, refuse};
 use crate::protocol::{Own, State};
-use crate::watch::{Snapshot, nodes_value};
+use crate::system::Snapshot;
 
 /// The most keys of a ring, and vertices of a tree.
 const MOST: usize = 64;
@@ -25,8 +25,8 @@ pub(crate) fn illustrate(own: &Own, run: &Replay<'_, Own>) -> Option<Illustratio
     let snapshot = |me| Some(Snapshot::new(run.state(me).and_then(State::server), run.disk(me)?));
     let servers: Vec<Snapshot> =
         (0..own.world.servers).map(NodeId::server).map(snapshot).collect::<Option<_>>()?;
-    let drawn = own.script.observe_system((&own.world, "drawing"), |machine| {
-        let nodes = nodes_value(own, &mut machine.heap, &servers)?;
+    let drawn = own.script.observe_system((&own.world, "drawing"), slot, &servers, |machine, servers| {
+        let nodes = own.script.nodes_value(&mut machine.heap, servers)?;
         let value = machine.call_slot(slot, &[nodes])?;
         let heap = &mut machine.heap;
         let form = if kind == Kind::Ring {

@@ -17,6 +17,7 @@ mod scenario;
 mod search;
 mod server;
 mod show;
+mod system;
 mod watch;
 
 pub use self::js::{Style, styles};
@@ -27,11 +28,21 @@ lightcone_kit::chapter! {
     run_own: Own => explored,
 }
 
+/// Whether a file is a program, by its name or by a first line such as `#!/usr/bin/env node`. `head` is its beginning.
+pub fn is_program_file(name: &str, head: &str) -> bool {
+    let name = name.to_lowercase();
+    let first_line = head.lines().next().unwrap_or_default();
+    [".js", ".mjs", ".cjs"].iter().any(|ending| name.ends_with(ending))
+        || (first_line.starts_with("#!") && first_line.contains("node"))
+}
+
 /// Returns a program for Node.js that runs `source` as a node of Maelstrom.
 pub fn for_maelstrom(source: &str) -> String {
     let wrapper = include_str!("maelstrom.txt");
+    // Node.js allows `#!` only in a file's first line.
+    let comment = if source.trim_start_matches('\u{feff}').starts_with("#!") { "// " } else { "" };
     format!(
-        "#!/usr/bin/env node\n\"use strict\";\n\nfunction program() {{\n{}\n}}\n\n{wrapper}",
+        "#!/usr/bin/env node\n\"use strict\";\n\nfunction program() {{\n{comment}{}\n}}\n\n{wrapper}",
         source.trim_end()
     )
 }

@@ -20,7 +20,7 @@ use serde_json::{Map, Value as Json};
 use crate::api::Effects;
 use crate::client::Client;
 use crate::declarations::{MOST_SERVERS, ONE_LEADER, Purpose, SERVICE};
-use crate::js::Value;
+use crate::js::{Graph, Value};
 use crate::names::lasting;
 use crate::server::{Script, Server};
 use crate::{drawing, scenario, show, watch};
@@ -82,8 +82,8 @@ impl State {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// The results of the program's calls of `durable`.
-    pub(crate) roots: Vec<Value>,
-    /// The server that wrote `roots`. Its pictures need its name while it is down.
+    pub(crate) stored: Graph,
+    /// The server that wrote `stored`. Its pictures need its name while it is down.
     pub(crate) owner: Option<NodeId>,
     /// The number of each client's latest call.
     calls: BTreeMap<NodeId, u32>,
@@ -144,6 +144,10 @@ impl Own {
     pub(crate) fn watched(&self, purpose: Purpose) -> impl Iterator<Item = &str> {
         let is_watched = self.rules.is_none() || purpose == Purpose::Judge;
         self.rules().sample.all(purpose).filter(move |_| is_watched).map(|declared| declared.name.as_str())
+    }
+
+    pub(crate) fn has_rules(&self) -> bool {
+        self.rules.is_some()
     }
 
     pub(crate) fn has_judges(&self) -> bool {
@@ -221,11 +225,11 @@ impl Protocol for Own {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Own>) -> State {
-        let (me, stored) = (ctx.me(), ctx.stable().roots.clone());
+        let (me, stored) = (ctx.me(), ctx.stable().stored.clone());
         if me.is_client() {
             return State::Client(Client::boot(ctx));
         }
-        State::Server(self.script.start(&self.world, me, Effects::Real(ctx), stored).0)
+        State::Server(self.script.start(&self.world, me, Effects::Real(ctx), &stored).0)
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Own>, ctx: &mut Ctx<'_, Own>) {

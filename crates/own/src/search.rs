@@ -12,7 +12,8 @@ use lightcone_sim::{registry, validate};
 use crate::declarations::Purpose;
 use crate::names::{lasting, lasting_list};
 use crate::protocol::{Op, Own, Params, State};
-use crate::watch::{NO_EXCEPTION, Snapshot, exception};
+use crate::system::Snapshot;
+use crate::watch::{NO_EXCEPTION, exception};
 
 /// A client that gives up learns nothing, and each time-out would multiply the states.
 const PATIENT: Narrowed<Own> = Narrowed {

@@ -7,7 +7,7 @@ use lightcone_sim::protocol::{Ctx, Event, Status, Weight};
 
 use crate::api::{Api, Effects, Start, call_object, node_name, word};
 use crate::declarations::{Declared, Purpose, Settings};
-use crate::js::{Heap, Kind, Machine, Problem, Program, Result, Value, refuse};
+use crate::js::{Graph, Heap, Kind, Machine, Problem, Program, Result, Value, refuse};
 use crate::names::Words;
 use crate::protocol::{Msg, Own, World};
 
@@ -25,6 +25,8 @@ pub struct Server {
     pub(crate) status: Status,
     /// The exception that has stopped the server. It ignores all events until it restarts.
     pub(crate) failure: Option<Arc<Problem>>,
+    /// The working disk and the shared objects; `None` if nothing is shared, so that the stable disk can stand for them.
+    shared: Option<Graph>,
 }
 
 /// A parsed program, with the result of a trial start.
@@ -34,12 +36,17 @@ pub(crate) struct Script {
     pub settings: Settings,
     /// Server A after its first start.
     pub sample: Server,
-    pub sample_disk: Vec<Value>,
+    pub sample_disk: Graph,
 }
 
 impl Server {
     fn failed(self, problem: Problem) -> Server {
         Server { status: Status { role: "failed", ..PLAIN }, failure: Some(Arc::new(problem)), ..self }
+    }
+
+    /// The graph that `values` refer into.
+    pub(crate) fn graph<'a>(&'a self, disk: &'a Graph) -> &'a Graph {
+        self.shared.as_ref().unwrap_or(disk)
     }
 
     pub(crate) fn all(&self, purpose: Purpose) -> impl Iterator<Item = &Declared> {
@@ -96,12 +103,13 @@ impl Script {
             declared: [].into(),
             status: PLAIN,
             failure: None,
+            shared: None,
         };
         let words = Words::of(program.words());
         let mut script =
-            Script { program, words, settings: Settings::default(), sample, sample_disk: Vec::new() };
+            Script { program, words, settings: Settings::default(), sample, sample_disk: Graph::default() };
         (script.sample, script.sample_disk, script.settings) =
-            script.start(world, NodeId::server(0), Effects::Dropped, Vec::new());
+            script.start(world, NodeId::server(0), Effects::Dropped, &Graph::default());
         Ok(script)
     }
 
@@ -111,46 +119,27 @@ impl Script {
         world: &'a World,
         me: NodeId,
         effects: Effects<'a, '_>,
-        stored: Vec<Value>,
-    ) -> (Server, Vec<Value>, Settings) {
+        stored: &Graph,
+    ) -> (Server, Graph, Settings) {
         let mut api = Api::new(world, Some(me), effects);
-        api.start = Some(Start { stored, ..Start::default() });
-        let mut machine = Machine::new(&self.program, &mut api, Heap::default(), Vec::new());
+        api.start = Some(Start::default());
+        let mut machine = Machine::new(&self.program, &mut api, Heap::of(stored), Vec::new());
         let problem = machine.run_top_level().err().map(|stop| machine.problem(&stop));
         let (mut heap, mut values) = (machine.heap, machine.globals);
         let Start { declared, functions, settings, .. } = api.start.take().unwrap_or_default();
         values.extend(functions);
-        let problem = problem.or_else(|| self.copy_of_disk(&mut heap, &values));
         let blank = Server {
             me,
             values: vec![Value::Hole; values.len()].into(),
             declared: declared.into(),
             status: PLAIN,
             failure: None,
+            shared: None,
         };
         let server = self.finish(world, &mut api, (&mut heap, values), blank, problem);
         heap.burnt = 0;
-        let disk: Vec<_> =
-            heap.disks.clone().iter().map(|root| heap.freeze(root).unwrap_or_default()).collect();
+        let disk = heap.freeze_disk().unwrap_or_default();
         (self.with_role(world, server, &disk), disk, settings)
-    }
-
-    /// Finds a constant that names a part of the disk. After this step it would be a copy, and its changes would be lost.
-    fn copy_of_disk(&self, heap: &mut Heap, values: &[Value]) -> Option<Problem> {
-        heap.begin_freezing();
-        let roots = heap.disks.clone();
-        roots.iter().try_for_each(|root| heap.freeze(root).map(drop)).ok()?;
-        let is_part = |value: &Value| heap.was_frozen(value) && !roots.iter().any(|root| root.is(value));
-        let (global, _) = self
-            .program
-            .globals()
-            .zip(values)
-            .find(|(global, value)| global.is_constant && is_part(value))?;
-        let text = format!(
-            "`{}` would become a copy of a part of the disk. Keep the result of `durable`, and use its fields",
-            global.name
-        );
-        Some(Problem { line: global.line, text })
     }
 
     /// Ends a step: writes the disk, and freezes the variables. After an exception, keeps them as they were at that point.
@@ -160,28 +149,26 @@ impl Script {
         api: &mut Api<'_, '_>,
         (heap, mut values): (&mut Heap, Vec<Value>),
         before: Server,
-        mut problem: Option<Problem>,
+        problem: Option<Problem>,
     ) -> Server {
-        let mut report = |heap: &mut Heap, line: u32, result: Result<()>| {
-            if let Err(stop) = result {
-                problem.get_or_insert_with(|| Problem { line, text: heap.explain(&stop) });
-            }
-        };
         // Freezing has fuel of its own, so that the state after an endless loop can be seen.
         world.spend(std::mem::take(&mut heap.burnt));
-        let written = api.write_disk(heap);
-        report(heap, 0, written);
-        heap.begin_freezing();
-        let lines = self.program.globals().map(|global| global.line).chain(std::iter::repeat(0));
-        for ((value, old), line) in values.iter_mut().zip(&*before.values).zip(lines) {
-            let disk = heap.disks.iter().position(|root| root.is(value));
-            let frozen = disk.map_or_else(|| heap.freeze(value), |index| Ok(Value::Disk(index)));
-            *value = frozen.as_ref().unwrap_or(old).clone();
-            report(heap, line, frozen.map(drop));
-        }
-        world.spend(heap.burnt);
-        let server = Server { values: values.into(), ..before };
-        match problem {
+        let (graph, unkept) = heap.freeze_memory(&mut values, &before.values, &self.program);
+        let spent = std::mem::take(&mut heap.burnt);
+
+        // A working disk that shares nothing is its own copy.
+        let is_plain = graph.is_plain();
+        let unwritten = if is_plain && unkept.is_none() && !graph.has_function() {
+            api.persist(&graph);
+            None
+        } else {
+            api.write_disk(heap).err()
+        };
+        world.spend(spent + heap.burnt);
+
+        let server = Server { values: values.into(), shared: (!is_plain).then_some(graph), ..before };
+        let stop = unwritten.or(unkept);
+        match problem.or_else(|| stop.map(|stop| Problem { line: stop.line, text: heap.explain(&stop) })) {
             Some(problem) => server.failed(problem),
             None => server,
         }
@@ -197,49 +184,35 @@ impl Script {
         {
             ctx.set_timer_after(name.clone(), period);
         }
-        let (me, heap) = (ctx.me(), Heap::with_disks(&ctx.stable().roots));
+        let (me, heap) = (ctx.me(), Heap::of(server.graph(&ctx.stable().stored)));
         let mut api = Api::new(world, Some(me), Effects::Real(ctx));
         let mut machine = Machine::new(&self.program, &mut api, heap, server.values.to_vec());
         let problem = dispatch(&mut machine, server, &event).err().map(|stop| machine.problem(&stop));
         let (mut heap, values) = (machine.heap, machine.globals);
         let after = self.finish(world, &mut api, (&mut heap, values), server.clone(), problem);
-        *server = self.with_role(world, after, &ctx.stable().roots);
+        *server = self.with_role(world, after, &ctx.stable().stored);
     }
 
     /// Runs code that only looks at a server's state. `me` is `None` if it looks at the whole system.
     pub fn observe<T>(
         &self,
         (world, me, kind): (&World, Option<NodeId>, &'static str),
-        (values, disk): (&[Value], &[Value]),
+        (server, disk): (&Server, &Graph),
         look: impl FnOnce(&mut Machine<'_>) -> Result<T>,
     ) -> std::result::Result<T, Problem> {
         let mut api = Api::new(world, me, Effects::Forbidden(kind));
-        let mut machine = Machine::new(&self.program, &mut api, Heap::with_disks(disk), values.to_vec());
+        let mut machine =
+            Machine::new(&self.program, &mut api, Heap::of(server.graph(disk)), server.values.to_vec());
         let result = look(&mut machine).map_err(|stop| machine.problem(&stop));
-        world.spend(machine.heap.burnt + values.len() / 4);
+        world.spend(machine.heap.burnt + server.values.len() / 4);
         result.map_err(|problem| Problem { text: format!("in `{kind}`: {}", problem.text), ..problem })
     }
 
-    /// Calls a function of the sample that looks at the whole system. It sees the program's constants, but no state.
-    pub fn observe_system<T>(
-        &self,
-        (world, kind): (&World, &'static str),
-        look: impl FnOnce(&mut Machine<'_>) -> Result<T>,
-    ) -> std::result::Result<T, Problem> {
-        let mut values = self.sample.values.to_vec();
-        for (value, global) in values.iter_mut().zip(self.program.globals()) {
-            if global.is_assigned || matches!(value, Value::Disk(_)) {
-                *value = Value::Hole;
-            }
-        }
-        self.observe((world, None, kind), (&values, &[]), look)
-    }
-
     /// The words that a server would answer to a call at once, in sorted order; `None` if it gives no answer.
-    pub fn would_answer(&self, world: &World, server: &Server, disk: &[Value], call: &str) -> Option<String> {
+    pub fn would_answer(&self, world: &World, server: &Server, disk: &Graph, call: &str) -> Option<String> {
         let mut api = Api::new(world, Some(server.me), Effects::Dropped);
         let mut machine =
-            Machine::new(&self.program, &mut api, Heap::with_disks(disk), server.values.to_vec());
+            Machine::new(&self.program, &mut api, Heap::of(server.graph(disk)), server.values.to_vec());
         let object = call_object(&mut machine.heap, NodeId::client(0), u32::MAX).ok()?;
         let result = machine.call_by_words(server, Purpose::Call, call, vec![object]);
         let mut heap = machine.heap;
@@ -258,11 +231,11 @@ impl Script {
         Some(format!("[{}]", items.join(" ")))
     }
 
-    fn with_role(&self, world: &World, server: Server, disk: &[Value]) -> Server {
+    fn with_role(&self, world: &World, server: Server, disk: &Graph) -> Server {
         let Some(slot) = server.slot(Purpose::Role, "role").filter(|_| server.failure.is_none()) else {
             return server;
         };
-        let status = self.observe((world, Some(server.me), "role"), (&server.values, disk), |machine| {
+        let status = self.observe((world, Some(server.me), "role"), (&server, disk), |machine| {
             let role = machine.call_slot(slot, &[])?;
             let name = if role.is_primitive() { role.clone() } else { machine.heap.field(&role, "name")? };
             let Some(name) = name.as_text().and_then(|name| self.words.get(name)) else {

@@ -9,7 +9,7 @@ use lightcone_sim::protocol::{Field, LogItem, MsgView, View};
 use crate::api::Effects;
 use crate::client::REFUSED;
 use crate::declarations::Purpose;
-use crate::js::{Heap, Kind, Problem, Result, Value, shorten};
+use crate::js::{Graph, Heap, Kind, Problem, Result, Value, shorten};
 use crate::names::lasting;
 use crate::protocol::{Disk, Msg, Own, State};
 use crate::server::Server;
@@ -35,14 +35,9 @@ fn digest(text: &str) -> String {
     if short == text { short } else { format!("{short} #{:08x}", Value::text(text).summary().hash as u32) }
 }
 
-fn converging(
-    own: &Own,
-    server: &Server,
-    disk: &[Value],
-    name: &str,
-) -> std::result::Result<String, Problem> {
+fn converging(own: &Own, server: &Server, disk: &Graph, name: &str) -> std::result::Result<String, Problem> {
     let Some(slot) = server.slot(Purpose::Converge, name) else { return Ok(String::new()) };
-    own.script.observe((&own.world, Some(server.me), "converge"), (&server.values, disk), |machine| {
+    own.script.observe((&own.world, Some(server.me), "converge"), (server, disk), |machine| {
         machine.call_slot(slot, &[]).and_then(|value| machine.heap.words(&value))
     })
 }
@@ -57,11 +52,13 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
     };
     let mut view =
         server.failure.iter().fold(View::default(), |view, failure| view.field("exception", failure));
-    let (mut heap, mut fields) = (Heap::default(), Vec::new());
+
+    let graph = server.graph(&disk.stored);
+    let mut heap = Heap::of(graph);
+    let mut fields = Vec::new();
     for (global, value) in own.script.program.globals().zip(&*server.values).take(MOST_FIELDS) {
-        let root = if let Value::Disk(index) = value { disk.roots.get(*index) } else { None };
-        if let Some(root) = root.filter(|root| heap.kind(root) == Some(Kind::Object)) {
-            let entries = heap.thaw(root.clone()).and_then(|root| heap.entries(&root)).unwrap_or_default();
+        if heap.is_disk(value) && heap.kind(value) == Some(Kind::Object) {
+            let entries = heap.thaw(value.clone()).and_then(|root| heap.entries(&root)).unwrap_or_default();
             let names: Option<Vec<_>> =
                 entries.iter().map(|(key, _)| own.script.words.get(key.as_text()?)).collect();
             if let Some(names) = names.filter(|names| (1..MOST_FIELDS).contains(&names.len())) {
@@ -75,19 +72,21 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
             }
         }
         if !value.is_hole() && !heap.is_function(value) {
-            fields.push((lasting(global.name), root.unwrap_or(value).show(FIELD), root.is_some()));
+            let is_on_disk = matches!(value, Value::Shared(number) if *number < graph.on_disk);
+            let is_durable = heap.is_disk(value) || (is_on_disk && !global.is_assigned);
+            fields.push((lasting(global.name), heap.show(value, FIELD), is_durable));
         }
     }
     // The hunter compares all fields of a converging name, so such a field replaces a variable of that name.
     fields.retain(|field| !own.watched(Purpose::Converge).any(|name| name == field.0));
     view.fields.extend(fields.into_iter().map(|(name, value, durable)| Field { name, value, durable }));
     for name in own.watched(Purpose::Converge) {
-        let text = converging(own, server, &disk.roots, name)
+        let text = converging(own, server, &disk.stored, name)
             .unwrap_or_else(|problem| format!("error at {}, {problem}", server.me));
         view = view.field(lasting(name), digest(&text));
     }
     if let Some((name, call)) = answer_field(own).zip(own.rules().settings.converges.as_ref()) {
-        let answer = own.script.would_answer(&own.world, server, &disk.roots, call);
+        let answer = own.script.would_answer(&own.world, server, &disk.stored, call);
         view = view.field(
             lasting(&name),
             digest(&answer.unwrap_or_else(|| format!("none at once from {}", server.me))),
@@ -107,14 +106,14 @@ pub(crate) fn try_pictures(own: &Own) -> std::result::Result<(), Problem> {
 
 /// A server that is down has the pictures that read its disk.
 pub(crate) fn pictures(own: &Own, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-    let restarted = (state.is_none() && !disk.roots.is_empty()).then(|| {
+    let restarted = (state.is_none() && disk.stored.disks > 0).then(|| {
         own.script
-            .start(&own.world, disk.owner.unwrap_or(NodeId::server(0)), Effects::Dropped, disk.roots.clone())
+            .start(&own.world, disk.owner.unwrap_or(NodeId::server(0)), Effects::Dropped, &disk.stored)
             .0
     });
     let Some(server) = state.and_then(State::server).or(restarted.as_ref()) else { return Vec::new() };
     let shown = server.all(Purpose::Picture).take(8).filter_map(|declared| {
-        match picture(own, server, &disk.roots, &declared.name) {
+        match picture(own, server, &disk.stored, &declared.name) {
             Ok((picture, reads_disk)) => picture.filter(|_| state.is_some() || reads_disk),
             Err(_) if state.is_none() || server.failure.is_some() => None,
             Err(problem) => Some(Picture::value(
@@ -130,13 +129,13 @@ pub(crate) fn pictures(own: &Own, state: Option<&State>, disk: &Disk) -> Vec<Pic
 fn picture(
     own: &Own,
     server: &Server,
-    disk: &[Value],
+    disk: &Graph,
     name: &str,
 ) -> std::result::Result<(Option<Picture>, bool), Problem> {
     let Some(slot) = server.slot(Purpose::Picture, name) else { return Ok((None, false)) };
-    own.script.observe((&own.world, Some(server.me), "picture"), (&server.values, disk), |machine| {
+    own.script.observe((&own.world, Some(server.me), "picture"), (server, disk), |machine| {
         let value = machine.call_slot(slot, &[])?;
-        let reads_disk = machine.heap.disks.iter().any(|root| matches!(root, Value::Live(_)));
+        let reads_disk = machine.heap.has_read_disk();
         Ok((picture_of(&mut machine.heap, lasting(name), &value, own.world.servers)?, reads_disk))
     })
 }
@@ -255,7 +254,7 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     let mut heap = Heap::default();
     let live = heap.thaw(body.clone()).unwrap_or_default();
     let own_label = own.script.sample.slot(Purpose::Label, kind).map(|slot| {
-        let label = own.script.observe_system((&own.world, "label"), |machine| {
+        let label = own.script.observe_system((&own.world, "label"), slot, &[], |machine, _| {
             let body = machine.heap.thaw(body.clone())?;
             machine.call_slot(slot, &[body]).map(|label| machine.heap.show_bare(&label, LABEL))
         });
@@ -294,7 +293,7 @@ pub(crate) fn with_fact(own: &Own, msg: &Msg, name: &str, value: i64) -> Option<
     facts(own, msg).iter().find(|fact| fact.0 == name && value.unsigned_abs() < 1_000_000_000_000_000)?;
     let Value::Live(object) = heap.thaw(body.clone()).ok()? else { return None };
     heap.insert(object, Value::text(name), Value::Number(value as f64)).ok()?;
-    Some(Msg::Peer { kind: kind.clone(), body: heap.freeze(&Value::Live(object)).ok()? })
+    Some(Msg::Peer { kind: kind.clone(), body: heap.freeze_data(&Value::Live(object), "a message").ok()? })
 }
 
 /// The program in the form of `lightcone_sim::rules`. A line's label is its number.

@@ -1,7 +1,6 @@
 //! Watches a program's properties in a run: exceptions, `agree`, `invariant` and `judge`.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -15,6 +14,7 @@ use crate::js::{Heap, Kind, Problem, Result, Value, refuse, shorten};
 use crate::names::lasting;
 use crate::protocol::{Disk, Op, Own, State};
 use crate::server::Server;
+use crate::system::Snapshot;
 
 pub(crate) const NO_EXCEPTION: &str = "no exception";
 
@@ -30,48 +30,14 @@ pub(crate) fn monitors(own: &Own) -> Vec<Box<dyn Monitor<Own>>> {
         monitors.push(Box::new(Invariant { name, servers: BTreeMap::new(), is_broken: false }));
     }
     for name in own.watched(Purpose::Judge).map(lasting) {
-        monitors.push(Box::new(Judge { name, calls: Vec::new(), is_reported: false }));
+        monitors.push(Box::new(Judge {
+            name,
+            calls: Vec::new(),
+            servers: BTreeMap::new(),
+            is_reported: false,
+        }));
     }
     monitors
-}
-
-/// A server's variables, if it is up, and its disk.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Snapshot {
-    values: Option<Arc<[Value]>>,
-    disk: Vec<Value>,
-}
-
-impl Snapshot {
-    pub fn new(server: Option<&Server>, disk: &Disk) -> Snapshot {
-        let server = server.filter(|server| server.failure.is_none());
-        Snapshot { values: server.map(|server| server.values.clone()), disk: disk.roots.clone() }
-    }
-}
-
-/// The argument of an invariant: an object for each server, with `me`, `up` and its variables. A server that is down has
-/// only its disk, or that of a first start if it has lost it.
-pub(crate) fn nodes_value(own: &Own, heap: &mut Heap, servers: &[Snapshot]) -> Result<Value> {
-    let (script, mut nodes) = (&own.script, Vec::new());
-    for (number, Snapshot { values, disk }) in (0..).zip(servers) {
-        let mut fields =
-            vec![("me", node_name(NodeId::server(number))), ("up", Value::Bool(values.is_some()))];
-        for (global, value) in
-            script.program.globals().zip(&**values.as_ref().unwrap_or(&script.sample.values))
-        {
-            match value {
-                Value::Disk(index) => fields.extend(
-                    disk.get(*index)
-                        .or(script.sample_disk.get(*index))
-                        .map(|root| (global.name, root.clone())),
-                ),
-                _ if values.is_none() || value.is_hole() || heap.is_function(value) => {}
-                _ => fields.push((global.name, value.clone())),
-            }
-        }
-        nodes.push(heap.object(&fields)?);
-    }
-    heap.array(nodes)
 }
 
 pub(crate) fn exception(server: &Server) -> Option<String> {
@@ -113,7 +79,7 @@ impl Own {
             return Ok(Vec::new());
         };
         let reached =
-            self.script.observe((&self.world, Some(me), "agree"), (&server.values, &disk.roots), |machine| {
+            self.script.observe((&self.world, Some(me), "agree"), (server, &disk.stored), |machine| {
                 let (table, heap) = (machine.call_slot(slot, &[])?, &mut machine.heap);
                 let entries = match heap.kind(&table) {
                     Some(Kind::Object | Kind::Map) => heap.entries(&table)?,
@@ -143,20 +109,21 @@ impl Own {
     /// Describes how an invariant is broken, if it is.
     pub(crate) fn broken(&self, name: &str, servers: &[Snapshot]) -> Option<String> {
         let slot = self.script.sample.slot(Purpose::Invariant, name)?;
-        let broken = self.script.observe_system((&self.world, "invariant"), |machine| {
-            let nodes = nodes_value(self, &mut machine.heap, servers)?;
-            match machine.call_slot(slot, &[nodes])? {
-                Value::Bool(holds) => Ok((!holds).then(|| format!("The invariant “{name}” is false."))),
-                Value::Text(sentence) => Ok(Some(shorten(&sentence, 400).to_string())),
-                other => refuse(format!(
-                    "the function must return true, false or a sentence, but returns {}",
-                    machine.heap.show(&other, 40)
-                )),
-            }
-        });
+        let broken =
+            self.script.observe_system((&self.world, "invariant"), slot, servers, |machine, servers| {
+                let nodes = self.script.nodes_value(&mut machine.heap, servers)?;
+                match self.script.call_property(machine, slot, &[nodes])? {
+                    Value::Bool(holds) => Ok((!holds).then(|| format!("The invariant “{name}” is false."))),
+                    Value::Text(sentence) => Ok(Some(shorten(&sentence, 400).to_string())),
+                    other => refuse(format!(
+                        "the function must return true, false or a sentence, but returns {}",
+                        machine.heap.show(&other, 40)
+                    )),
+                }
+            });
         match broken {
             Ok(sentence) => sentence,
-            Err(problem) if servers.iter().all(|server| server.values.is_some()) => Some(mistake(&problem)),
+            Err(problem) if servers.iter().all(Snapshot::is_up) => Some(mistake(&problem)),
             Err(problem) => {
                 Some(format!("{} A server that is down has only its disk: look at `up`.", mistake(&problem)))
             }
@@ -257,6 +224,8 @@ impl Monitor<Own> for Invariant {
 struct Judge {
     name: &'static str,
     calls: Vec<SeenCall>,
+    /// Each server's latest state while it was up, which tells the program's constants from its state.
+    servers: BTreeMap<NodeId, Snapshot>,
     is_reported: bool,
 }
 
@@ -297,7 +266,7 @@ impl SeenCall {
         if let Value::Live(object) = call {
             fields.into_iter().try_for_each(|(key, value)| heap.insert(object, Value::text(key), value))?;
         }
-        (self.value, self.is_open) = (heap.freeze(&call)?, ending.is_none());
+        (self.value, self.is_open) = (heap.freeze_data(&call, "a call")?, ending.is_none());
         Ok(())
     }
 }
@@ -310,11 +279,12 @@ impl Judge {
     /// Returns the judge's sentence about the call at a place, if it finds fault.
     fn verdict(&self, own: &Own, place: usize) -> Option<String> {
         let slot = own.rules().sample.slot(Purpose::Judge, self.name)?;
-        let verdict = own.rules().observe_system((&own.world, "judge"), |machine| {
+        let servers: Vec<Snapshot> = self.servers.values().cloned().collect();
+        let verdict = own.rules().observe_system((&own.world, "judge"), slot, &servers, |machine, _| {
             let calls =
                 machine.heap.make(Kind::Array, self.calls.iter().map(|call| call.value.clone()).collect())?;
             let call = machine.heap.item(calls, place)?;
-            match machine.call_slot(slot, &[call, Value::Live(calls)])? {
+            match own.rules().call_property(machine, slot, &[call, Value::Live(calls)])? {
                 Value::Text(text) => Ok(Some(shorten(&text, 400))),
                 other if !other.is_truthy() => Ok(None),
                 _ => refuse("the function must return a sentence about the fault, or nothing"),
@@ -339,6 +309,9 @@ impl Monitor<Own> for Judge {
     }
 
     fn observe(&mut self, seen: Seen<'_, Own>, report: &mut Report<'_>) {
+        if let Some(server) = seen.state.and_then(State::server).filter(|_| !seen.protocol.has_rules()) {
+            self.servers.insert(server.me, Snapshot::new(Some(server), seen.stable));
+        }
         if !seen.event.node.is_client() || self.is_reported || self.calls.len() > JUDGED_CALLS {
             return;
         }

@@ -6,9 +6,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::freeze::Mark;
+use super::graph::Graph;
 use super::list::List;
 use super::stop::{Result, refuse, type_error};
-use super::value::{Body, Frozen, Kind, Summary, Value, View};
+use super::value::{Body, Frozen, Kind, Value, View};
 
 /// The fuel of one step. An operation costs 1, and a copy costs in proportion to its size.
 const FUEL: usize = 100_000;
@@ -19,21 +21,35 @@ pub(super) const DEEPEST: u32 = 100;
 #[derive(Default)]
 pub(crate) struct Heap {
     pub(super) slots: Vec<Slot>,
-    /// The results of the program's calls of `durable`.
-    pub disks: Vec<Value>,
+    /// The objects of all loaded graphs, the server's own first. An object that was read is live here.
+    pub(super) table: Vec<Value>,
+    /// `Graph::disks` and `Graph::on_disk` of the server's own graph.
+    old_disks: usize,
+    on_disk: usize,
+    /// The disks that this step has created.
+    new_disks: Vec<Value>,
+    /// The built-in lists in use.
+    fixed: Vec<usize>,
     pub burnt: usize,
-    /// Whether an object has changed since the owner last reset this.
-    pub has_changed: bool,
-    /// Counts the calls of `begin_freezing`.
-    pass: u32,
+    /// Whether the disk may have changed since the owner last reset this.
+    pub has_unwritten: bool,
+    /// Counts the freezers.
+    pub(super) pass: u32,
 }
 
 pub(super) struct Slot {
-    content: Content,
+    pub content: Content,
+    /// The tree that an own body was copied from, until the object or a part of it changes.
+    original: Option<Arc<Frozen>>,
+    /// The object whose tree this was a part of.
+    pub owner: Option<usize>,
+    /// The place in `Heap::table` from which the references in the body count.
+    pub base: usize,
+    /// Whether the object has been a part of the written disk in this step.
+    pub is_on_disk: bool,
     /// The name of a built-in list that programs must not change.
-    fixed: Option<&'static str>,
-    /// The last pass that froze this object.
-    pass: u32,
+    pub fixed: Option<&'static str>,
+    pub mark: Mark,
     /// The number of keys that are holes.
     pub removed: usize,
     /// The number of keys that searches have compared.
@@ -42,14 +58,68 @@ pub(super) struct Slot {
     pub index: Option<BTreeMap<u64, usize>>,
 }
 
-enum Content {
-    Shared(Arc<Frozen>),
+pub(super) enum Content {
+    Frozen(Arc<Frozen>),
     Own(Body),
 }
 
 impl Heap {
-    pub fn with_disks(disks: &[Value]) -> Heap {
-        Heap { disks: disks.to_vec(), slots: Vec::with_capacity(16), ..Heap::default() }
+    pub fn of(graph: &Graph) -> Heap {
+        let mut heap = Heap {
+            old_disks: graph.disks,
+            on_disk: graph.on_disk,
+            slots: Vec::with_capacity(16),
+            ..Heap::default()
+        };
+        heap.load(graph);
+        heap
+    }
+
+    /// Makes a graph's objects readable. Returns the base for its references.
+    pub fn load(&mut self, graph: &Graph) -> usize {
+        self.extend_table(&graph.objects)
+    }
+
+    fn extend_table(&mut self, objects: &[Value]) -> usize {
+        self.burnt += objects.len() / 16;
+        self.table.extend_from_slice(objects);
+        self.table.len() - objects.len()
+    }
+
+    /// The result of the program's n-th `durable`: the stored object, or else `first` itself.
+    pub fn durable(&mut self, number: usize, first: &Value) -> Result<Value> {
+        if number < self.old_disks {
+            return self.thaw(Value::Shared(number));
+        }
+        // The disk is written later, when an error would have no line.
+        self.freeze_data(first, "the disk")?;
+        self.new_disks.push(first.clone());
+        self.has_unwritten = true;
+        Ok(first.clone())
+    }
+
+    /// The results of `durable`, live. Includes the stored ones that a top level has yet to ask for.
+    pub(super) fn disks(&mut self) -> Vec<Value> {
+        let count = self.old_disks;
+        let live = |number| self.referent(&Value::Shared(number), 0).map(Value::Live).unwrap_or_default();
+        let mut disks: Vec<Value> = (0..count).map(live).collect();
+        disks.extend_from_slice(&self.new_disks);
+        disks
+    }
+
+    /// Whether a value is a result of `durable`.
+    pub fn is_disk(&self, value: &Value) -> bool {
+        match value {
+            Value::Shared(number) => *number < self.old_disks,
+            Value::Live(_) => {
+                self.table[..self.old_disks].iter().chain(&self.new_disks).any(|disk| disk.is(value))
+            }
+            _ => false,
+        }
+    }
+
+    pub fn has_read_disk(&self) -> bool {
+        self.slots.iter().any(|slot| slot.is_on_disk)
     }
 
     pub fn burn(&mut self, fuel: usize) -> Result<()> {
@@ -63,15 +133,25 @@ impl Heap {
         )
     }
 
-    fn add(&mut self, content: Content) -> Result<usize> {
-        self.burn(2)?;
-        self.slots.push(Slot { content, fixed: None, pass: 0, removed: 0, compared: 0, index: None });
-        Ok(self.slots.len() - 1)
+    fn add(&mut self, content: Content, base: usize) -> usize {
+        self.slots.push(Slot {
+            content,
+            original: None,
+            owner: None,
+            base,
+            is_on_disk: false,
+            fixed: None,
+            mark: Mark::default(),
+            removed: 0,
+            compared: 0,
+            index: None,
+        });
+        self.slots.len() - 1
     }
 
     pub fn make(&mut self, kind: Kind, items: Vec<Value>) -> Result<usize> {
-        self.burn(items.len() / 2)?;
-        self.add(Content::Own(Body { kind, keys: List::default(), items: items.into() }))
+        self.burn(2 + items.len() / 2)?;
+        Ok(self.add(Content::Own(Body { kind, keys: List::default(), items: items.into() }), 0))
     }
 
     pub fn array(&mut self, items: Vec<Value>) -> Result<Value> {
@@ -79,9 +159,20 @@ impl Heap {
     }
 
     pub fn fixed_array(&mut self, name: &'static str, items: Vec<Value>) -> Result<Value> {
-        let array = self.make(Kind::Array, items)?;
+        self.burn(2 + items.len() / 2)?;
+        Ok(Value::Live(self.fixed_slot(name, items.into())))
+    }
+
+    /// The one object for a built-in list. An invariant can meet the `peers` of several servers.
+    fn fixed_slot(&mut self, name: &'static str, items: List) -> usize {
+        if let Some(&array) = self.fixed.iter().find(|&&array| self.body(array).items.iter().eq(items.iter()))
+        {
+            return array;
+        }
+        let array = self.add(Content::Own(Body { kind: Kind::Array, keys: List::default(), items }), 0);
         self.slots[array].fixed = Some(name);
-        Ok(Value::Live(array))
+        self.fixed.push(array);
+        array
     }
 
     pub fn text(&mut self, text: &str) -> Result<Value> {
@@ -91,13 +182,44 @@ impl Heap {
 
     pub(super) fn body(&self, object: usize) -> &Body {
         match &self.slots[object].content {
-            Content::Shared(frozen) => &frozen.body,
+            Content::Frozen(frozen) => &frozen.body,
             Content::Own(body) => body,
         }
     }
 
+    /// The object behind a reference, live or frozen; any other value itself.
+    pub(super) fn follow<'a>(&'a self, value: &'a Value, base: usize) -> &'a Value {
+        if let Value::Shared(number) = value { self.table.get(base + number).unwrap_or(value) } else { value }
+    }
+
+    /// JavaScript's `===` between a key or an item of `owner`, which may not have been read yet, and a program's value.
+    pub(super) fn is_same(&self, owner: usize, part: &Value, value: &Value) -> bool {
+        match (value, part) {
+            (Value::Live(_), Value::Shared(_)) => self.follow(part, self.slots[owner].base).is(value),
+            (Value::Live(object), Value::Frozen(frozen)) => {
+                frozen.fixed.is_some() && frozen.fixed == self.slots[*object].fixed
+            }
+            _ => part.is(value),
+        }
+    }
+
+    /// An object's frozen form, if it is still right and holds no reference.
+    pub(super) fn plain_tree(&self, object: usize) -> Option<&Arc<Frozen>> {
+        let slot = &self.slots[object];
+        let tree =
+            if let Content::Frozen(frozen) = &slot.content { Some(frozen) } else { slot.original.as_ref() };
+        tree.filter(|tree| !tree.summary.has_reference)
+    }
+
+    /// Forgets the frozen form of an object, and of its owners.
+    pub(super) fn outdate(&mut self, mut object: Option<usize>) {
+        while let Some(slot) = object.map(|object| &mut self.slots[object]) {
+            object = slot.original.take().and(slot.owner);
+        }
+    }
+
     pub(super) fn body_of<'a>(&'a self, value: &'a Value) -> Option<&'a Body> {
-        match value {
+        match self.follow(value, 0) {
             Value::Live(object) => Some(self.body(*object)),
             Value::Frozen(frozen) => Some(&frozen.body),
             _ => None,
@@ -119,14 +241,17 @@ impl Heap {
     }
 
     fn own(&mut self, object: usize) -> Result<&mut Body> {
-        if let Content::Shared(frozen) = &self.slots[object].content {
+        if let Content::Frozen(frozen) = &self.slots[object].content {
             let body = frozen.body.clone();
             self.burn(body.keys.weight() + body.items.weight())?;
-            self.slots[object].content = Content::Own(body);
+            let slot = &mut self.slots[object];
+            if let Content::Frozen(frozen) = std::mem::replace(&mut slot.content, Content::Own(body)) {
+                slot.original = Some(frozen);
+            }
         }
         match &mut self.slots[object].content {
             Content::Own(body) => Ok(body),
-            Content::Shared(_) => unreachable!("the body was copied above"),
+            Content::Frozen(_) => unreachable!("the body was copied above"),
         }
     }
 
@@ -134,32 +259,90 @@ impl Heap {
         if let Some(name) = self.slots[object].fixed {
             return refuse(format!("`{name}` cannot be changed. Make a copy with `[...{name}]`"));
         }
-        self.has_changed = true;
+        self.has_unwritten |= self.slots[object].is_on_disk;
+        self.own(object)?;
+        self.outdate(Some(object));
         self.own(object)
     }
 
-    /// Makes a value ready for the program.
-    pub fn thaw(&mut self, value: Value) -> Result<Value> {
-        match value {
-            Value::Frozen(frozen) => self.add(Content::Shared(frozen)).map(Value::Live),
-            Value::Disk(index) => {
-                let Some(disk) = self.disks.get(index).cloned() else { return Ok(Value::Undefined) };
-                self.disks[index] = self.thaw(disk)?;
-                Ok(self.disks[index].clone())
+    /// The live object that a value refers to; `None` for a tree or a plain value.
+    pub(super) fn referent(&mut self, value: &Value, base: usize) -> Option<usize> {
+        let place = match value {
+            Value::Live(object) => return Some(*object),
+            Value::Frozen(frozen) => {
+                return frozen.fixed.map(|name| self.fixed_slot(name, frozen.body.items.clone()));
             }
-            value => Ok(value),
+            Value::Shared(number) => base + number,
+            _ => return None,
+        };
+
+        let object = match std::mem::take(self.table.get_mut(place)?) {
+            Value::Frozen(frozen) if frozen.fixed.is_none() => self.add(Content::Frozen(frozen), base),
+            other => self.referent(&other, base)?,
+        };
+        self.slots[object].is_on_disk |= place < self.on_disk;
+        self.table[place] = Value::Live(object);
+        Some(object)
+    }
+
+    /// Makes a copy, or a value of the server's own memory, ready for the program.
+    pub fn thaw(&mut self, value: Value) -> Result<Value> {
+        self.thaw_at(value, 0)
+    }
+
+    /// Like `thaw`, for a value whose graph was loaded at `base`.
+    pub fn thaw_at(&mut self, value: Value, base: usize) -> Result<Value> {
+        let object = match value {
+            Value::Frozen(frozen) if frozen.fixed.is_none() => Some(self.add(Content::Frozen(frozen), base)),
+            Value::Frozen(_) | Value::Shared(_) => self.referent(&value, base),
+            Value::Graph(objects) => {
+                let base = self.extend_table(&objects);
+                self.referent(&Value::Shared(0), base)
+            }
+            _ => return Ok(value),
+        };
+        self.burn(2)?;
+        Ok(object.map(Value::Live).unwrap_or_default())
+    }
+
+    /// Thaws a key or an item. `list` selects the list in which it stands at `place`.
+    fn thaw_part(
+        &mut self,
+        owner: usize,
+        part: Value,
+        place: usize,
+        list: fn(&mut Body) -> &mut List,
+    ) -> Result<Value> {
+        let is_reference = matches!(part, Value::Shared(_));
+        let live = self.thaw_at(part, self.slots[owner].base)?;
+        // The table remembers a shared object. Any other is remembered by its owner.
+        if let Value::Live(object) = live
+            && !is_reference
+        {
+            self.slots[object].owner = Some(owner);
+            self.slots[object].is_on_disk = self.slots[owner].is_on_disk;
+            list(self.own(owner)?).set(place, live.clone());
         }
+        Ok(live)
     }
 
     /// The item at a place, or a hole. Reading it twice gives the same object.
     pub fn item(&mut self, object: usize, place: usize) -> Result<Value> {
         match self.body(object).items.get(place).cloned() {
-            Some(frozen @ Value::Frozen(_)) => {
-                let live = self.thaw(frozen)?;
-                self.own(object)?.items.set(place, live.clone());
-                Ok(live)
+            Some(item @ (Value::Frozen(_) | Value::Shared(_) | Value::Graph(_))) => {
+                self.thaw_part(object, item, place, |body| &mut body.items)
             }
             item => Ok(item.unwrap_or(Value::Hole)),
+        }
+    }
+
+    /// The key at a place. Reading it twice gives the same object.
+    pub(super) fn key_at(&mut self, table: usize, place: usize) -> Result<Option<Value>> {
+        match self.body(table).keys.get(place).cloned() {
+            Some(key @ (Value::Frozen(_) | Value::Shared(_))) => {
+                self.thaw_part(table, key, place, |body| &mut body.keys).map(Some)
+            }
+            key => Ok(key),
         }
     }
 
@@ -206,7 +389,7 @@ impl Heap {
         if is_over {
             return Ok(None);
         }
-        let key = self.body(source).keys.get(place).cloned().unwrap_or(Value::count(place));
+        let key = self.key_at(source, place)?.unwrap_or(Value::count(place));
         if view == View::Keys {
             return Ok(Some(key));
         }
@@ -222,92 +405,4 @@ impl Heap {
         }
         Ok(all)
     }
-
-    /// Begins a series of calls of `freeze` that belong to one state.
-    pub fn begin_freezing(&mut self) {
-        self.pass += 1;
-    }
-
-    /// Whether this object was frozen since `begin_freezing`, perhaps as a part of another.
-    pub fn was_frozen(&self, value: &Value) -> bool {
-        matches!(value, Value::Live(object) if self.slots[*object].pass == self.pass)
-    }
-
-    /// Returns an immutable copy. The value itself stays usable.
-    pub fn freeze(&mut self, value: &Value) -> Result<Value> {
-        let mut copy = value.clone();
-        self.freeze_within(&mut copy, DEEPEST)?;
-        Ok(copy)
-    }
-
-    /// Like `freeze`, for a value that leaves the node's memory. `what` names it in the error.
-    pub fn freeze_data(&mut self, value: &Value, what: &str) -> Result<Value> {
-        self.begin_freezing();
-        let frozen = self.freeze(value)?;
-        if frozen.summary().has_function {
-            refuse(format!("{what} cannot hold a function"))
-        } else {
-            Ok(frozen)
-        }
-    }
-
-    fn freeze_within(&mut self, value: &mut Value, depth: u32) -> Result<()> {
-        self.burn(1 + value.weight())?;
-        if let (&Value::Live(object), 1..) = (&*value, depth) {
-            *value = Value::Frozen(self.freeze_object(object, depth - 1)?);
-        }
-        match value {
-            Value::Frozen(frozen) if frozen.summary.depth <= depth => Ok(()),
-            Value::Frozen(_) | Value::Live(_) => refuse(
-                "this value contains itself, or is nested more than 100 deep. Refer to it by a name or a number",
-            ),
-            _ => Ok(()),
-        }
-    }
-
-    fn freeze_object(&mut self, object: usize, depth: u32) -> Result<Arc<Frozen>> {
-        let is_second = std::mem::replace(&mut self.slots[object].pass, self.pass) == self.pass;
-        if is_second && self.is_changeable_cell(object) {
-            return refuse(
-                "two stored functions share a local variable. Move that variable to the top level",
-            );
-        }
-        let slot = &self.slots[object];
-        let mut body = match &slot.content {
-            Content::Shared(frozen) => return Ok(frozen.clone()),
-            Content::Own(body) if slot.removed > 0 => without_holes(body),
-            Content::Own(body) => body.clone(),
-        };
-        let kind = match body.kind {
-            Kind::Array => Summary::of(1),
-            Kind::Object => Summary::of(2),
-            Kind::Error => Summary::of(3),
-            Kind::Map => Summary::of(4),
-            Kind::Set => Summary::of(5),
-            Kind::Cell { .. } => Summary::of(6),
-            Kind::Closure(function) => Value::Function(function).summary(),
-            Kind::Iterator(_) => return refuse("an iterator cannot be kept. Make it an array with `[...]`"),
-        };
-        self.burn(2 + body.keys.weight() + body.items.weight() + slot.removed)?;
-        let freeze = &mut |value: &mut Value| self.freeze_within(value, depth);
-        let summary = kind.then(body.keys.freeze(freeze)?).then(body.items.freeze(freeze)?);
-        Ok(Arc::new(Frozen { body, summary: Summary { depth: summary.depth + 1, ..summary } }))
-    }
-
-    /// Whether two copies of this captured variable could come to differ.
-    fn is_changeable_cell(&self, object: usize) -> bool {
-        let body = self.body(object);
-        let holds_data =
-            || body.items.iter().any(|item| self.kind(item).is_some() && !self.is_function(item));
-        matches!(body.kind, Kind::Cell { is_assigned } if is_assigned || holds_data())
-    }
-}
-
-fn without_holes(body: &Body) -> Body {
-    let mut dense = Body { kind: body.kind, keys: List::default(), items: List::default() };
-    for (key, item) in body.keys.iter().zip(body.items.iter()).filter(|(key, _)| !key.is_hole()) {
-        dense.keys.push(key.clone());
-        dense.items.push(item.clone());
-    }
-    dense
 }

@@ -134,7 +134,8 @@ impl<'a> Lexer<'a> {
         let rest = self.rest();
         let Some(first) = rest.chars().next() else { return Ok(TokenKind::End) };
         let has_digit_at = |place: usize| rest.as_bytes().get(place).is_some_and(u8::is_ascii_digit);
-        if self.eat("//") {
+        let is_at_start = matches!(&self.source[..self.at], "" | "\u{feff}");
+        if self.eat("//") || (is_at_start && self.eat("#!")) {
             self.skip_while(|letter| !matches!(letter, '\n' | '\u{2028}' | '\u{2029}'));
             return Ok(TokenKind::Comment);
         }
@@ -177,7 +178,17 @@ impl<'a> Lexer<'a> {
         if last.ends_with(['e', 'E']) && !last.contains(['x', 'X']) && (self.eat("-") || self.eat("+")) {
             self.skip_while(is_part);
         }
-        let text = self.source[start..self.at].replace('_', "");
+
+        let written = &self.source[start..self.at];
+        let radix = if written.contains(['x', 'X']) { 16 } else { 10 };
+        let is_digit = |letter: char| letter.is_digit(radix);
+        let is_between_digits =
+            |at: usize| written[..at].ends_with(is_digit) && written[at + 1..].starts_with(is_digit);
+        if !written.match_indices('_').all(|(at, _)| is_between_digits(at)) {
+            return Err("a `_` in a number must stand between two digits".to_owned());
+        }
+
+        let text = written.replace('_', "");
         let is_octal = matches!(text.as_bytes(), [b'0', b'0'..=b'9', ..]);
         let number = parse_number(&text).filter(|_| !is_octal);
         number
@@ -229,6 +240,7 @@ impl<'a> Lexer<'a> {
             },
             Some('x') => self.hex(2),
             Some('1'..='9') => None,
+            Some('0') if self.rest().starts_with(|next: char| next.is_ascii_digit()) => None,
             Some(letter) => {
                 let control = "0btnvfr".find(letter).map(|place| [0, 8, 9, 10, 11, 12, 13][place]);
                 Some(control.unwrap_or(letter.into()))

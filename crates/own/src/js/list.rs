@@ -69,21 +69,40 @@ impl List {
         self.tail.truncate(len - self.chunks.len() * CHUNK);
     }
 
-    /// Replaces each value by its frozen form, but skips the chunks that have not changed.
-    pub fn freeze(&mut self, freeze: &mut dyn FnMut(&mut Value) -> Result<()>) -> Result<Summary> {
-        let mut freeze_all = |values: &mut [Value]| -> Result<Summary> {
+    /// The first linked value from a place on, with its place.
+    pub fn next_linked(&self, mut from: usize) -> Option<(usize, &Value)> {
+        loop {
+            let chunk = self.chunks.get(from / CHUNK);
+            if chunk.and_then(|chunk| chunk.summary).is_none_or(|summary| summary.has_reference) {
+                let rest = &chunk.map_or(&self.tail, |chunk| &chunk.values)[from % CHUNK..];
+                if let Some(offset) = rest.iter().position(Value::is_linked) {
+                    return Some((from + offset, &rest[offset]));
+                }
+            }
+            from += chunk?.values.len() - from % CHUNK;
+        }
+    }
+
+    /// The number of values that `summarize` would hash.
+    pub fn changed(&self) -> usize {
+        self.chunks.iter().filter(|chunk| chunk.summary.is_none()).count() * CHUNK + self.tail.len()
+    }
+
+    /// Summarizes a list of frozen values, but skips the chunks that have not changed. Long strings burn fuel.
+    pub fn summarize(&mut self, burn: &mut impl FnMut(usize) -> Result<()>) -> Result<Summary> {
+        let mut summary_of = |values: &[Value]| -> Result<Summary> {
             let mut summary = Summary::of(values.len() as u64);
             for value in values {
-                freeze(value)?;
+                burn(value.weight())?;
                 summary = summary.then(value.summary());
             }
             Ok(summary)
         };
-        let mut whole = freeze_all(&mut self.tail)?;
+        let mut whole = summary_of(&self.tail)?;
         for chunk in &mut self.chunks {
             if chunk.summary.is_none() {
                 let chunk = Arc::make_mut(chunk);
-                chunk.summary = Some(freeze_all(&mut chunk.values)?);
+                chunk.summary = Some(summary_of(&chunk.values)?);
             }
             whole = whole.then(chunk.summary.unwrap_or_default());
         }

@@ -116,13 +116,12 @@ impl<'a> Machine<'a> {
 
     /// A variable's value, perhaps frozen.
     fn peek(&self, place: Place) -> Option<&Value> {
-        let value = match place {
+        match place {
             Place::Global(slot) => self.globals.get(slot),
             Place::Local(slot) => self.stack.get(self.frame + slot),
             Place::Cell(slot) => self.heap.body_of(self.stack.get(self.frame + slot)?)?.items.get(0),
             Place::Host(_) | Place::Unresolved => None,
-        };
-        if let Some(Value::Disk(index)) = value { self.heap.disks.get(*index) } else { value }
+        }
     }
 
     pub(super) fn descend(&mut self) -> Result<()> {
@@ -184,10 +183,10 @@ impl<'a> Machine<'a> {
     fn load(&mut self, variable: &Variable) -> Result<Value> {
         let value = match variable.place {
             Place::Global(slot) => match self.globals[slot].clone() {
-                frozen @ Value::Frozen(_) => {
+                frozen @ (Value::Frozen(_) | Value::Shared(_)) => {
                     self.heap.thaw(frozen).inspect(|live| self.globals[slot] = live.clone())?
                 }
-                value => self.heap.thaw(value)?,
+                value => value,
             },
             Place::Local(slot) => self.stack[self.frame + slot].clone(),
             Place::Cell(slot) => self.cell(slot).map_or(Ok(Value::Hole), |cell| self.heap.item(cell, 0))?,
@@ -212,7 +211,7 @@ impl<'a> Machine<'a> {
             return self.too_early(variable);
         }
         match variable.place {
-            Place::Global(slot) if self.is_disk(&self.globals[slot]) && !self.is_disk(&value) => {
+            Place::Global(slot) if self.drops_disk(slot, &value) => {
                 return refuse(format!(
                     "`{}` would no longer be the disk. Change its fields instead",
                     variable.name
@@ -230,8 +229,11 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    fn is_disk(&self, value: &Value) -> bool {
-        matches!(value, Value::Disk(_)) || self.heap.disks.iter().any(|disk| disk.is(value))
+    /// Whether an assignment replaces the disk in the variable that `durable` has filled, as `disk = { ...disk }` does.
+    fn drops_disk(&self, slot: usize, value: &Value) -> bool {
+        self.heap.is_disk(&self.globals[slot])
+            && !self.heap.is_disk(value)
+            && self.program.disk_slots.contains(&slot)
     }
 
     fn reference(&mut self, target: ExprId) -> Result<Reference<'a>> {
@@ -345,7 +347,7 @@ impl<'a> Machine<'a> {
 
     pub(super) fn closure(&mut self, function: usize) -> Result<Value> {
         let captures = &self.program.functions[function].captures;
-        if captures.is_empty() {
+        if captures.is_empty() && self.program.functions[function].is_made_once {
             return Ok(Value::Function(function));
         }
         let cells = captures.iter().map(|capture| self.stack[self.frame + capture.outer].clone()).collect();

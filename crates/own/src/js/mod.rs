@@ -7,10 +7,12 @@
 //! |---|---|
 //! | text to tokens, to a syntax tree | `lexer`, `parser`, `syntax` |
 //! | names to slots | `scopes` |
-//! | values within a step, and between steps | `heap`, `tables`, `value` |
+//! | values within a step, and between steps | `heap`, `tables`; `freeze`, `value`, `graph` |
 //! | evaluation | `machine`, `statements`, `operators`, `properties`, `builtins` |
 
 mod builtins;
+mod freeze;
+mod graph;
 mod heap;
 mod lexer;
 mod list;
@@ -26,10 +28,11 @@ mod tables;
 mod text;
 mod value;
 
+pub(crate) use self::graph::Graph;
 pub(crate) use self::heap::Heap;
 pub use self::lexer::{Style, styles};
 pub(crate) use self::machine::{Host, Machine};
-pub(crate) use self::stop::{Problem, Result, refuse};
+pub(crate) use self::stop::{Problem, Result, refuse, refuse_in};
 pub(crate) use self::syntax::Program;
 pub(crate) use self::text::shorten;
 pub(crate) use self::value::{Kind, Value};

@@ -5,7 +5,9 @@ use lightcone_sim::scenario::spelling;
 
 use super::builtins::{NAMESPACES, builtin, builtins, instead_of};
 use super::stop::Problem;
-use super::syntax::{Binding, Capture, Declaration, ExprKind, Place, Program, ScopeId};
+use super::syntax::{
+    Binding, Capture, Declaration, ExprId, ExprKind, Pattern, Place, Program, ScopeId, StatementKind,
+};
 use super::value::Value;
 use crate::api;
 
@@ -82,7 +84,36 @@ impl Program {
                 variable.place = place;
             }
         }
+        self.disk_slots = self.find_disk_slots();
         Ok(())
+    }
+
+    fn find_disk_slots(&self) -> Vec<usize> {
+        let mut slots = Vec::new();
+        for statement in &self.functions[0].body {
+            if let StatementKind::Declare(all) = &statement.kind {
+                slots.extend(all.iter().filter_map(|(pattern, value)| self.disk_slot(pattern, *value)));
+            }
+        }
+        for expr in &self.expressions {
+            if let ExprKind::Assign(pattern, value) = &expr.kind {
+                slots.extend(self.disk_slot(pattern, *value));
+            }
+        }
+        slots
+    }
+
+    /// The slot of `name`, if this is `name = durable(…)` for a top-level variable.
+    fn disk_slot(&self, pattern: &Pattern, value: ExprId) -> Option<usize> {
+        if let ExprKind::Call { callee, .. } = self.expressions[value].kind
+            && let ExprKind::Constant(Value::Builtin("durable")) = self.expressions[callee].kind
+            && let Pattern::Target(target) = *pattern
+            && let ExprKind::Variable(variable) = &self.expressions[target].kind
+            && let Place::Global(slot) = variable.place
+        {
+            return Some(slot);
+        }
+        None
     }
 
     /// Adds a declared variable to `uses`, as (expression, function, binding). Replaces a built-in by its value.

@@ -51,6 +51,10 @@ pub(crate) fn refuse<T>(text: impl Into<String>) -> Result<T> {
     stop(Cause::Refused(text.into()))
 }
 
+pub(crate) fn refuse_in<T>(line: u32, text: &str) -> Result<T> {
+    Err(Box::new(Stop { cause: Cause::Refused(text.to_owned()), line, values: Vec::new() }))
+}
+
 pub(crate) fn type_error<T>(text: impl Into<String>) -> Result<T> {
     stop(Cause::TypeError(text.into()))
 }

@@ -5,8 +5,9 @@ use std::ops::Range;
 
 use ecow::EcoString;
 
+use super::heap::Heap;
 use super::operators::{Binary, Logical, Unary};
-use super::value::Value;
+use super::value::{Kind, Value};
 
 pub(super) type ExprId = usize;
 pub(super) type ScopeId = usize;
@@ -22,6 +23,8 @@ pub(crate) struct Program {
     /// The first is the top level.
     pub(super) scopes: Vec<Scope>,
     pub(super) bindings: Vec<Binding>,
+    /// The top-level variables that get a result of `durable` directly.
+    pub(super) disk_slots: Vec<usize>,
 }
 
 pub(super) struct Expr {
@@ -178,6 +181,8 @@ pub(super) struct Function {
     /// The size of its frame.
     pub slots: usize,
     pub captures: Vec<Capture>,
+    /// Whether it stands outside all functions and loops, so that its index is its identity.
+    pub is_made_once: bool,
 }
 
 pub(super) struct Capture {
@@ -221,21 +226,20 @@ pub(crate) struct Global<'a> {
     pub name: &'a str,
     pub line: u32,
     pub is_assigned: bool,
-    pub is_constant: bool,
 }
 
 impl Program {
     /// The top-level variables, in the order of their slots.
     pub fn globals(&self) -> impl Iterator<Item = Global<'_>> {
         self.scopes[0].bindings.iter().map(|&index| {
-            let Binding { name, line, is_assigned, declaration, .. } = &self.bindings[index];
-            Global {
-                name,
-                line: *line,
-                is_assigned: *is_assigned,
-                is_constant: *declaration == Declaration::Const,
-            }
+            let Binding { name, line, is_assigned, .. } = &self.bindings[index];
+            Global { name, line: *line, is_assigned: *is_assigned }
         })
+    }
+
+    /// The line of a closure; 0 for another value.
+    pub fn line_of(&self, heap: &Heap, value: &Value) -> u32 {
+        if let Some(Kind::Closure(index)) = heap.kind(value) { self.functions[index].line } else { 0 }
     }
 
     /// The strings and names that stand in the program's text.

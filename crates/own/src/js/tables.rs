@@ -2,6 +2,8 @@
 //!
 //! A deleted key leaves a hole until the table is frozen, so that a loop over the table keeps its place.
 
+use std::collections::BTreeMap;
+
 use super::heap::Heap;
 use super::stop::{Result, refuse};
 use super::value::{Body, Kind, Value};
@@ -41,26 +43,25 @@ impl Heap {
     }
 
     pub(super) fn find(&mut self, table: usize, key: &Value) -> Result<Option<usize>> {
-        if !key.is_primitive() {
-            return refuse(
-                "an object cannot be a key or a member of a Set. Use a number or a string, such as its id",
-            );
-        }
         let (slot, keys) = (&self.slots[table], &self.body(table).keys);
         let len = keys.len();
         if let Some(index) = &slot.index {
             let found = index.get(&normal(key).summary().hash).copied();
-            let found = found.filter(|&place| keys.get(place).is_some_and(|other| other.is(key)));
+            let found =
+                found.filter(|&place| keys.get(place).is_some_and(|other| self.is_same(table, other, key)));
             self.burn(2 + key.weight())?;
             return Ok(found);
         }
-        let found = keys.iter().position(|other| other.is(key));
+        let found = keys.iter().position(|other| self.is_same(table, other, key));
         let compared = found.unwrap_or(len);
         if len > SMALL && slot.compared > SEARCHES * len {
-            let weight: usize = keys.iter().map(|key| 2 + key.weight()).sum();
-            let index = keys.iter().enumerate().map(|(place, key)| (key.summary().hash, place)).collect();
+            let mut index = BTreeMap::new();
+            for place in 0..len {
+                let key = self.key_at(table, place)?.unwrap_or_default();
+                self.burn(2 + key.weight())?;
+                index.insert(key.summary().hash, place);
+            }
             self.slots[table].index = Some(index);
-            self.burn(weight)?;
         }
         self.slots[table].compared += compared;
         self.burn(compared / 8 + compared * key.weight())?;
@@ -116,9 +117,7 @@ impl Heap {
         let &Value::Live(table) = value else { return Ok(Vec::new()) };
         self.burn(self.places(table))?;
         let order = self.body(table).order();
-        let entry = |place| {
-            Ok((self.body(table).keys.get(place).cloned().unwrap_or_default(), self.item(table, place)?))
-        };
+        let entry = |place| Ok((self.key_at(table, place)?.unwrap_or_default(), self.item(table, place)?));
         order.into_iter().map(entry).collect()
     }
 }

@@ -9,7 +9,7 @@ use super::stop::{Cause, Result, Stop, refuse};
 use super::value::{Body, Kind, Value};
 
 /// The inspector leaves out what is nested deeper.
-const SHOWN_DEPTH: u32 = 6;
+const SHOWN_DEPTH: usize = 6;
 
 /// Formats a number as ECMA-262's `Number::toString` does.
 pub(super) fn number_text(number: f64) -> EcoString {
@@ -111,7 +111,7 @@ impl Heap {
     /// Describes a value in about `limit` characters at most. Changes nothing, and costs no fuel.
     pub fn show(&self, value: &Value, limit: usize) -> String {
         let mut text = String::new();
-        self.write(&mut text, value, limit, SHOWN_DEPTH);
+        self.write(&mut text, (value, 0), limit, &mut Vec::new());
         text
     }
 
@@ -120,34 +120,59 @@ impl Heap {
         value.as_text().map_or_else(|| self.show(value, limit), |text| shorten(text, limit))
     }
 
-    fn write(&self, out: &mut String, value: &Value, limit: usize, depth: u32) {
+    /// The value comes with the base of its references. `outer` has the objects around it.
+    fn write<'a>(
+        &'a self,
+        out: &mut String,
+        (value, base): (&'a Value, usize),
+        limit: usize,
+        outer: &mut Vec<&'a Body>,
+    ) {
+        let value = self.follow(value, base);
+        let base = if let Value::Live(object) = value { self.slots[*object].base } else { base };
         match (value, self.body_of(value)) {
             (Value::Text(text), _) => {
                 out.push_str(&quoted(&shorten(text, limit.saturating_sub(out.len()).max(12))))
             }
             _ if self.is_function(value) => out.push_str("a function"),
             (_, Some(Body { kind: Kind::Iterator(_), .. })) => out.push_str("an iterator"),
-            (_, Some(body)) => self.write_body(out, body, limit, depth),
-            (Value::Disk(_), _) => out.push_str("the disk"),
+            (_, Some(body)) if outer.iter().any(|&other| std::ptr::eq(other, body)) => {
+                out.push_str("[Circular]")
+            }
+            (_, Some(body)) => self.write_body(out, (body, base), limit, outer),
+            (Value::Graph(_), _) => out.push_str(&value.show(limit.saturating_sub(out.len()))),
+            (Value::Shared(number), _) => out.push_str(&format!("object {number}")),
             _ => out.push_str(&primitive_text(value).unwrap_or_default()),
         }
     }
 
-    fn write_body(&self, out: &mut String, body: &Body, limit: usize, depth: u32) {
+    fn write_body<'a>(
+        &'a self,
+        out: &mut String,
+        (body, base): (&'a Body, usize),
+        limit: usize,
+        outer: &mut Vec<&'a Body>,
+    ) {
+        outer.push(body);
         out.push(if body.kind == Kind::Array { '[' } else { '{' });
         let places = (0..body.items.len()).filter(|&place| !body.keys.get(place).is_some_and(Value::is_hole));
         for (count, place) in places.enumerate() {
             out.push_str(if count > 0 { ", " } else { "" });
-            if out.len() >= limit || depth == 0 {
+            if out.len() >= limit || outer.len() > SHOWN_DEPTH {
                 let _ = write!(out, "… {} more", body.items.len() - place);
                 break;
             }
             if let Some(key) = body.keys.get(place).filter(|_| body.kind != Kind::Set) {
-                let _ = write!(out, "{}: ", self.show_bare(key, 40));
+                match key.as_text() {
+                    Some(name) => out.push_str(&shorten(name, 40)),
+                    None => self.write(out, (key, base), limit, outer),
+                }
+                out.push_str(": ");
             }
-            self.write(out, body.items.get(place).unwrap_or(&Value::Undefined), limit, depth - 1);
+            self.write(out, (body.items.get(place).unwrap_or(&Value::Undefined), base), limit, outer);
         }
         out.push(if body.kind == Kind::Array { ']' } else { '}' });
+        outer.pop();
     }
 
     /// Writes a whole value without quotes, as calls and answers are written: `[1 2 3]`, `nil`. The order in which keys
@@ -166,7 +191,12 @@ impl Heap {
             }
             Some(Kind::Object | Kind::Error | Kind::Map) => {
                 for (key, item) in self.entries(value)? {
-                    parts.push(format!("{}={}", self.text_of(&key)?, self.words_within(&item, depth - 1)?));
+                    let key = if key.is_primitive() {
+                        self.text_of(&key)?.to_string()
+                    } else {
+                        self.words_within(&key, depth - 1)?
+                    };
+                    parts.push(format!("{key}={}", self.words_within(&item, depth - 1)?));
                 }
                 parts.sort();
                 format!("{{{}}}", parts.join(" "))

@@ -1,4 +1,4 @@
-//! Values. Between steps, objects are immutable trees that share their parts. A step works on them in its `Heap`.
+//! Values. Between steps, objects are immutable trees, which may refer into a `Graph`. A step works on them in its `Heap`.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -22,9 +22,11 @@ pub(crate) enum Value {
     Live(usize),
     /// An object of an earlier step. Programs never see one: reading it makes it live.
     Frozen(Arc<Frozen>),
-    /// In a top-level variable: the result of the program's n-th `durable`.
-    Disk(usize),
-    /// A function that uses no local variable of another, by its index in the program.
+    /// A reference to an object of an earlier step, by its number in a table. Reading it makes the object live.
+    Shared(usize),
+    /// A copy that holds references, with a table of its own. The value is the table's first object.
+    Graph(Arc<[Value]>),
+    /// A function that exists once and captures no variable, by its index in the program.
     Function(usize),
     Builtin(&'static str),
     /// An empty place of an array, a deleted key, a variable before its declaration, or the end of a `?.` chain.
@@ -66,6 +68,8 @@ pub(crate) struct Body {
 pub(crate) struct Frozen {
     pub body: Body,
     pub summary: Summary,
+    /// The name of the built-in list that this stands for.
+    pub fixed: Option<&'static str>,
 }
 
 /// Facts about a frozen tree, kept so that nobody has to walk it again.
@@ -75,6 +79,8 @@ pub(crate) struct Summary {
     pub hash: u64,
     pub depth: u32,
     pub has_function: bool,
+    /// Whether the tree refers to a shared object or a built-in list.
+    pub has_reference: bool,
 }
 
 impl Summary {
@@ -87,6 +93,7 @@ impl Summary {
             hash: mix(self.hash, next.hash),
             depth: self.depth.max(next.depth),
             has_function: self.has_function || next.has_function,
+            has_reference: self.has_reference || next.has_reference,
         }
     }
 }
@@ -139,6 +146,15 @@ impl Value {
         self.is_nullish() || matches!(self, Value::Bool(_) | Value::Number(_) | Value::Text(_))
     }
 
+    /// Whether the value has a meaning only with its heap or its table.
+    pub fn is_linked(&self) -> bool {
+        match self {
+            Value::Live(_) | Value::Shared(_) => true,
+            Value::Frozen(frozen) => frozen.summary.has_reference,
+            _ => false,
+        }
+    }
+
     pub fn is_truthy(&self) -> bool {
         match self {
             Value::Undefined | Value::Null | Value::Hole => false,
@@ -183,7 +199,10 @@ impl Value {
             Value::Text(text) => Summary::of(hash_text(5, text)),
             Value::Live(index) => tagged(6, *index as u64),
             Value::Frozen(frozen) => frozen.summary,
-            Value::Disk(index) => tagged(7, *index as u64),
+            Value::Shared(number) => Summary { has_reference: true, ..tagged(7, *number as u64) },
+            Value::Graph(objects) => {
+                tagged(11, objects.iter().map(|object| object.summary().hash).fold(0, mix))
+            }
             Value::Function(index) => Summary { has_function: true, ..tagged(8, *index as u64) },
             Value::Builtin(name) => Summary { has_function: true, ..Summary::of(hash_text(9, name)) },
             Value::Hole => tagged(10, 0),
@@ -192,7 +211,13 @@ impl Value {
 
     /// Describes a frozen value in about `limit` characters at most.
     pub fn show(&self, limit: usize) -> String {
-        Heap::default().show(self, limit)
+        let mut heap = Heap::default();
+        match self {
+            Value::Graph(_) => {
+                heap.thaw(self.clone()).map(|live| heap.show(&live, limit)).unwrap_or_default()
+            }
+            _ => heap.show(self, limit),
+        }
     }
 }
 

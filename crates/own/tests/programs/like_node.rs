@@ -3,15 +3,18 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::{A, Dice, open_with, seeds};
+use serde_json::json;
 
+use crate::stories::action;
 use crate::{entry, scenario};
 
 /// Each symbol, how many of its first forms contain no symbol, and its forms. `§N` is a number, `§S` a string, `§B` a
-/// boolean, `§A` a fresh array of numbers, `§V` any value, and `§X` a statement.
-const GRAMMAR: [(char, usize, &[&str]); 6] = [
+/// boolean, `§A` a fresh array of numbers, `§V` any value, and `§X` a statement. In programs that share, `§O` is an
+/// object, `§P` a place that holds one, `§L` an array of them, and `§Y` a statement.
+const GRAMMAR: [(char, usize, &[&str]); 10] = [
     (
         'N',
         12,
@@ -209,6 +212,67 @@ const GRAMMAR: [(char, usize, &[&str]); 6] = [
             "list.forEach((n, i) => { if (i === 0) list.pop(); say(n); });",
         ],
     ),
+    ('P', 6, &["a", "b", "disk.top", "server.spare.top", "part.next", "log[n % 36]", "§O.next", "§O.other"]),
+    ('L', 3, &["list", "log", "disk.log", "(§O.all ??= [])"]),
+    (
+        'O',
+        5,
+        &[
+            "a",
+            "b",
+            "disk.top",
+            "part",
+            "make()",
+            "(§P ?? make())",
+            "(§P ?? b)",
+            "(§L.at(-1) ?? a)",
+            "(§L[0] ?? a)",
+            "(list.shift() ?? b)",
+            "(map.get(§O) ?? a)",
+            "([...map.keys()].at(-1) ?? b)",
+            "([...disk.set][0] ?? a)",
+            "({ ...§O })",
+            "({ n: ++n, next: §O })",
+            "structuredClone(§O)",
+            "(hooks.at(-1)?.() ?? a)",
+            "(hooks.shift()?.() ?? b)",
+            "server.spare",
+        ],
+    ),
+    (
+        'Y',
+        1,
+        &[
+            "n++;",
+            "§P = §O;",
+            "§P = §O;",
+            "§P = make();",
+            "§O.n += 100;",
+            "§O.n = ++n;",
+            "delete §O.next;",
+            "§L.push(§O);",
+            "§L.unshift(§O);",
+            "§L.reverse();",
+            "§L.splice(1, 1, §O);",
+            "list = §L.slice(-2);",
+            "log.fill(§O, 30, 34);",
+            "disk.log = [...log];",
+            "map.set(§O, §O);",
+            "map.delete(§O);",
+            "map.forEach((value, key) => key.n++);",
+            "disk.set.add(§O);",
+            "say(disk.set.delete(§O));",
+            "say(§O === §O);",
+            "say(§O.n);",
+            "say(§L.indexOf(§O));",
+            "say(map.has(§O));",
+            "{ let kept = §O; hooks.push(() => (kept = kept.next ?? make()), () => kept); }",
+            "{ const kept = §O; hooks.push(() => (kept.n++, kept), () => kept); }",
+            "hooks.push(hooks[0] ?? (() => a)); say(hooks.lastIndexOf(hooks[0]));",
+            "send(me, \"Ignored\", §O); §Y",
+            "if (++n % 3 === 0) { §Y §Y }",
+        ],
+    ),
 ];
 
 fn expand(symbol: char, depth: u32, dice: &mut Dice) -> String {
@@ -232,13 +296,61 @@ fn random_program(dice: &mut Dice) -> String {
     )
 }
 
-/// Reads a JSON list of programs, runs each one's timer three times, and prints what each has logged.
+/// Only the timer `print` reads all objects, so that the other handlers leave parts of the memory untouched.
+const SHARING: &str = r#"
+    let n = 0;
+    const make = () => ({ n: ++n }), say = (value) => console.log(JSON.stringify([value]));
+    let a = make(), b = make(), list = [];
+    const disk = durable({ top: make(), part: make(), log: Array.from({ length: 36 }, make), set: new Set() });
+    const server = { spare: durable(make()) }, { log, part } = disk, map = new Map(), hooks = [];
+    on("Ignored", () => {});
+    every("print", 215, () => {
+      const numbers = new Map([[[a, b, list, disk, server, log, part, map], 0]]);
+      const number = (v) => typeof v === "number" ? -v : numbers.get(v) ?? numbers.set(v, numbers.size).size - 1;
+      let sum = 0;
+      for (const v of numbers.keys()) {
+        const parts = v instanceof Map ? [...v].flat() : v instanceof Set ? v : Object.values(v);
+        for (const part of parts) sum = (sum * 31 + number(part)) | 0;
+      }
+      say([numbers.size, sum]);
+    });"#;
+
+fn sharing_program(dice: &mut Dice) -> String {
+    let [top, first, second, third] = [(); 4].map(|()| [(); 3].map(|()| expand('Y', 3, dice)).join("\n"));
+    let [one, other] = [(); 2].map(|()| expand('O', 2, dice));
+    format!(
+        r#"{SHARING} {top}
+        every("first", 100, () => {{ {first} }});
+        every("second", 130, () => {{ send(me, "Pair", [{one}, {other}]); {second} }});
+        on("Pair", (m) => {{ say(m[0] === m[1]); b = m[0]; {third} }});"#
+    )
+}
+
+/// Reads a JSON list of programs, runs each as `under_lightcone` does, and prints what each has logged.
 const UNDER_NODE: &str = r#"
-    const logs = JSON.parse(require("fs").readFileSync(0, "utf8")).map((source) => {
-        const lines = [], timers = [];
-        new Function("console", "every", `"use strict"; ${source}`)({ log: (line) => lines.push(line) }, (name, ms, f) => timers.push(f));
+    const [programs, lives] = JSON.parse(require("fs").readFileSync(0, "utf8"));
+    function live(source, lines, disks) {
+        const timers = [], handlers = {}, messages = [];
+        let asked = 0;
+        const api = {
+            me: "A",
+            console: { log: (line) => lines.push(line) },
+            every: (name, period, handler) => timers.push([period, handler]),
+            on: (kind, handler) => (handlers[kind] = handler),
+            send: (to, kind, m) => messages.push([kind, structuredClone(m)]),
+            durable: (first) => (disks[asked++] ??= first),
+        };
+        new Function(...Object.keys(api), `"use strict"; ${source}`)(...Object.values(api));
+        for (let ms = 1; ms < 450; ms++) {
+            for (const [kind, m] of messages.splice(0)) handlers[kind](m);
+            for (const [period, handler] of timers) if (ms % period === 0) handler();
+        }
+        return structuredClone(disks);
+    }
+    const logs = programs.map((source) => {
+        const lines = [];
         try {
-            for (let turn = 0; turn < 3; turn++) timers.forEach((f) => f());
+            for (let life = 0, disks = []; life < lives; life++) disks = live(source, lines, disks);
         } catch (error) {
             lines.push(`${error}`);
         }
@@ -246,18 +358,27 @@ const UNDER_NODE: &str = r#"
     });
     console.log(JSON.stringify(logs));"#;
 
-fn under_node(programs: &[String]) -> Vec<Vec<String>> {
+fn node(script: &str, input: &str) -> String {
     let mut node = Command::new("node");
-    let mut node =
-        node.args(["-e", UNDER_NODE]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    node.stdin.take().unwrap().write_all(&serde_json::to_vec(programs).unwrap()).unwrap();
-    serde_json::from_slice(&node.wait_with_output().unwrap().stdout).unwrap()
+    let mut node = node.args(["-e", script]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    node.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
+    String::from_utf8(node.wait_with_output().unwrap().stdout).unwrap()
 }
 
-/// What server A logs in three turns of its timer, and the error that has stopped it.
-fn under_lightcone(source: &str) -> (Vec<String>, Option<String>) {
-    let story = open_with(&entry(), Scenario { nodes: 1, until: Ns::ms(350), ..scenario(source) });
-    let story = story.unwrap_or_else(|why| panic!("{why}\n{source}"));
+fn under_node(programs: &[String], lives: u64) -> Vec<Vec<String>> {
+    serde_json::from_str(&node(UNDER_NODE, &json!([programs, lives]).to_string())).unwrap()
+}
+
+/// What server A logs in some lives of 450 ms, and the error that has stopped it.
+fn under_lightcone(source: &str, lives: u64) -> (Vec<String>, Option<String>) {
+    let mut scenario = Scenario { nodes: 1, until: Ns::ms(500 * lives - 50), ..scenario(source) };
+    scenario.network.latency = Latency::Constant(Ns::ms(1));
+    for life in 1..lives {
+        scenario.push(Ns::ms(500 * life - 50), action(json!({ "do": "crash", "node": "A" })));
+        scenario.push(Ns::ms(500 * life), action(json!({ "do": "recover", "node": "A" })));
+    }
+
+    let story = open_with(&entry(), scenario).unwrap_or_else(|why| panic!("{why}\n{source}"));
     let session = story.session();
     let events = session.trace().order().iter().filter(|event| event.node == A);
     let notes = events.flat_map(|&event| session.explain(event).unwrap().notes);
@@ -272,11 +393,37 @@ fn random_programs_print_what_node_prints() {
     let mut dice = Dice::new(7);
     let programs: Vec<String> = (0..seeds(1_500)).map(|_| random_program(&mut dice)).collect();
     let mut refused = Vec::new();
-    for (source, expected) in programs.iter().zip(under_node(&programs)) {
-        let (lines, error) = under_lightcone(source);
+    for (source, expected) in programs.iter().zip(under_node(&programs, 1)) {
+        let (lines, error) = under_lightcone(source, 1);
         let compared = if error.is_some() { lines.len().min(expected.len()) } else { expected.len() };
         assert_eq!(lines, expected[..compared], "{source}");
         refused.extend(error);
     }
     assert!(refused.len() * 10 < programs.len(), "{} are refused: {:#?}", refused.len(), &refused[..20]);
+}
+
+#[test]
+fn random_programs_that_share_print_what_node_prints_across_restarts() {
+    let mut dice = Dice::new(11);
+    let programs: Vec<String> = (0..seeds(80)).map(|_| sharing_program(&mut dice)).collect();
+    for (source, expected) in programs.iter().zip(under_node(&programs, 3)) {
+        assert_eq!(under_lightcone(source, 3), (expected, None), "{source}");
+    }
+}
+
+#[test]
+fn a_message_keeps_its_shape_in_the_export_for_maelstrom() {
+    let source = r#"#!/usr/bin/env node
+        const entry = {};
+        entry.all = new Set([entry]);
+        send(new Set(servers), "Here", [entry, entry]);
+        on("Here", ([a, b]) => send(me, a === b && a.all.has(b) && a !== entry ? "Same" : "Other"));
+        on("Same", () => {});"#;
+    assert_eq!(crate::complaint(source), "");
+
+    let export = lightcone_own::for_maelstrom(source);
+    let init = json!({ "src": "c1", "body": { "type": "init", "node_id": "n1", "node_ids": ["n1"] } });
+    let sent = node(&export, &format!("{init}\n"));
+    let answered = node(&export, &format!("{init}\n{}\n", sent.lines().next().unwrap()));
+    assert!(answered.contains("\"Same\""), "{answered}");
 }

@@ -55,7 +55,13 @@ fn the_collected_runaways_are_stopped() {
     assert_eq!(runaways.len(), 8);
     for path in runaways {
         let text = complaint(&fs::read_to_string(&path).unwrap());
-        assert!(text.contains("line 1"), "{}: {text}", path.display());
+        // These two only look endless: they have a few objects, which are reached in many ways.
+        let is_small = path.ends_with("runaway-cycle.js") || path.ends_with("runaway-shared-tree.js");
+        assert!(
+            if is_small { text.is_empty() } else { text.contains("line 1") },
+            "{}: {text}",
+            path.display()
+        );
     }
 }
 

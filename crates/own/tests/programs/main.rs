@@ -1,6 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod hunted;
+mod identity;
 mod like_node;
 mod limits;
 mod stories;

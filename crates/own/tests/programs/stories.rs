@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::{ABD, START, complaint, entry, run, scenario};
 
 /// A scenario in which `c1` makes these calls at A, 200 ms apart from 100 ms on.
-fn calling(source: &str, calls: &[&str]) -> Scenario {
+pub(crate) fn calling(source: &str, calls: &[&str]) -> Scenario {
     let mut scenario = scenario(source);
     scenario.workload.ops.clear();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
@@ -22,17 +22,17 @@ fn calling(source: &str, calls: &[&str]) -> Scenario {
     scenario
 }
 
-fn action(entry: serde_json::Value) -> Action {
+pub(crate) fn action(entry: serde_json::Value) -> Action {
     let mut entry = entry;
     (entry["id"], entry["at"]) = (json!(1), json!("0s"));
     serde_json::from_value::<lightcone_sim::scenario::Entry>(entry).unwrap().action
 }
 
-fn play(scenario: Scenario) -> Story {
+pub(crate) fn play(scenario: Scenario) -> Story {
     open_with(&entry(), scenario).unwrap()
 }
 
-fn answers(story: &Story) -> Vec<String> {
+pub(crate) fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().flatten().collect()
 }
 
@@ -118,6 +118,16 @@ fn what_is_not_supported_is_refused_at_its_line_with_advice() {
         ("const o = {}; o[{}] = 1;", "key"),
         ("[].append(1);", "`push`"),
         ("send(\"Z\", \"Hi\", {});", "Z"),
+        ("const package = { private: 1 };", "`package` is a reserved word"),
+        ("on(\"Hi\", ({ public }) => {});", "`public` is a reserved word"),
+        ("switch (1) { default: default: }", "already has"),
+        ("a: for (;;) a: for (;;);", "already has"),
+        ("try {} catch (e) { let e; }", "already declared"),
+        ("note(1_000, 1__0);", "between two digits"),
+        ("JSON.stringify({ toJSON: () => 5 });", "Call it yourself"),
+        ("let disk = durable({}); disk = { ...disk };", "Change its fields"),
+        ("let a = []; for (let i = 0; i < 200; i++) a = [a];", "100 deep"),
+        ("{ const keys = [].keys(); on(\"Hi\", () => keys); }", "iterator"),
         ("try { 0 / 0; } catch {}", "not a number"),
     ] {
         let text = complaint(&format!("// A comment\r\n\n{line}"));

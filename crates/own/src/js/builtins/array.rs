@@ -270,7 +270,9 @@ impl Heap {
         let (start, items) = (self.relative(argument(arguments, 1), 0, len)?, &self.body(array).items);
         let finds_holes = name == "includes" && wanted.is(&Value::Undefined);
         let is_match = |place: &usize| {
-            items.get(*place).is_some_and(|item| item.is(wanted) || (finds_holes && item.is_hole()))
+            items
+                .get(*place)
+                .is_some_and(|item| self.is_same(array, item, wanted) || (finds_holes && item.is_hole()))
         };
         let found =
             if name == "lastIndexOf" { (0..len).rfind(is_match) } else { (start..len).find(is_match) };

@@ -39,6 +39,11 @@ fn write(heap: &mut Heap, value: &Value, indent: usize, depth: usize) -> Result<
         }
         (_, Some(Kind::Object)) => {
             for (key, item) in heap.entries(value)? {
+                if key.as_text() == Some("toJSON") && heap.is_function(&item) {
+                    return refuse(
+                        "`toJSON` is not supported. Call it yourself, and give its result to `JSON.stringify`",
+                    );
+                }
                 let (key, space) =
                     (quoted(key.as_text().unwrap_or_default()), if indent > 0 { " " } else { "" });
                 heap.burn(key.len() / 8)?;

@@ -122,7 +122,14 @@ impl Machine<'_> {
             (Value::Builtin(name @ ("Error" | "TypeError" | "RangeError")), _) => {
                 let message =
                     if first.is(&Value::Undefined) { "".into() } else { self.heap.text_of(first)? };
-                self.error(name, &message)
+                let error = self.error(name, &message)?;
+
+                let options = argument(arguments, 1);
+                let cause = self.heap.field(options, "cause")?;
+                if !cause.is(&Value::Undefined) {
+                    self.heap.set(&error, &Value::text("cause"), cause)?;
+                }
+                Ok(error)
             }
             _ => refuse(
                 "`new` works with Set, Map, Array and Error. Write a function that returns a plain object",
@@ -211,7 +218,12 @@ impl Machine<'_> {
             (&Value::Live(table), Some(kind @ (Kind::Map | Kind::Set)), _) => {
                 self.table_method(table, kind, name, arguments)?
             }
-            (_, Some(Kind::Object), _) => Some(Value::Bool(self.has_own(object, argument(arguments, 0))?)),
+            (&Value::Live(table), Some(Kind::Object), _) => {
+                Some(match self.heap.lookup(table, &Value::text(name))? {
+                    Some(own) => self.call(&own, arguments)?,
+                    None => Value::Bool(self.has_own(object, argument(arguments, 0))?),
+                })
+            }
             (&Value::Live(iterator), Some(Kind::Iterator(_)), _) if name == "next" => {
                 let next = self.heap.next(iterator)?;
                 let done = Value::Bool(next.is_none());
@@ -261,7 +273,7 @@ impl Machine<'_> {
             }
             ("clear" | "forEach", _) => {
                 let mut place = 0;
-                while let Some(member) = self.heap.body(table).keys.get(place).cloned() {
+                while let Some(member) = self.heap.key_at(table, place)? {
                     self.heap.burn(1)?;
                     if name == "clear" && !member.is_hole() {
                         self.heap.remove(table, place)?;

@@ -19,6 +19,9 @@ const LONGEST: usize = 64_000;
 /// The deepest nesting of statements, expressions and patterns.
 const DEEPEST: u32 = 100;
 
+/// The words that strict mode refuses as names, beside the keywords.
+const RESERVED: [&str; 7] = ["eval", "implements", "interface", "package", "private", "protected", "public"];
+
 type Parsed<T> = Result<T, Problem>;
 
 struct Parser<'a> {
@@ -193,6 +196,15 @@ impl<'a> Parser<'a> {
         self.token().kind == TokenKind::Word && !KEYWORDS.contains(&self.peek())
     }
 
+    fn refuse_reserved(&self, token: usize) -> Parsed<()> {
+        let name = self.text_at(token);
+        if !RESERVED.contains(&name) {
+            return Ok(());
+        }
+        let text = format!("`{name}` is a reserved word in JavaScript. Choose another name");
+        Err(Problem { line: self.tokens[token].line, text })
+    }
+
     /// Takes a name, and declares it if `declaration` is given.
     fn variable(&mut self, declaration: Option<Declaration>) -> Parsed<ExprId> {
         if !self.is_at_name() {
@@ -205,6 +217,7 @@ impl<'a> Parser<'a> {
     fn variable_at(&mut self, token: usize, declaration: Option<Declaration>) -> Parsed<ExprId> {
         let name = EcoString::from(self.text_at(token));
         if let Some(declaration) = declaration {
+            self.refuse_reserved(token)?;
             self.program.declare(self.scope, &name, declaration, self.tokens[token].line)?;
         }
         let variable = Variable { name, scope: self.scope, is_assigned: false, place: Place::Unresolved };
@@ -302,7 +315,8 @@ impl<'a> Parser<'a> {
     fn function(&mut self, is_arrow: bool, own_name: Option<usize>) -> Parsed<usize> {
         let (index, parent) = (self.program.functions.len(), self.program.scopes[self.scope].function);
         let (scope, line) = (self.open_scope(index), self.token().line);
-        self.program.functions.push(Function { parent, scope, line, ..Function::default() });
+        let is_made_once = parent == 0 && !self.exits.iter().any(|exit| exit.is_loop);
+        self.program.functions.push(Function { parent, scope, line, is_made_once, ..Function::default() });
         let exits = std::mem::take(&mut self.exits);
         let (parameters, rest) = self.parameters(is_arrow)?;
         let body = if is_arrow && self.peek() != "{" {
@@ -338,6 +352,9 @@ impl<'a> Parser<'a> {
             })?;
         }
         if is_arrow {
+            if self.token().is_first_in_line {
+                return self.error("`=>` must stand in the line of its parameters");
+            }
             self.expect("=>")?;
         }
         Ok((parameters, rest))

@@ -31,6 +31,10 @@ impl<'a> Parser<'a> {
             "switch" => self.switch(),
             "try" => self.attempt(),
             name if self.is_at_name() && self.text_at(self.at + 1) == ":" => {
+                self.refuse_reserved(self.at)?;
+                if self.exits.iter().any(|exit| exit.name == Some(name)) {
+                    return self.error(format!("an outer loop already has the label `{name}`"));
+                }
                 self.at += 2;
                 self.any_loop(Some(name))
             }
@@ -53,6 +57,9 @@ impl<'a> Parser<'a> {
             }
             "throw" => {
                 self.advance();
+                if self.token().is_first_in_line {
+                    return self.error("the value must begin in the line of its `throw`");
+                }
                 StatementKind::Throw(self.expression()?)
             }
             _ => StatementKind::Expr(self.expression()?),
@@ -226,6 +233,9 @@ impl<'a> Parser<'a> {
         self.expect("{")?;
         while !self.eat("}") {
             let test = if self.eat("default") {
+                if cases.iter().any(|case| matches!(case, (None, _))) {
+                    return self.error("this `switch` already has a `default`");
+                }
                 None
             } else {
                 Some(self.expect("case").and_then(|()| self.expression())?)
@@ -251,7 +261,15 @@ impl<'a> Parser<'a> {
             if pattern.is_some() {
                 self.expect(")")?;
             }
+            let inner = self.program.scopes.len();
             catch = Some((scope, pattern, self.block()?));
+            let scopes = &self.program.scopes;
+            if let Some((name, &index)) =
+                scopes[inner].names.iter().find(|(name, _)| scopes[scope].names.contains_key(*name))
+            {
+                let text = format!("`{name}` is already declared, by `catch`");
+                return Err(super::Problem { line: self.program.bindings[index].line, text });
+            }
             self.close_scope();
         }
         let finally = self.eat("finally").then(|| self.block()).transpose()?;

@@ -1,0 +1,319 @@
+//! Turns the objects of a step into immutable values: a server's memory, its disk, or a message.
+//!
+//! A first pass finds the objects that are reached twice. A second builds the trees, and numbers those objects in the
+//! order in which it meets them. So equal graphs have equal hashes, however they came about. Both passes skip a tree
+//! that the step has not read, unless it holds a reference.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use super::graph::Graph;
+use super::heap::{Content, DEEPEST, Heap};
+use super::list::List;
+use super::stop::{Result, Stop, refuse};
+use super::syntax::Program;
+use super::value::{Body, Frozen, Kind, Summary, Value};
+
+/// A freezer's findings about an object.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Mark {
+    /// The last freezer that has reached the object.
+    pass: u32,
+    is_shared: bool,
+    number: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Target {
+    Memory,
+    Disk,
+    Copy,
+}
+
+struct Freezer<'a> {
+    heap: &'a mut Heap,
+    target: Target,
+    /// The objects that have a number. Those from `done` on are still live.
+    table: Vec<Value>,
+    done: usize,
+}
+
+impl Heap {
+    /// Freezes a server's variables in place, with its working disk. A variable that cannot be kept falls back to its
+    /// value in `before`, and the first such error is returned.
+    pub fn freeze_memory(
+        &mut self,
+        variables: &mut [Value],
+        before: &[Value],
+        program: &Program,
+    ) -> (Graph, Option<Box<Stop>>) {
+        let roots = self.disks();
+        let disks = roots.len();
+        let mut freezer = Freezer::new(self, Target::Memory, roots, variables);
+        let mut unkept = freezer.complete_table().err();
+        let on_disk = freezer.table.len();
+
+        for (place, variable) in variables.iter_mut().enumerate() {
+            let frozen = freezer.value(variable, 0, DEEPEST);
+            match freezer.complete_table().and(frozen) {
+                Ok(Some(frozen)) => *variable = frozen,
+                Ok(None) => {}
+                Err(mut stop) => {
+                    let global = program.globals().nth(place);
+                    stop.line =
+                        global.map_or_else(|| program.line_of(freezer.heap, variable), |global| global.line);
+                    // An earlier reference would point into the wrong table.
+                    *variable =
+                        before.get(place).filter(|old| !old.is_linked()).cloned().unwrap_or(Value::Hole);
+                    unkept.get_or_insert(stop);
+                }
+            }
+        }
+        (Graph { objects: freezer.table.into(), disks, on_disk }, unkept)
+    }
+
+    /// Returns a copy of the working disk that shares nothing with the memory.
+    pub fn freeze_disk(&mut self) -> Result<Graph> {
+        let roots = self.disks();
+        let disks = roots.len();
+        let objects = Freezer::new(self, Target::Disk, roots, &[]).into_data("the disk")?;
+        Ok(Graph { disks, on_disk: objects.len(), objects: objects.into() })
+    }
+
+    /// Returns an immutable copy, as `structuredClone` makes it. `what` names it in the error.
+    pub fn freeze_data(&mut self, value: &Value, what: &str) -> Result<Value> {
+        self.burn(1 + value.weight())?;
+        if value.is_primitive() {
+            return Ok(value.clone());
+        }
+        let mut objects = Freezer::new(self, Target::Copy, vec![value.clone()], &[]).into_data(what)?;
+        Ok(if objects[0].is_linked() { Value::Graph(objects.into()) } else { objects.swap_remove(0) })
+    }
+}
+
+impl<'a> Freezer<'a> {
+    /// The live values in `roots` get the first numbers, shared or not.
+    fn new(heap: &'a mut Heap, target: Target, roots: Vec<Value>, variables: &[Value]) -> Freezer<'a> {
+        heap.pass += 1;
+        let mut freezer = Freezer { heap, target, table: roots, done: 0 };
+        freezer.find_shared(variables);
+
+        for (number, root) in (0..).zip(&mut freezer.table) {
+            let &mut Value::Live(object) = root else { continue };
+            let mark = &mut freezer.heap.slots[object].mark;
+            mark.is_shared = true;
+            match mark.number {
+                Some(earlier) => *root = Value::Shared(earlier as usize),
+                None => mark.number = Some(number),
+            }
+        }
+        freezer
+    }
+
+    fn find_shared(&mut self, variables: &[Value]) {
+        let roots = self.table.iter().chain(variables).filter(|value| value.is_linked());
+        let mut pending = Vec::with_capacity(16);
+        pending.extend(roots.map(|value| (value.clone(), 0)));
+
+        let mut work = 0;
+        while let Some((value, base)) = pending.pop() {
+            work += 1;
+            let (body, base) = match (self.heap.referent(&value, base), &value) {
+                (Some(object), _) if self.reach(object) => {
+                    (self.heap.body(object), self.heap.slots[object].base)
+                }
+                (None, Value::Frozen(frozen)) => (&frozen.body, base),
+                _ => continue,
+            };
+            for list in [&body.keys, &body.items] {
+                work += list.weight();
+                let mut from = 0;
+                while let Some((place, part)) = list.next_linked(from) {
+                    pending.push((part.clone(), base));
+                    from = place + 1;
+                }
+            }
+        }
+        self.heap.burnt += work / 2;
+    }
+
+    /// Counts one way to an object. Returns whether its parts have yet to be searched.
+    fn reach(&mut self, object: usize) -> bool {
+        let slot = &mut self.heap.slots[object];
+        if slot.mark.pass != self.heap.pass {
+            slot.mark = Mark { pass: self.heap.pass, ..Mark::default() };
+            slot.is_on_disk |= self.target == Target::Disk;
+            return !matches!(&slot.content, Content::Frozen(frozen) if !frozen.summary.has_reference);
+        }
+
+        if self.needs_number(object) {
+            self.heap.slots[object].mark.is_shared = true;
+            self.heap.outdate(self.heap.slots[object].owner);
+        }
+        false
+    }
+
+    /// Whether a program could tell two frozen copies of an object apart.
+    fn needs_number(&self, object: usize) -> bool {
+        let body = self.heap.body(object);
+        let is_object = |item: &Value| matches!(item, Value::Live(_) | Value::Frozen(_) | Value::Shared(_));
+        match body.kind {
+            Kind::Cell { is_assigned: false } => body.items.iter().any(is_object),
+            _ => self.fixed_name(object).is_none(),
+        }
+    }
+
+    /// A built-in list stays itself in the memory. A copy of it is an ordinary array.
+    fn fixed_name(&self, object: usize) -> Option<&'static str> {
+        self.heap.slots[object].fixed.filter(|_| self.target == Target::Memory)
+    }
+
+    /// Freezes the objects that have got a number. It goes on after an error, so that none of them stays live.
+    fn complete_table(&mut self) -> Result<()> {
+        let mut result = Ok(());
+        while let Some(next) = self.table.get(self.done) {
+            if let &Value::Live(object) = next {
+                self.table[self.done] = match self.contents(object, DEEPEST) {
+                    Ok(frozen) => frozen,
+                    Err(stop) => {
+                        result = result.and(Err(stop));
+                        Value::Undefined
+                    }
+                };
+            }
+            self.done += 1;
+        }
+        result
+    }
+
+    fn into_data(mut self, what: &str) -> Result<Vec<Value>> {
+        self.complete_table()?;
+        match self.table.iter().find(|object| object.summary().has_function).map(path_to_function) {
+            None => Ok(self.table),
+            Some(path) if path.is_empty() => refuse(format!("{what} cannot hold a function")),
+            Some(path) => refuse(format!("{what} cannot hold a function, but has one in `{path}`")),
+        }
+    }
+
+    /// The frozen form of a value; `None` if it has that form already.
+    fn value(&mut self, value: &Value, base: usize, depth: u32) -> Result<Option<Value>> {
+        let object = match (self.heap.referent(value, base), value) {
+            (Some(object), _) => object,
+            (None, Value::Frozen(frozen)) => return self.renumbered(frozen, base, depth),
+            _ => return self.heap.burn(1 + value.weight()).map(|()| None),
+        };
+        let mark = &mut self.heap.slots[object].mark;
+        if !mark.is_shared {
+            return self.contents(object, depth).map(Some);
+        }
+
+        let number = *mark.number.get_or_insert_with(|| {
+            self.table.push(Value::Live(object));
+            self.table.len() as u32 - 1
+        }) as usize;
+        let is_same = matches!(value, Value::Shared(old) if *old == number);
+        Ok((!is_same).then_some(Value::Shared(number)))
+    }
+
+    fn contents(&mut self, object: usize, depth: u32) -> Result<Value> {
+        if let Some(tree) = self.heap.plain_tree(object) {
+            return Ok(Value::Frozen(tree.clone()));
+        }
+
+        let slot = &self.heap.slots[object];
+        let base = slot.base;
+        let Body { kind, keys, items } = match &slot.content {
+            Content::Frozen(frozen) => {
+                let frozen = frozen.clone();
+                return Ok(self.renumbered(&frozen, base, depth)?.unwrap_or(Value::Frozen(frozen)));
+            }
+            Content::Own(body) if slot.removed > 0 => without_holes(body),
+            Content::Own(body) => body.clone(),
+        };
+        self.heap.burn(2 + keys.changed() + items.changed() + slot.removed)?;
+
+        let keys = self.list(Cow::Owned(keys), base, depth)?.into_owned();
+        let items = self.list(Cow::Owned(items), base, depth)?.into_owned();
+        self.seal(Body { kind, keys, items }, self.fixed_name(object))
+    }
+
+    /// A tree with its references brought up to date; `None` if they are right.
+    fn renumbered(&mut self, frozen: &Frozen, base: usize, depth: u32) -> Result<Option<Value>> {
+        if !frozen.summary.has_reference {
+            return Ok(None);
+        }
+        let keys = self.list(Cow::Borrowed(&frozen.body.keys), base, depth)?;
+        let items = self.list(Cow::Borrowed(&frozen.body.items), base, depth)?;
+        if matches!((&keys, &items), (Cow::Borrowed(_), Cow::Borrowed(_))) {
+            return Ok(None);
+        }
+        let body = Body { kind: frozen.body.kind, keys: keys.into_owned(), items: items.into_owned() };
+        self.seal(body, None).map(Some)
+    }
+
+    fn list<'l>(&mut self, mut list: Cow<'l, List>, base: usize, depth: u32) -> Result<Cow<'l, List>> {
+        let Some(depth) = depth.checked_sub(1) else { return too_deep() };
+        let mut from = 0;
+        while let Some((place, value)) = list.next_linked(from) {
+            if let Some(frozen) = self.value(value, base, depth)? {
+                list.to_mut().set(place, frozen);
+            }
+            from = place + 1;
+        }
+        Ok(list)
+    }
+
+    /// Makes an object of a body whose parts are frozen.
+    fn seal(&mut self, mut body: Body, fixed: Option<&'static str>) -> Result<Value> {
+        let kind = match body.kind {
+            Kind::Array if fixed.is_some() => Summary { has_reference: true, ..Summary::of(7) },
+            Kind::Array => Summary::of(1),
+            Kind::Object => Summary::of(2),
+            Kind::Error => Summary::of(3),
+            Kind::Map => Summary::of(4),
+            Kind::Set => Summary::of(5),
+            Kind::Cell { .. } => Summary::of(6),
+            Kind::Closure(function) => Value::Function(function).summary(),
+            Kind::Iterator(_) => return refuse("an iterator cannot be kept. Make it an array with `[...]`"),
+        };
+        let burn = &mut |fuel| self.heap.burn(fuel);
+        let whole = kind.then(body.keys.summarize(burn)?).then(body.items.summarize(burn)?);
+        let summary = Summary { depth: whole.depth + 1, ..whole };
+
+        if summary.depth > DEEPEST {
+            return too_deep();
+        }
+        Ok(Value::Frozen(Arc::new(Frozen { body, summary, fixed })))
+    }
+}
+
+fn too_deep<T>() -> Result<T> {
+    refuse("this value is nested more than 100 deep. Keep its parts in an array or a Map")
+}
+
+fn without_holes(body: &Body) -> Body {
+    let mut dense = Body { kind: body.kind, keys: List::default(), items: List::default() };
+    for (key, item) in body.keys.iter().zip(body.items.iter()).filter(|(key, _)| !key.is_hole()) {
+        dense.keys.push(key.clone());
+        dense.items.push(item.clone());
+    }
+    dense
+}
+
+/// The way to the first function in a frozen tree, such as `later[0].done`.
+fn path_to_function(mut value: &Value) -> String {
+    let mut path = String::new();
+    while let Value::Frozen(frozen) = value
+        && !matches!(frozen.body.kind, Kind::Closure(_))
+        && let Some((place, item)) =
+            frozen.body.items.iter().enumerate().find(|(_, item)| item.summary().has_function)
+    {
+        path += &match frozen.body.keys.get(place) {
+            Some(Value::Text(name)) if frozen.body.kind != Kind::Map => format!(".{name}"),
+            Some(key) if key.is_primitive() => format!(".get({})", key.show(40)),
+            _ => format!("[{place}]"),
+        };
+        value = item;
+    }
+    super::shorten(path.trim_start_matches('.'), 100)
+}

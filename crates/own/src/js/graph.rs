@@ -1,0 +1,99 @@
+//! Frozen objects that are reached in more than one way.
+//!
+//! An object with one owner is a part of that owner's tree. Any other stands in a table, and its owners hold its number.
+
+use std::sync::Arc;
+
+use super::heap::Heap;
+use super::stop::Result;
+use super::value::Value;
+
+/// The table that the references of a server's memory, or of its disk, point into.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Graph {
+    /// The results of `durable`, then the shared parts of them, then all other shared objects.
+    pub(super) objects: Arc<[Value]>,
+    /// The number of results of `durable`.
+    pub disks: usize,
+    /// The number of objects that are on the disk.
+    pub on_disk: usize,
+}
+
+impl Graph {
+    /// Whether it holds only the disk, and that as trees.
+    pub fn is_plain(&self) -> bool {
+        self.disks == self.objects.len() && !self.objects.iter().any(Value::is_linked)
+    }
+
+    pub fn has_function(&self) -> bool {
+        self.objects.iter().any(|object| object.summary().has_function)
+    }
+}
+
+impl Heap {
+    /// Whether `ours` has the same contents as each of `theirs`, which are frozen and come with the base of their table.
+    /// If so, their shared objects become ours, so that `===` holds between them.
+    pub fn unify<'a>(
+        &mut self,
+        ours: &mut Value,
+        theirs: impl Iterator<Item = (&'a Value, usize)>,
+    ) -> Result<bool> {
+        let mut replaced = Vec::new();
+        for (theirs, base) in theirs {
+            let is_equal = if ours.is_linked() || theirs.is_linked() {
+                *ours = self.thaw(ours.clone())?;
+                self.unify_pair(ours, theirs, base, &mut replaced)?
+            } else {
+                *ours == *theirs
+            };
+            if !is_equal {
+                for (place, object) in replaced {
+                    self.table[place] = object;
+                }
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn unify_pair(
+        &mut self,
+        ours: &Value,
+        theirs: &Value,
+        base: usize,
+        replaced: &mut Vec<(usize, Value)>,
+    ) -> Result<bool> {
+        let mut pairs = vec![(ours.clone(), theirs.clone())];
+        while let Some((ours, mut theirs)) = pairs.pop() {
+            if let Value::Shared(number) = theirs {
+                let place = base + number;
+                theirs = self.table.get(place).cloned().unwrap_or_default();
+                if matches!(theirs, Value::Frozen(_)) {
+                    replaced.push((place, std::mem::replace(&mut self.table[place], ours.clone())));
+                }
+            }
+
+            let (&Value::Live(object), Value::Frozen(frozen)) = (&ours, &theirs) else {
+                if ours != theirs {
+                    return Ok(false);
+                }
+                continue;
+            };
+            if self.plain_tree(object).is_some_and(|tree| tree.summary.hash == frozen.summary.hash) {
+                continue;
+            }
+            if self.body(object).kind != frozen.body.kind || self.places(object) != frozen.body.items.len() {
+                return Ok(false);
+            }
+
+            self.burn(self.places(object) / 8)?;
+            for (place, key) in frozen.body.keys.iter().enumerate() {
+                pairs.push((self.key_at(object, place)?.unwrap_or_default(), key.clone()));
+            }
+            for (place, item) in frozen.body.items.iter().enumerate() {
+                pairs.push((self.item(object, place)?, item.clone()));
+            }
+        }
+        Ok(true)
+    }
+}
