@@ -2,9 +2,9 @@
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::located;
 use lightcone_sim::scenario::shorthand::times_to_ns;
 use lightcone_sim::validate::from_value;
-use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use crate::query::listed;
@@ -115,7 +115,7 @@ pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) ->
 pub fn fitted(mut whole: Value, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let mut world = whole.as_object().cloned().unwrap_or_default();
     world.retain(|name, _| name != "script" && name != "faults");
-    if let Ok(given) = Scenario::deserialize(Value::Object(world)) {
+    if let Ok(given) = located::read::<Scenario>(Value::Object(world)) {
         let mut fit = given.clone();
         (entry.fit)(&mut fit);
         if fit != given

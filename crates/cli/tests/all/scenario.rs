@@ -101,3 +101,24 @@ fn schemas_are_printed() {
     }
     assert_eq!(lightcone(&["schema", "lesson"]).code, 2);
 }
+
+#[test]
+fn an_error_names_its_field_in_plain_words() {
+    for (field, error) in [
+        (r#""nodes": "3""#, r#"`nodes`: expected a whole number, not the text "3""#),
+        (r#""nodes": 70000"#, "`nodes`: expected a smaller number, not 70000"),
+        (r#""network": 5"#, "`network`: expected an object, not 5"),
+        (r#""network": {"queue": -1}"#, "`network`: `queue`: expected a whole number from 0 on, not -1"),
+        (
+            r#""workload": {"ops": [{"op": true}]}"#,
+            "`workload`: `ops`: number 1: `op`: expected text, not true",
+        ),
+        (r#""clocks": {"B": {"offset": 0.5}}"#, "`clocks`: `B`: `offset` must be"),
+        (r#""params": {"members": [1]}"#, "`members` is invalid: expected a whole number, not a list"),
+    ] {
+        let text =
+            format!(r#"{{"version": 1, "protocol": "raft", "nodes": 3, "seed": 1, "until": 5, {field}}}"#);
+        let said = crate::common::lightcone_reading(&text, &["run", "-"]);
+        assert!(said.code == 2 && said.err.contains(error), "{}", said.err);
+    }
+}

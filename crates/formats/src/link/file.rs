@@ -1,8 +1,8 @@
 //! The saved file: a document as JSON.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::named::NamedEntries;
+use lightcone_sim::scenario::{Scenario, located};
 use lightcone_sim::validate::{self, BadScenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Serializer, Value};
@@ -26,13 +26,6 @@ struct File<S> {
     seal: Option<Seal>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     quiz: bool,
-}
-
-/// Just enough fields to detect the file's kind and version.
-#[derive(Deserialize)]
-struct Head {
-    version: Option<Value>,
-    scenario: Option<serde::de::IgnoredAny>,
 }
 
 pub(super) fn write(document: &Document, pretty: bool) -> String {
@@ -65,16 +58,16 @@ pub(super) fn read_with(text: &str, read: ReadScenario) -> Result<(Document, Nam
     }
     let text = &*comments::blanked(text);
     let scenario = |value| read(value).map_err(|error| BadLink::Damaged(one_line(&error.to_string())));
-    let head: Head = serde_json::from_str(text).map_err(damaged)?;
-    let version = head.version.as_ref().and_then(Value::as_u64);
+    let whole: Value = serde_json::from_str(text).map_err(damaged)?;
+    let version = whole.get("version").and_then(Value::as_u64);
     if let Some(newer) = version.filter(|&version| version > u64::from(VERSION)) {
         return Err(BadLink::Newer(newer));
     }
-    if head.scenario.is_none() {
-        let (scenario, named) = scenario(serde_json::from_str(text).map_err(damaged)?)?;
+    if whole.get("scenario").is_none() {
+        let (scenario, named) = scenario(whole)?;
         return Ok((scenario.into(), named));
     }
-    let file: File<Value> = serde_json::from_str(text).map_err(damaged)?;
+    let file: File<Value> = located::read(whole).map_err(damaged)?;
     let (scenario, named) = scenario(file.scenario)?;
     let File { playhead, view, seal: sealed, quiz, .. } = file;
     Ok((Document { scenario, playhead, view, sealed, quiz }, named))

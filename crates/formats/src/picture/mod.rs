@@ -15,6 +15,7 @@ use lightcone_diagram::{
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::Card;
+use lightcone_sim::scenario::located;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
@@ -112,7 +113,7 @@ impl Picture {
     /// # Errors
     /// If the options are not a valid `View`.
     pub fn of(options: &Map<String, Value>, quiz: bool) -> Result<Picture, BadView> {
-        let mut view: View = serde_json::from_value(Value::Object(options.clone())).map_err(BadView)?;
+        let mut view: View = located::read(Value::Object(options.clone())).map_err(BadView)?;
         view.hide_future |= quiz;
         Ok(Picture { view, size: Size::Natural, theme: Theme::Light, from: None, to: None })
     }

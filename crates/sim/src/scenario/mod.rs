@@ -4,6 +4,7 @@ mod action;
 pub(crate) mod entry;
 pub mod faults;
 mod kinds;
+pub mod located;
 pub mod named;
 mod network;
 mod node_names;

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
@@ -13,7 +12,8 @@ use crate::ids::excerpt;
 use crate::protocol::Protocol;
 use crate::scenario::named::{Description, NamedEntries, NamedEntry};
 use crate::scenario::{
-    Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, node_names, shorthand, spelling,
+    Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, located, node_names, shorthand,
+    spelling,
 };
 use crate::sorted::Set;
 use crate::time::Ns;
@@ -106,9 +106,8 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
     let script = object.remove("script").unwrap_or(Value::Array(Vec::new()));
     let Value::Array(mut script) = script else { return bad("`script` must be a list of entries") };
     script.extend(shorthand::fault_ends(object.get_mut("faults")).map_err(BadScenario)?);
-    let mut scenario = Scenario::deserialize(value).map_err(|error| {
-        BadScenario(format!("the scenario is invalid: {}{}", line(&error), spelling::hint_for(&error)))
-    })?;
+    let mut scenario: Scenario = located::read(value)
+        .map_err(|error| BadScenario(format!("the scenario is invalid: {}", line(&error))))?;
     if script.len() > MAX_ENTRIES {
         return bad(format!("`script` has {} entries; at most {MAX_ENTRIES} are allowed", script.len()));
     }
@@ -119,7 +118,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
         let name = id.map_or_else(|| format!("at place {}", place + 1), |id| id.to_string());
         let invalid = |why: String| BadScenario(format!("script entry {name} is invalid: {why}"));
         let description = Description::take(&mut entry).map_err(invalid)?;
-        let entry = Entry::deserialize(entry).map_err(|error| invalid(line(&error)))?;
+        let entry: Entry = located::read(entry).map_err(|error| invalid(line(&error)))?;
         match description {
             Some(description) => named.entries.push(NamedEntry { entry, description }),
             None => scenario.script.push(entry),
@@ -129,7 +128,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
 }
 
 fn line(error: &serde_json::Error) -> String {
-    let text = crate::ids::one_line(&error.to_string());
+    let text = crate::ids::one_line(&located::plain(error));
     if text.len() > 300 { format!("{}…", text.chars().take(300).collect::<String>()) } else { text }
 }
 
