@@ -50,3 +50,8 @@ pub fn ask_election(scenario: &Scenario, candidate: NodeId, limits: Limits) -> R
     model.single_out(candidate);
     setup(&scenario, &election_question(limits), &[], &[]).query(model, None, Some(ONLY_VOTES.words))
 }
+
+/// The servers that refuse `candidate` their vote because of its log. Empty if [`ask_election`] refuses the scenario.
+pub fn refusers(scenario: &Scenario, candidate: NodeId) -> Vec<NodeId> {
+    validate::protocol::<Raft>(scenario).map(|raft| raft.refusers(candidate)).unwrap_or_default()
+}

@@ -15,7 +15,7 @@ use std::sync::LazyLock;
 pub use lightcone_kit::model::{Exploring, FAULTS, Model, Query, Question, Setting, Settings};
 
 pub use self::compat::*;
-pub use self::election::{ask_election, election_question};
+pub use self::election::{ask_election, election_question, refusers};
 pub use self::from_run::{
     Capabilities, RunQuestion, ask, ask_program, ask_synchronous, askable, askable_in, assumes_synchrony, few,
 };

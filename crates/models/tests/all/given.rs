@@ -1,7 +1,7 @@
 //! Searches from the prepared states.
 
 use lightcone_explore::{Budgets, Limits, Progress, ROLE, Shown, Watched};
-use lightcone_models::{PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question};
+use lightcone_models::{PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question, refusers};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;
 
@@ -49,4 +49,15 @@ fn in_a_search_the_given_leader_restarts_as_a_follower() {
         finds(ask(&prepared("Figure 8 (a)"), &question).unwrap())
     };
     assert!(!all_follow(0) && all_follow(1));
+}
+
+#[test]
+fn servers_with_newer_logs_refuse_a_candidate() {
+    let mut scenario = prepared("Figure 8 (e)");
+    let [a, b, c, _, e] = [0, 1, 2, 3, 4].map(NodeId::server);
+    assert_eq!(refusers(&scenario, e), [a, b, c]);
+    assert!(refusers(&scenario, b).is_empty());
+
+    scenario.params.insert("variant".to_owned(), "vote-without-log-check".into());
+    assert!(refusers(&scenario, e).is_empty());
 }

@@ -96,6 +96,15 @@ fn a_broken_invariant_is_named_at_time_zero() {
     for (protocol, start, invariant) in [
         ("raft", r#"{"A":{"role":"leader"},"B":{"role":"leader"}}"#, "election safety"),
         ("raft", r#"{"A":{"log":"1 3"},"B":{"log":"2 3"}}"#, "log matching"),
+        ("raft", r#"{"A":{"log":"1 1 2"},"B":{"log":"1 2"}}"#, "one leader per term"),
+        ("raft", r#"{"A":{"term":2,"vote":"B"},"B":{"term":1}}"#, "votes go to candidates"),
+        ("raft", r#"{"A":{"log":"1"},"B":{"vote":"B"},"C":{"vote":"C"}}"#, "election by a majority"),
+        (
+            "raft",
+            r#"{"A":{"log":"3"},"B":{"log":"2","term":3},"C":{"log":"2","term":3}}"#,
+            "election by a majority",
+        ),
+        ("paxos", r#"{"A":{"accepted":"a 1"},"B":{"accepted":"b 1.C"}}"#, "one value per ballot"),
         ("raft", r#"{"A":{"log":"2"},"B":{"term":1},"C":{"term":1}}"#, "election by a majority"),
         (
             "raft",
@@ -129,7 +138,13 @@ fn an_error_names_server_and_field() {
     for (protocol, start, error) in [
         ("raft", r#"{"D":{}}"#, "a server from A to C, not `D`"),
         ("raft", r#"{"A":{"trem":1}}"#, "A: expected one of the fields"),
-        ("raft", r#"{"B":{"log":"2 1"}}"#, "B's log: expected the term of entry 2"),
+        (
+            "raft",
+            r#"{"B":{"log":"2 1"}}"#,
+            "B's log: entry 2 has term 1 after term 2, but terms in a log never decrease",
+        ),
+        ("raft", r#"{"B":{"log":"3","term":2}}"#, "B's term: term 2 is older than its last entry"),
+        ("2pc", r#"{"B":{"log":"yes commit abort"}}"#, "a decision is never reversed"),
         ("raft", r#"{"B":{"commit":1}}"#, "B's commit: expected an index"),
         ("paxos", r#"{"A":{"accepted":"a 2.A","promised":"1.A"}}"#, "A's promised: expected at least 2.A"),
         ("2pc", r#"{"B":{"log":"abort yes"}}"#, "B's log: yes t1 cannot follow abort t1"),
@@ -145,5 +160,46 @@ fn hostile_runs_from_a_sound_state_keep_the_promises() {
     for scenario in [raft(), paxos(), commit()] {
         let entry = find(&scenario.protocol).unwrap();
         keeps_its_promises(entry, hunt_of(entry, scenario, &[]), 30);
+    }
+}
+
+#[test]
+fn the_words_of_exams_give_the_same_run() {
+    let cases: [(&str, &str, &str, &[&str]); 11] = [
+        (
+            "paxos",
+            "B",
+            "accepted",
+            &["tea 2.A", "tea 2", "2 tea", "(2, tea)", "<2,tea>", "tea@2", "n=2, v=tea", "tea 2.1"],
+        ),
+        ("paxos", "B", "accepted", &["7 2.A", "2.A 7", "7 2", "(2, 7)", "n=2 v=7"]),
+        ("paxos", "B", "accepted", &["none", "-", "(0, ⊥)"]),
+        ("paxos", "B", "promised", &["5.A", "5", "(5, A)"]),
+        ("paxos", "B", "next", &["5.B", "5"]),
+        ("raft", "A", "log", &["1 1 2", "[1, 1, 2]", "1|1|2", "T1 T1 T2"]),
+        ("raft", "A", "log", &["1:x=3", "1:x←3", "1:x:=3"]),
+        ("raft", "A", "vote", &["none", "null", "-"]),
+        ("2pc", "B", "log", &["yes t1", "prepare t1", "<ready T>", "INIT; VOTE_COMMIT", "<T1, prepared>"]),
+        ("2pc", "B", "log", &["abort t2", "no T2, abort T2", "vote abort(2)"]),
+        ("2pc", "A", "log", &["start-2pc abort", "START_2PC, GLOBAL_ABORT", "begin, prepare, aborted"]),
+    ];
+    for (protocol, server, field, texts) in cases {
+        let hash = |text: &str| {
+            let story = open(given(protocol, json!({ server: { field: text } }))).unwrap();
+            assert!(story.broken().is_empty(), "{text}");
+            story.session().hash(Key::end_of(Ns::s(2)))
+        };
+        texts.iter().for_each(|text| assert_eq!(hash(text), hash(texts[0]), "{text}"));
+    }
+}
+
+#[test]
+fn the_coordinator_needs_no_start_record() {
+    for (coordinator, decision) in [("commit t1", "commit t1"), ("abort t1", "abort t1"), ("", "abort t1")] {
+        let start =
+            json!({ "A": { "log": coordinator }, "B": { "log": "yes" }, "C": { "log": ["yes", decision] } });
+        let story = open(given("2pc", start)).unwrap();
+        assert_eq!(story.session().log(B, Key::end_of(Ns::s(2)), 0, 9).unwrap().items[1].text, decision);
+        assert_eq!(failure(&story), None);
     }
 }

@@ -81,6 +81,11 @@ impl Given {
         cell.map_or("", |cell| &cell.text)
     }
 
+    /// A field's text at each server that has it.
+    pub fn texts<'a>(&'a self, field: &'a str) -> impl Iterator<Item = &'a str> {
+        self.cells.iter().filter(move |cell| cell.field == field).map(|cell| cell.text.trim())
+    }
+
     pub fn set(&mut self, server: NodeId, field: &str, text: &str) {
         self.cells.retain(|cell| cell.server != server || cell.field != field);
         self.cells.push(Cell { server, field: field.to_owned(), text: text.to_owned() });
@@ -126,6 +131,18 @@ pub fn place(server: NodeId, field: &str) -> String {
 /// The error for `text` in a place that needs `wanted`.
 pub fn expected(wanted: &str, text: &str) -> String {
     format!("expected {wanted}, not `{}`", excerpt(text))
+}
+
+/// Whether a field says that there is nothing: no vote, no promise or no entry.
+pub fn is_none(text: &str) -> bool {
+    let words = ["", "none", "nil", "null", "nobody", "nothing", "empty", "-", "–", "—", "⊥", "∅"];
+    words.iter().any(|word| word.eq_ignore_ascii_case(unbracketed(text)))
+}
+
+/// Removes the brackets around a list or a pair.
+pub fn unbracketed(text: &str) -> &str {
+    let inside = text.strip_prefix(['(', '[', '<', '⟨', '{']);
+    inside.and_then(|rest| rest.strip_suffix([')', ']', '>', '⟩', '}'])).unwrap_or(text).trim()
 }
 
 /// Parses the name of one of the servers.

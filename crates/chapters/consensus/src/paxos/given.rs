@@ -5,10 +5,8 @@ use lightcone_sim::given::{self, Flaw, Given, expected};
 use lightcone_sim::ids::{NodeId, Nodes};
 
 use super::messages::{Op, Proposal};
+use super::notation::{self, TypedBallot};
 use super::{Paxos, Stable};
-
-/// Leaves room for proposers to start higher rounds.
-const ROUND_MAX: u32 = 1_000_000;
 
 #[derive(Clone, Debug)]
 pub(super) struct GivenServer {
@@ -25,19 +23,18 @@ impl Paxos {
         given.check_fields(&["promised", "accepted", "next"])?;
         let mut servers = Vec::new();
         for id in (0..nodes.servers).map(NodeId::server) {
-            let accepted = given.read(id, "accepted", |text| self.read_proposal(text))?.flatten();
-            let next_round = given.read(id, "next", |text| match self.read_ballot(text)? {
-                Ballot { round, proposer } if proposer == id => Ok(round),
-                _ => Err(expected(&format!("a ballot of its own, such as 3.{id}"), text)),
-            })?;
+            let accepted = given.read(id, "accepted", |text| self.read_proposal(given, text))?.flatten();
+            let next_round = given.read(id, "next", |text| self.read_next_round(id, text))?.flatten();
             servers.push(GivenServer { id, disk: Stable { accepted, ..Stable::default() }, next_round });
         }
         let highest = servers.iter().filter_map(|server| accepted_ballot(&server.disk)).max();
         for GivenServer { id, disk, .. } in &mut servers {
             let promised = given.read(*id, "promised", |text| {
-                let promised = (text != "none").then(|| self.read_ballot(text)).transpose()?;
+                let promised =
+                    (!is_none(text)).then(|| self.complete(given, notation::ballot(text)?)).transpose()?;
                 match accepted_ballot(disk).filter(|&ballot| Some(ballot) > promised) {
-                    Some(ballot) => Err(expected(&format!("at least {ballot}, which it has accepted"), text)),
+                    Some(ballot) => Err(expected(&format!("at least {ballot}"), text)
+                        + ": it has accepted that ballot, which also promises it"),
                     None => Ok(promised),
                 }
             })?;
@@ -55,29 +52,50 @@ impl Paxos {
         Ok(servers)
     }
 
-    fn read_ballot(&self, text: &str) -> Result<Ballot, String> {
-        let ballot = text.split_once('.').and_then(|(round, proposer)| {
-            let round = round.parse::<u32>().ok().filter(|round| (1..=ROUND_MAX).contains(round))?;
-            Some(Ballot { round, proposer: proposer.parse().ok()? })
-        });
-        let ballot = ballot.ok_or_else(|| expected("a ballot such as 2.A (round 2 of proposer A)", text))?;
-        if !Self::plays(&self.proposers, ballot.proposer) {
-            return Err(format!("{} is not a proposer", ballot.proposer));
-        }
-        Ok(ballot)
-    }
-
-    /// Reads `tea 1.A`, as the state's picture has it, or `1.A tea`, as messages have it.
-    fn read_proposal(&self, text: &str) -> Result<Option<Proposal>, String> {
-        if text == "none" {
+    fn read_next_round(&self, id: NodeId, text: &str) -> Result<Option<u32>, String> {
+        if given::is_none(text) {
             return Ok(None);
         }
-        let ballot_first = text.split_once(' ').filter(|(ballot, _)| self.read_ballot(ballot).is_ok());
-        let parts = ballot_first.or_else(|| text.rsplit_once(' ').map(|(value, ballot)| (ballot, value)));
-        let (ballot, value) =
-            parts.ok_or_else(|| expected("a value and its ballot, such as tea 1.A", text))?;
+        let TypedBallot { round, proposer } = notation::ballot(text)?;
+        if proposer.is_some_and(|proposer| proposer != id) {
+            return Err(expected(&format!("a ballot of its own, such as 3 or 3.{id}"), text));
+        }
+        self.check_proposer(id).map(|()| Some(round))
+    }
+
+    fn read_proposal(&self, given: &Given, text: &str) -> Result<Option<Proposal>, String> {
+        if is_none(text) {
+            return Ok(None);
+        }
+        let (ballot, value) = notation::proposal(text)?;
         let Op::Propose(value) = format!("propose {value}").parse::<Op>()?;
-        Ok(Some(Proposal { ballot: self.read_ballot(ballot)?, value }))
+        Ok(Some(Proposal { ballot: self.complete(given, ballot)?, value }))
+    }
+
+    fn complete(
+        &self,
+        given: &Given,
+        TypedBallot { round, proposer }: TypedBallot,
+    ) -> Result<Ballot, String> {
+        let proposer = proposer.unwrap_or_else(|| self.likely_proposer(given, round));
+        self.check_proposer(proposer).map(|()| Ballot { round, proposer })
+    }
+
+    fn check_proposer(&self, node: NodeId) -> Result<(), String> {
+        if Self::plays(&self.proposers, node) { Ok(()) } else { Err(format!("{node} is not a proposer")) }
+    }
+
+    /// The owner of a plain ballot number: the proposer that another field names for this round, or else the first
+    /// that can have used it. So equal numbers are one ballot.
+    fn likely_proposer(&self, given: &Given, round: u32) -> NodeId {
+        let ballots = given.texts("promised").filter_map(|text| notation::ballot(text).ok());
+        let accepted = given.texts("accepted").filter_map(|text| Some(notation::proposal(text).ok()?.0));
+        let named = ballots.chain(accepted).filter(|it| it.round == round).find_map(|it| it.proposer);
+
+        let mut proposers = self.proposers.clone().map(NodeId::server);
+        let can_have_used =
+            |id: &NodeId| !notation::ballot(given.get(*id, "next")).is_ok_and(|next| next.round <= round);
+        named.or_else(|| proposers.find(can_have_used)).unwrap_or(NodeId::server(self.proposers.start))
     }
 
     pub(super) fn given_server(&self, node: NodeId) -> Option<&GivenServer> {
@@ -141,6 +159,11 @@ impl Paxos {
         let rival = rivals.find(|rival| !is_ruled_out(rival.ballot))?;
         Some(format!("{claim}, but its proposer had to adopt {} from ballot {}.", rival.value, rival.ballot))
     }
+}
+
+/// Exams also write "no ballot yet" as 0, and "no proposal" as a pair such as `(0, ⊥)`.
+fn is_none(text: &str) -> bool {
+    given::unbracketed(text).split(',').all(|part| matches!(part.trim(), "0" | "-1") || given::is_none(part))
 }
 
 fn accepted_ballot(disk: &Stable) -> Option<Ballot> {

@@ -68,6 +68,7 @@ pub mod learner;
 pub mod messages;
 mod model;
 pub mod monitors;
+mod notation;
 pub mod proposer;
 mod scenarios;
 

@@ -4,16 +4,15 @@
 //! is undecided, the logged votes and the unanswered vote requests are on their way.
 
 use lightcone_kit::commit::{Decision, Vote};
-use lightcone_sim::given::{EARLIER_CALL, Flaw, Given, expected};
+use lightcone_sim::given::{Flaw, Given};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::coordinator::{Coordinator, TxnPhase};
 use super::messages::{Msg, Record, Timer, Txn};
+use super::notation::read_log;
 use super::participant::{Participant, Uncertain};
 use super::{COORDINATOR, Stable, TwoPhaseCommit};
-
-const TXN_MAX: u64 = 100;
 
 /// Reads each server's log, such as `yes t1, commit t1, yes t2`.
 pub(super) fn read(given: &Given, servers: u16) -> Result<Vec<Vec<Record>>, String> {
@@ -21,40 +20,6 @@ pub(super) fn read(given: &Given, servers: u16) -> Result<Vec<Vec<Record>>, Stri
     let log =
         |server| given.read(server, "log", |text| read_log(server, text)).map(Option::unwrap_or_default);
     (0..servers).map(NodeId::server).map(log).collect()
-}
-
-fn read_log(server: NodeId, text: &str) -> Result<Vec<Record>, String> {
-    let mut words = text.split([' ', ',']).filter(|word| !word.is_empty()).peekable();
-    let mut log: Vec<Record> = Vec::new();
-    while let Some(kind) = words.next() {
-        let txn = words.next_if(|word| word.starts_with('t')).map_or(Ok(Txn(1)), read_txn)?;
-        let record = match (kind, server == COORDINATOR) {
-            ("start-2pc" | "start", true) => Record::Start { txn, op: EARLIER_CALL },
-            ("yes", false) => Record::Yes { txn },
-            ("commit", _) => Record::Decided { txn, decision: Decision::Commit },
-            ("abort", _) => Record::Decided { txn, decision: Decision::Abort },
-            ("end", true) => Record::End { txn },
-            (_, true) => {
-                return Err(expected("a coordinator's record: start-2pc, commit, abort or end", kind));
-            }
-            (_, false) => return Err(expected("a participant's record: yes, commit or abort", kind)),
-        };
-        match (last_record(&log, txn), record) {
-            (Some(Record::Decided { .. }), Record::End { .. })
-            | (Some(Record::Start { .. } | Record::Yes { .. }), Record::Decided { .. }) => {}
-            (Some(last), _) => return Err(format!("{record} cannot follow {last}")),
-            (None, Record::End { .. }) => return Err(format!("{record} must follow a decision")),
-            (None, _) => {}
-        }
-        log.push(record);
-    }
-    Ok(log)
-}
-
-fn read_txn(word: &str) -> Result<Txn, String> {
-    let number = word.strip_prefix('t').and_then(|digits| digits.parse::<u64>().ok());
-    let txn = number.filter(|number| (1..=TXN_MAX).contains(number)).map(Txn);
-    txn.ok_or_else(|| expected(&format!("a transaction from t1 to t{TXN_MAX}"), word))
 }
 
 fn last_record(log: &[Record], txn: Txn) -> Option<Record> {
@@ -140,17 +105,17 @@ impl TwoPhaseCommit {
     fn missing_cause(&self, node: NodeId, record: Record) -> Option<String> {
         let txn = record.txn();
         let has = |node: NodeId, record: Record| self.given_log(node).contains(&record);
-        let needs = |cause: Record| {
-            (!has(COORDINATOR, cause)).then(|| format!("{COORDINATOR} has not logged {cause}"))
-        };
         let mut servers = (0..self.servers).map(NodeId::server);
         match record {
-            Record::Start { .. } => None,
-            Record::Yes { .. } => needs(Record::Start { txn, op: EARLIER_CALL }),
-            Record::Decided { decision: Decision::Commit, .. } => needs(record),
+            // A vote needs no start record: a coordinator that finds no record presumes abort.
+            Record::Start { .. } | Record::Yes { .. } => None,
+            Record::Decided { decision: Decision::Commit, .. } => {
+                (!has(COORDINATOR, record)).then(|| format!("{COORDINATOR} has not logged {record}"))
+            }
             Record::Decided { decision: Decision::Abort, .. } => {
                 let has_source = servers.any(|other| has(other, record) && !has(other, Record::Yes { txn }));
-                (!has_source)
+                let is_presumed = last_record(self.given_log(COORDINATOR), txn).is_none();
+                (!has_source && !is_presumed)
                     .then(|| format!("{node} voted yes, and no process that may abort alone has done so"))
             }
             Record::End { .. } => servers

@@ -71,6 +71,7 @@ mod given;
 pub mod messages;
 mod model;
 pub mod monitors;
+mod notation;
 pub mod participant;
 mod scenarios;
 
