@@ -18,7 +18,7 @@ ASCII = range(0x20, 0x7F)
 # Must match src/base/typeface.rs.
 BASIC = [*ASCII, *map(ord, "·×’…→−\u202f")]
 EXTRA = sorted({*range(0xA0, 0x180), *range(0x2070, 0x209D), *map(ord, "–—‘“”•‹›€←↑↓↔∞≈≠≤≥✓✗Δαβδελμπστφᵢᵣᵤᵥⱼ")} - {*BASIC})
-PRINT = [*BASIC, *EXTRA, *range(0x370, 0x460), *range(0x2000, 0x20A0), *range(0x2190, 0x2300)]
+PRINT = [*BASIC, *EXTRA, *range(0x250, 0x2B0), *range(0x370, 0x530), *range(0x1E00, 0x2000), *range(0x2000, 0x20A0), *range(0x2190, 0x2300)]
 
 
 def cut(source, style, characters, path):

@@ -186,3 +186,12 @@ fn a_file_name_that_latex_misreads_gets_a_warning() {
     let said = lightcone_reading(SKETCH, &["draw", "-", "--pages", "-o", file.path()]);
     assert!(said.code == 0 && said.err.contains("LaTeX misreads the %"), "{said:?}");
 }
+
+#[test]
+fn the_bundled_fonts_have_the_letters_that_the_manual_promises() {
+    use lightcone_formats::slides::{Deck, Slide};
+
+    let slide = Slide::new("Yêu cầu bỏ phiếu", vec!["ṣẹ ǎ ș ə ɗ ґ қ ἀρχῇ 票".to_owned()]);
+    let deck = Deck::new("", lightcone_diagram::Theme::Light, vec![slide]);
+    assert_eq!(deck.pdf(lightcone_raster::FONTS).1, "票");
+}

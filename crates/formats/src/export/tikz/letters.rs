@@ -1,6 +1,8 @@
-//! Text as LaTeX that pdflatex can set.
+//! Text as LaTeX that compiles without any package, whatever the encoding of the document's fonts.
+//!
+//! Only lualatex and xelatex define `\Umathchar`. The output defines no macros, because Beamer's frames refuse `#1`.
 
-use super::greek;
+use super::{greek, vietnamese};
 
 /// Each entry has raised or lowered characters, their plain forms, and the command.
 const SCRIPTS: [(&str, &str, &str); 2] = [
@@ -12,16 +14,51 @@ const SCRIPTS: [(&str, &str, &str); 2] = [
 const SIGNS: &str = r"→\rightarrow ←\leftarrow ↔\leftrightarrow ↑\uparrow ↓\downarrow ⇒\Rightarrow ↦\mapsto ≤\leq ≥\geq
     ≠\neq ≈\approx ≡\equiv ×\times −- ±\pm ⋯\cdots ∞\infty ∅\emptyset µ\mu ⟨\langle ⟩\rangle ∈\in ∉\notin ∪\cup ∩\cap
     ⊂\subset ⊆\subseteq ⊥\bot ⊤\top ∧\wedge ∨\vee ∀\forall ∃\exists ∥\parallel ‖\| ≺\prec ′' ✓\surd ✗\times ●\bullet
-    ○\circ ▸\triangleright";
+    ○\circ ▸\triangleright ⊕\oplus √\surd ∑\Sigma ∏\Pi ⌊\lfloor ⌋\rfloor ⌈\lceil ⌉\rceil ⇐\Leftarrow ⇔\Leftrightarrow
+    ⊃\supset ⊇\supseteq ⊑\sqsubseteq ⊔\sqcup ≻\succ ≪\ll ≫\gg ∘\circ ⊢\vdash ♥\heartsuit";
+
+/// Characters that the default encoding OT1 lacks.
+const ONLY_IN_T1: &str = "«»ÐÞðþĄąĐđĘęĮįŊŋŲųǪǫ˛‚„‹›";
+/// The characters after `ž` that LaTeX's `utf8enc.dfu` knows.
+const KNOWN: &str = "ƒǄǅǆǇǈǉǊǋǌǍǎǏǐǑǒǓǔǢǣǦǧǨǩǰǴǵȘșȚțȲȳȷˆˇ˘˙˜˝฿ḂḃḍḞḟḠḡḥḰḱḷṃṅṇṛṣṭẎẏẐẑẞ‐‑‒–—―‘’“”†‡•‰‱※‽⁄⁎⁒₡₤₦₩₫€₱℃№℗℞℠™℧℮␢␣◦◯♪ﬀﬁﬂﬃﬄﬅﬆ";
 
 /// Whether a character needs lualatex or xelatex, and a font that has it.
 pub(super) fn needs_font(letter: char) -> bool {
-    let is_missing_from_t1 = letter > 'ž' || "ħĦŧŦĸŀĿŉ".contains(letter);
-    is_missing_from_t1 && !"–—‘’“”„•€".contains(letter) && command(letter).is_none()
+    latex(letter).is_none()
 }
 
 pub(super) fn escaped(text: &str) -> String {
-    text.chars().map(|letter| command(letter).unwrap_or_else(|| letter.to_string())).collect()
+    let mut out = String::new();
+    let mut before = ' ';
+    for letter in text.chars() {
+        // TeX would join pairs such as `--` and `''` into one sign.
+        if "-‐‑‒–'’‘,!?".contains(before) && "-‐‑'’‘,".contains(letter) {
+            out += r"\/";
+        }
+        out += &latex(letter).unwrap_or_else(|| letter_or_box(letter));
+        before = letter;
+    }
+    out
+}
+
+fn latex(letter: char) -> Option<String> {
+    let in_t1 =
+        |code: &str| format!(r"{{\ifdefined\Umathchar\else\fontencoding{{T1}}\selectfont\fi {code}}}");
+    command(letter).or_else(|| match letter {
+        '"' => Some(in_t1(r"\textquotedbl")),
+        _ if ONLY_IN_T1.contains(letter) => Some(in_t1(&letter.to_string())),
+        _ if (letter <= 'ž' && !"ħĦŧŦĸŀĿŉ".contains(letter)) || KNOWN.contains(letter) => {
+            Some(letter.to_string())
+        }
+        _ => vietnamese::composed(letter).map(|code| in_t1(&code)),
+    })
+}
+
+/// The letter if the engine or a package of the document knows it, or else a box.
+fn letter_or_box(letter: char) -> String {
+    format!(
+        r"\ifcsname\ifdefined\Umathchar relax\else\detokenize{{u8:{letter}}}\fi\endcsname {letter}\else{{\fboxsep=.05em\fbox{{?}}}}\fi{{}}"
+    )
 }
 
 fn command(letter: char) -> Option<String> {
@@ -32,11 +69,13 @@ fn command(letter: char) -> Option<String> {
         '<' => "textless",
         '>' => "textgreater",
         '|' => "textbar",
-        '"' => "textquotedbl",
+        '`' => "textasciigrave",
         '…' => "dots",
         '·' => "textperiodcentered",
         '{' | '}' | '$' | '&' | '#' | '_' | '%' => return Some(format!("\\{letter}")),
-        _ if letter.is_whitespace() => return Some(" ".to_owned()),
+        _ if letter.is_whitespace() || letter.is_control() => return Some(" ".to_owned()),
+        // Joiners and variation selectors have no shape.
+        '\u{200b}'..='\u{200f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' => return Some(r"\/".to_owned()),
         _ if letter.is_ascii() => return None,
         _ => return script(letter).or_else(|| math(letter)),
     };

@@ -7,6 +7,7 @@
 
 mod greek;
 mod letters;
+mod vietnamese;
 
 use std::collections::BTreeSet;
 
@@ -78,11 +79,12 @@ fn document(scene: &Scene, sheet: &Sheet, theme: Theme, is_too_long: bool) -> St
         drawing.texts().flat_map(str::chars).filter(|&letter| letters::needs_font(letter)).collect();
     if !foreign.is_empty() {
         out += &format!(
-            "{NEEDS_FONT} {}: use lualatex or xelatex with a suitable font\n",
+            "{NEEDS_FONT} {}, and draws boxes: use lualatex or xelatex with a suitable font\n",
             String::from_iter(foreign)
         );
     }
-    out += "\\documentclass[tikz,border=2pt]{standalone}\n\\usepackage[T1]{fontenc}\n\\usetikzlibrary{svg.path}\n\
+    out += "\\documentclass[tikz,border=2pt]{standalone}\n\
+            \\ifdefined\\Umathchar\\else\\usepackage[T1]{fontenc}\\fi\n\\usetikzlibrary{svg.path}\n\
             \\renewcommand{\\familydefault}{\\sfdefault}\n\\begin{document}\n";
     out += &format!("\\begin{{tikzpicture}}[x=1pt,y=1pt,xscale={PT},yscale=-{PT}]\n");
     let (width, height) = (rounded(drawing.size.0), rounded(drawing.size.1));
