@@ -80,12 +80,15 @@ impl Document {
         if !lightcone_sim::recorded::is_sketch(&self.scenario) {
             return;
         }
-        if self.sealed.is_some() {
-            // The release that saved this document may have parsed different nodes from the same text, so update them
-            // if they differ.
+        if let Some(seal) = &self.sealed {
+            // The release that saved this document may have parsed other nodes or fewer events from the same text.
             let mut fitted = self.scenario.clone();
             (entry.fit)(&mut fitted);
-            if fitted.nodes != self.scenario.nodes || fitted.names != self.scenario.names {
+            let has_grown = fitted.until > self.scenario.until && has_changed(&self.scenario, seal, entry);
+            if has_grown && self.playhead == Some(Key::end_of(self.scenario.until)) {
+                self.playhead = Some(Key::end_of(fitted.until));
+            }
+            if has_grown || fitted.nodes != self.scenario.nodes || fitted.names != self.scenario.names {
                 self.scenario = fitted;
             }
             return;
@@ -98,6 +101,13 @@ impl Document {
             self.view.entry("stamps").or_insert_with(|| clocks.clone());
         }
     }
+}
+
+fn has_changed(scenario: &Scenario, seal: &checksum::Seal, entry: &ProtocolEntry) -> bool {
+    (entry.start)(scenario.clone()).is_ok_and(|mut session| {
+        session.run_until(scenario.until, u64::MAX);
+        seal.compare(session.as_ref()) != checksum::SealVerdict::Same
+    })
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -286,13 +286,22 @@ pub(crate) fn label(text: &str) -> String {
     shortened(text, MAX_LABEL)
 }
 
+/// Like `label`, but keeps line breaks. Drops empty lines.
+pub(crate) fn label_lines(text: &str) -> String {
+    let lines: Vec<String> = text.lines().map(label).filter(|line| !line.is_empty()).collect();
+    with_ellipsis(lines.join("\n"), MAX_LABEL)
+}
+
 pub(crate) fn excerpt(text: &str) -> String {
     shortened(text, 40)
 }
 
 fn shortened(text: &str, most: usize) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
-    let text = words.collect::<Vec<_>>().join(" ");
+    with_ellipsis(words.collect::<Vec<_>>().join(" "), most)
+}
+
+fn with_ellipsis(text: String, most: usize) -> String {
     match text.chars().nth(most) {
         Some(_) => text.chars().take(most - 1).chain(['…']).collect(),
         None => text,

@@ -21,14 +21,29 @@ pub(crate) fn convert(text: &str) -> (String, Vec<Remark>) {
     (converted, warnings)
 }
 
+/// Lowers `group` if `mark` is `_`, and raises it if it is `^`. Where Unicode cannot, writes `2^k` or `x_(new)`.
+pub(crate) fn shift(mark: char, group: &str, following: &str) -> String {
+    // `g^a b` must not read as `g^ab`.
+    let gap = if following.starts_with(char::is_alphanumeric) { " " } else { "" };
+    let (_, plain, small) = SCRIPTS[usize::from(mark == '^')];
+    small_form(group, plain, small).unwrap_or_else(|| format!("{mark}{}{gap}", bracketed(group)))
+}
+
+/// Puts brackets around more than one character.
+pub(crate) fn bracketed(group: &str) -> String {
+    if group.chars().count() > 1 { format!("({group})") } else { group.to_owned() }
+}
+
+fn small_form(group: &str, plain: &str, small: &str) -> Option<String> {
+    group.chars().map(|c| small.chars().nth(plain.find(c)?)).collect()
+}
+
 fn replace(line: &str, (mark, plain, small): (&str, &str, &str), warn: &mut impl FnMut(String)) -> String {
     let mut parts = line.split(mark);
     let mut result = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         if let Some((group, rest)) = part.split_once('}').filter(|(group, _)| !group.is_empty()) {
-            if let Some(group) =
-                group.chars().map(|c| small.chars().nth(plain.find(c)?)).collect::<Option<String>>()
-            {
+            if let Some(group) = small_form(group, plain, small) {
                 result.extend([&group, rest]);
                 continue;
             }

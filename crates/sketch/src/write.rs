@@ -5,7 +5,7 @@ use lightcone_sim::session::Annotation;
 
 use crate::VERSION;
 use crate::model::{Item, Point, Sketch, Time};
-use crate::parse::{KEYWORDS, is_in_name};
+use crate::parse::{KEYWORDS, LINE_BREAK, is_in_name};
 
 impl Sketch {
     pub fn to_text(&self) -> String {
@@ -34,7 +34,7 @@ impl Sketch {
             Item::Event(at, label) => labelled(point(at), label),
             Item::Crash(at) => format!("crash {}", point(at)),
             Item::Recover(at) => format!("recover {}", point(at)),
-            Item::Note(at, text) => format!("note {}: {text}", point(at)),
+            Item::Note(at, text) => labelled(format!("note {}", point(at)), text),
             Item::Call { at, end, request, result } => {
                 let is_read = request.starts_with("read ") || request.starts_with("get ");
                 let is_plain = result.is_empty() || (result == "ok" && !is_read);
@@ -80,5 +80,5 @@ impl Sketch {
 }
 
 fn labelled(head: String, label: &str) -> String {
-    if label.is_empty() { head } else { format!("{head}: {label}") }
+    if label.is_empty() { head } else { format!("{head}: {}", label.replace('\n', LINE_BREAK)) }
 }

@@ -99,7 +99,7 @@ pub(crate) struct HuntArgs {
 /// What to check, and how.
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
-    /// A history, or `-` for standard input. It may be compressed with gzip.
+    /// A history, a sketch with operations, or `-` for standard input. It may be compressed with gzip.
     #[arg(value_name = "FILE")]
     pub(crate) file: String,
     /// The type of the data [default: recognised from the operations]

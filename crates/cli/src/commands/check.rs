@@ -9,14 +9,16 @@ use std::time::Instant;
 use lightcone_check::read::Source;
 use lightcone_check::{
     BadHistory, Budget, Data, Edge, Evidence, History, Model, OpStatus, Operation, Question, Report, Verdict,
-    judge, read, runs, workloads,
+    judge, read, runs, workloads, write,
 };
 use lightcone_formats::import::foreign;
+use lightcone_sim::order::Key;
+use lightcone_sketch::{Sketch, is_sketch, is_surely_sketch};
 use serde_json::{Map, Value, json};
 
-use crate::Streams;
 use crate::args::CheckArgs;
 use crate::failure::{Code, Failure, count, unless_closed};
+use crate::{Streams, log};
 
 /// Long lists of evidence are cut to this many operations. `--json` prints them all.
 const SHOWN: usize = 10;
@@ -30,13 +32,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let about = |sentence: String| Failure::BadInput(sentence).about(named(&args.file));
     let bytes =
         bytes(&args.file, streams.input).map_err(|error| about(format!("it cannot be read: {error}")))?;
-    let Source { file, notes, .. } = read::open(&bytes, args.format).map_err(|error| {
-        let other_kind = std::str::from_utf8(&bytes)
-            .ok()
-            .filter(|text| !read::is_history(text) || text.contains(":valid?"))
-            .and_then(foreign);
-        about(other_kind.unwrap_or_else(|| error.to_string()))
-    })?;
+    let Source { file, notes, .. } = open(&bytes, args).map_err(about)?;
     for note in notes {
         writeln!(streams.err, "lightcone: {}: {note}", named(&args.file))?;
     }
@@ -67,6 +63,50 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
         () if is(None) => Code::Unfinished,
         () => Code::Fine,
     })
+}
+
+/// Reads a history, or else a sketch.
+fn open(bytes: &[u8], args: &CheckArgs) -> Result<Source, String> {
+    let opened = read::open(bytes, args.format);
+    let has_operations = opened.as_ref().is_ok_and(|source| !source.file.history.operations.is_empty());
+    if !has_operations
+        && args.format.is_none()
+        && let Ok(decoded) = log::text(&mut &*bytes)
+        && is_sketch(&args.file, &decoded.text)
+        && (is_surely_sketch(&args.file, &decoded.text) || !read::is_history(&decoded.text))
+    {
+        return open_sketch(&decoded.text, decoded.notes);
+    }
+
+    opened.map_err(|error| {
+        let other_kind = std::str::from_utf8(bytes)
+            .ok()
+            .filter(|text| !read::is_history(text) || text.contains(":valid?"))
+            .and_then(foreign);
+        other_kind.unwrap_or_else(|| error.to_string())
+    })
+}
+
+/// Reads what `lightcone history` prints for a sketch, so that both ways give the same verdict and evidence.
+fn open_sketch(text: &str, notes: Vec<String>) -> Result<Source, String> {
+    let sketch = Sketch::read(text).map_err(|bad| bad.to_string())?;
+    let scenario = lightcone_sketch::scenario(text);
+    let until = scenario.until;
+    let mut session = (lightcone_sketch::ENTRY.start)(scenario).map_err(|bad| bad.0)?;
+    session.run_until(until, u64::MAX);
+
+    let history = runs::whole_history_of(session.as_ref(), Key::end_of(until)).history;
+    if history.operations.is_empty() {
+        return Err("this sketch has no operations to judge. Write one as `A@1..3 write x 1`".to_owned());
+    }
+
+    let mut printed = Vec::new();
+    write::named_json_lines(&history, &mut printed).map_err(|error| error.to_string())?;
+    let mut source = read::open(&printed, None).map_err(|bad| bad.to_string())?;
+    // These are not the lines of the sketch.
+    source.file.lines.clear();
+    source.notes.extend(notes.into_iter().chain(sketch.warnings.iter().map(ToString::to_string)));
+    Ok(source)
 }
 
 fn data_choices(history: &History) -> String {

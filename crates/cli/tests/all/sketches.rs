@@ -92,3 +92,56 @@ fn a_comment_above_a_scenario_does_not_hide_its_error() {
     );
     assert!(said.code == 2 && said.err.contains("missing field `seed`"), "{}", said.err);
 }
+
+#[test]
+fn check_takes_a_sketch() {
+    for (text, code, words) in [
+        ("Ann write k 4\nBob read k: 4", 0, "holds"),
+        ("Ann write k 4\nBob read k nil", 1, "Bob"),
+        ("Ann write k 4\nBob read", 2, "line 2: a read names"),
+        ("A -> B", 2, "this sketch has no operations"),
+    ] {
+        let said = lightcone_reading(text, &["check", "-"]);
+        let printed = said.out + &said.err;
+        assert!(said.code == code && printed.contains(words), "{printed}");
+    }
+}
+
+#[test]
+fn a_label_keeps_its_lines() {
+    let text = "A -> B: x = 1<br>y = 2";
+    let svg = output(text, &["draw", "-", "-o", "-"]);
+    assert!(svg.contains(">x = 1<") && svg.contains(">y = 2<"));
+    for format in ["mermaid", "plantuml"] {
+        let exported = output(text, &["export", "-", "--format", format]);
+        assert!(output(&exported, &["run", "-"]).contains("x = 1 ↵ y = 2"), "{exported}");
+    }
+}
+
+#[test]
+fn tikz_needs_no_font_package_and_joins_no_signs() {
+    for (label, latex, is_warned) in [
+        ("n--", r"n-\/-", false),
+        ("\"", r"{T1}\selectfont\fi \textquotedbl}", false),
+        ("ę", r"{T1}\selectfont\fi ę}", false),
+        ("ầ", r"\`{â}", false),
+        ("票", r"\fbox{?}", true),
+    ] {
+        let said = lightcone_reading(&format!("A -> B: {label}"), &["export", "-", "--format", "tikz"]);
+        assert!(said.out.contains(latex), "{}", said.out);
+        assert_eq!(said.err.contains(label), is_warned, "{}", said.err);
+    }
+}
+
+#[test]
+fn a_link_keeps_its_last_message_although_its_release_read_fewer_events() {
+    // Two frames with only a note, to which release c14cffc8 gave no time of their own.
+    let said = lightcone(&[
+        "run",
+        "#1~fZBNjsIwDIWvgrIGiYJoaRdIoFnPBaYjZFKXRqRJJ3H5Eerdxy4MEpvpyn3-8vzsuzpjiMY7VSRTFTU6CMar4v6md8GT196qQsUTkm4UaxCgjUISXkk6-NOj0_hh4Mit0m1nm82umEDpfEel-_SEE8-2ExZd6dBVL-bwH7NjZltMLERSw1Q5XyHPXXCFdPHhJBksEM--Sdk7U_vQStkayT9_fFPVwlUVy-fvwFbWx7jvOma5W_WdNZp9XoruaR96i7yccbPammMzJtDW65OszrUEsB4qGaetQUdxfNtySn7HaMSKz4W81G3sRIJAY-U7Zr--2SUiQ3Lp3pHhM2evzFEH09ET6yzcGpRh6o9g67PBi4yPGsasFHpUoylY0YHe-QZiw0qdrBardL6q12n-CDhmT-VOQdZTSZ4l2SHFCtI15KiXVZbLKzUMvw",
+    ]);
+    assert!(said.out.contains("receives last") && !said.err.is_empty(), "{}", said.out);
+
+    let shortened = output(SKETCH, &["link", "-", "--until", "20ms"]);
+    assert!(!lightcone(&["run", shortened.trim()]).out.contains("receives"));
+}

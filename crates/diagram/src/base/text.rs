@@ -135,14 +135,21 @@ fn break_in(word: &str, room: f64) -> usize {
     sign.filter(|&sign| sign > end / 3).map_or(end, |sign| sign + 1)
 }
 
-/// Wraps text into at most `most` lines that are as short as possible. Breaks only very long words.
+/// The number of line breaks that the author of a text has made.
+pub(crate) fn breaks(text: &str) -> usize {
+    text.lines().skip(1).count()
+}
+
+/// Wraps text into lines that are as short as possible: at most `most`, and one more for each of its own `breaks`.
+/// Breaks only very long words.
 pub(crate) fn wrap_into(text: &str, most: usize) -> Vec<String> {
     const LONG_WORD: f64 = 14.0;
     let word = text.split_whitespace().map(|word| width(word, 1.0)).fold(1.0, f64::max);
-    let mut room = word.min(LONG_WORD).max(width(text, 1.0) / most as f64);
+    let mut room =
+        text.lines().map(|line| width(line, 1.0) / most as f64).fold(word.min(LONG_WORD), f64::max);
     loop {
-        let lines = wrap(text, 1.0, room);
-        if lines.len() <= most.max(1) {
+        let lines: Vec<String> = text.lines().flat_map(|line| wrap(line, 1.0, room)).collect();
+        if lines.len() <= most.max(1) + breaks(text) {
             return lines;
         }
         room *= 1.08;

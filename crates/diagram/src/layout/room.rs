@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::scene::Target;
-use crate::base::text::{BOLD, LEADING, widest, width, wrap_into};
+use crate::base::text::{BOLD, LEADING, breaks, widest, width, wrap_into};
 use crate::base::view::{Flow, Labels, TimeScale, View};
 use crate::content::fold::Folds;
 use crate::content::names::name_of;
@@ -80,14 +80,15 @@ impl Text {
     fn length(&self, lanes: &Lanes, view: &View) -> f64 {
         let across = self.gaps(lanes, view.flow) * lanes.gap / view.text_px - AROUND + 1e-6;
         let wide = |lines: usize| widest(&wrap_into(&self.content, lines));
+        let breaks = breaks(&self.content) as f64;
         let length = match view.flow {
             Flow::LeftToRight => {
-                let useful = (width(&self.content, 1.0) / SHORT).ceil();
-                wide((across / LEADING).min(useful).max(1.0) as usize)
+                let useful = (wide(1) / SHORT).ceil();
+                wide((across / LEADING - breaks).min(useful).max(1.0) as usize)
             }
             Flow::TopToBottom => {
                 let lines = (1..LINES).find(|&lines| wide(lines) <= across.min(LONGEST_LINE));
-                lines.unwrap_or(LINES) as f64 * LEADING
+                (lines.unwrap_or(LINES) as f64 + breaks) * LEADING
             }
         };
         (length + AROUND) * view.text_px
@@ -98,7 +99,9 @@ impl Text {
 pub(crate) fn spread(lanes: Lanes, session: &dyn Session, view: &View) -> Lanes {
     let need = |text: &Text| {
         let across = match view.flow {
-            Flow::LeftToRight => (width(&text.content, 1.0) / COLUMN).ceil() * LEADING,
+            Flow::LeftToRight => {
+                text.content.lines().map(|line| (width(line, 1.0) / COLUMN).ceil()).sum::<f64>() * LEADING
+            }
             Flow::TopToBottom => widest(&wrap_into(&text.content, LINES)),
         };
         (across + AROUND) / text.gaps(&lanes, view.flow)

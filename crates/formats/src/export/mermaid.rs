@@ -53,6 +53,8 @@ fn escaped(text: &str) -> String {
     for c in text.trim().chars() {
         if c.is_alphanumeric() || " .,?!=()/'+-_…→".contains(c) {
             out.push(c);
+        } else if c == '\n' {
+            out.push_str("<br/>");
         } else {
             let _ = write!(out, "#{};", u32::from(c));
         }

@@ -38,11 +38,13 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
 /// Replaces characters that could start PlantUML markup with `<U+XXXX>` codes.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 16);
-    let mut before = ' ';
+    let mut before = '\n';
     for c in text.trim().chars() {
-        let is_style = "*/_-\"'~=#|.[".contains(c) && (c == before || out.is_empty());
+        let is_style = "*/_-\"'~=#|.[".contains(c) && (c == before || before == '\n');
         if is_style || "<>\\~%$&\"".contains(c) {
             let _ = write!(out, "<U+{:04X}>", u32::from(c));
+        } else if c == '\n' {
+            out.push_str("\\n");
         } else {
             out.push(c);
         }

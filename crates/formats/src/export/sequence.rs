@@ -58,7 +58,7 @@ pub(super) fn rows(session: &dyn Session, until: Ns) -> Vec<Row> {
 /// The script's notes and a sketch's frames and spans, sorted by the time after which each stands.
 fn notes(session: &dyn Session) -> Vec<(Ns, Row)> {
     let mut notes = Vec::new();
-    let mut add = |at, over, text: &str| notes.push((at, Row::Note { over, text: plain(text) }));
+    let mut add = |at, over, text: &str| notes.push((at, Row::Note { over, text: plain_lines(text) }));
     for entry in &session.scenario().script {
         if let Action::Note { event, text } = &entry.action {
             add(session.trace().event(*event).map_or(entry.at, |event| event.at()), event.node, text);
@@ -104,8 +104,12 @@ fn row(session: &dyn Session, line: Line<'_>) -> Option<Row> {
     }
 }
 
+fn plain_lines(text: &str) -> String {
+    text.lines().map(plain).collect::<Vec<_>>().join("\n")
+}
+
 fn arrow(session: &dyn Session, id: MsgId, message: &MessageRecord, at: Option<Ns>) -> Row {
-    let label = session.message(id).map_or_else(|| id.to_string(), |view| plain(&view.label));
+    let label = session.message(id).map_or_else(|| id.to_string(), |view| plain_lines(&view.label));
     let (how, why) = match (at, message.fate.kind) {
         (None, _) | (_, FateKind::InFlight) => (Arrow::UnderWay, " (under way)"),
         (_, FateKind::Delivered) => (Arrow::Handled, ""),

@@ -90,6 +90,7 @@ impl Columns {
         } else {
             format!("{:>1$}", at.0 / STEP.0, self.seconds)
         };
+        let what = if self.is_sketch { &what.replace('\n', " ↵ ") } else { what };
         let row = format!("{when}  {:<1$}  {what:<WHAT$}  {why}", self.hosts.name(node), self.node);
         writeln!(to, "{}", row.trim_end())
     }

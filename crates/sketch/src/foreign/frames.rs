@@ -1,4 +1,4 @@
-//! Blocks such as `alt` and `loop`. Each branch becomes a frame around its messages.
+//! Blocks such as `alt` and `loop`. Each branch becomes a frame around its messages and notes.
 
 use lightcone_sim::session::Annotation;
 
@@ -8,6 +8,9 @@ use crate::model::{Remark, Time, excerpt};
 const BEGINNINGS: [&str; 8] = ["alt", "opt", "loop", "par", "par2", "par_over", "critical", "break"];
 /// Words that end one branch and begin the next.
 const BRANCHES: [&str; 4] = ["else", "also", "and", "option"];
+
+/// The kind of frame that a divider begins. It has no `end` of its own.
+const PHASE: &str = "phase";
 
 pub(super) struct OpenFrame {
     line: usize,
@@ -27,23 +30,46 @@ impl Sequence {
         if BRANCHES.contains(&word) {
             self.end_block();
         }
+        let label = self.plain(label);
+        self.frame_edge = self.sketch.end().next();
         self.blocks.push(Some(OpenFrame {
             line: self.line,
             kind: if word.starts_with("par") { "par" } else { word }.to_owned(),
-            label: self.plain(label),
-            from: self.sketch.end().next(),
+            label,
+            from: self.frame_edge,
             place: self.sketch.annotations.len(),
         }));
     }
 
+    /// Reads a divider such as `== Voting ==`. Its phase lasts until the next divider, or the end of the block around it.
+    pub(super) fn divide(&mut self, line: &str) {
+        self.end_phase();
+        match line.trim_matches(['=', ' ', '\t']) {
+            "" => self.skip_styling(line),
+            name => self.begin_frame(PHASE, name),
+        }
+    }
+
+    fn end_phase(&mut self) {
+        if matches!(self.blocks.last(), Some(Some(frame)) if frame.kind == PHASE) {
+            self.end_innermost();
+        }
+    }
+
     pub(super) fn end_block(&mut self) {
+        self.end_phase();
+        self.end_innermost();
+    }
+
+    fn end_innermost(&mut self) {
         let Some(OpenFrame { line, kind, label, from, place }) = self.blocks.pop().flatten() else { return };
         let (name, to) = (excerpt(&format!("{kind} {label}")), self.sketch.end());
+        self.frame_edge = to.next();
         let added = match from <= to {
             true => {
                 self.sketch.annotate(place, Annotation::Frame { kind, from: from.ns(), to: to.ns(), label })
             }
-            false => Err("it has no messages".to_owned()),
+            false => Err("it has no messages or notes".to_owned()),
         };
         self.sketch
             .warnings

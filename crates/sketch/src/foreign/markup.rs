@@ -1,7 +1,8 @@
-//! Removes the markup from labels. Text that only looks like markup stays.
+//! Turns the markup in labels into plain text. Text that only looks like markup stays.
 
-use super::Dialect;
-use crate::model::label;
+use super::{Dialect, formula};
+use crate::model::{excerpt, label_lines};
+use crate::scripts::shift;
 
 /// PlantUML's delimiters for bold, monospaced, italic, underlined and wavy text.
 const STYLES: [&str; 5] = ["**", "\"\"", "//", "__", "~~"];
@@ -11,7 +12,8 @@ const MAX_CHARS: usize = 4_000;
 /// The character that a piece of markup shows, if any, and the text after it.
 type Markup<'a> = Option<(Option<char>, &'a str)>;
 
-pub(super) fn plain(dialect: Dialect, text: &str) -> String {
+/// Keeps line breaks. Adds a warning for each piece of markup whose meaning is lost.
+pub(super) fn plain(dialect: Dialect, text: &str, warnings: &mut Vec<String>) -> String {
     let text: String = text.trim().chars().take(MAX_CHARS).collect();
     let text = match dialect {
         Dialect::Mermaid => {
@@ -20,12 +22,24 @@ pub(super) fn plain(dialect: Dialect, text: &str) -> String {
         }
         Dialect::PlantUml => STYLES.into_iter().fold(without_links(&text), without_style),
     };
-    let (mut plain, mut rest) = (String::new(), text.as_str());
+    label_lines(&convert(dialect, &text, warnings))
+}
+
+fn convert(dialect: Dialect, mut rest: &str, warnings: &mut Vec<String>) -> String {
+    let mut plain = String::new();
     while let Some(first) = rest.chars().next() {
+        if let Some((shown, after)) =
+            script(dialect, rest, warnings).or_else(|| mathematics(dialect, rest, warnings))
+        {
+            plain += &shown;
+            rest = after;
+            continue;
+        }
+
         let after = &rest[first.len_utf8()..];
         let markup = match (first, dialect) {
-            ('<', _) => tag(dialect, after),
-            ('&', _) | ('#', Dialect::Mermaid) => entity(after),
+            ('<', _) => tag(dialect, after, warnings),
+            ('&', _) | ('#', Dialect::Mermaid) => entity(first, after, warnings),
             ('\\' | '~', Dialect::PlantUml) => escape(first, after),
             _ => None,
         };
@@ -33,7 +47,40 @@ pub(super) fn plain(dialect: Dialect, text: &str) -> String {
         plain.extend(shown);
         rest = after;
     }
-    label(&plain)
+    plain
+}
+
+/// If `text` begins with `open`, returns the parts before and after the next `close`.
+fn enclosed<'a>(text: &'a str, open: &str, close: &str) -> Option<(&'a str, &'a str)> {
+    let (_, rest) = text.split_at_checked(open.len()).filter(|(head, _)| head.eq_ignore_ascii_case(open))?;
+    let end = rest.to_ascii_lowercase().find(close)?;
+    Some((&rest[..end], &rest[end + close.len()..]))
+}
+
+fn script<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Option<(String, &'a str)> {
+    [('^', "<sup>", "</sup>"), ('_', "<sub>", "</sub>")].into_iter().find_map(|(mark, open, close)| {
+        let (group, rest) = enclosed(text, open, close)?;
+        Some((shift(mark, &convert(dialect, group, warnings), rest), rest))
+    })
+}
+
+fn mathematics<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Option<(String, &'a str)> {
+    let (source, rest) = match dialect {
+        Dialect::Mermaid => enclosed(text, "$$", "$$")?,
+        Dialect::PlantUml => {
+            enclosed(text, "<latex>", "</latex>").or_else(|| enclosed(text, "<math>", "</math>"))?
+        }
+    };
+    // `<math>` holds AsciiMath, in which `2^32` raises both digits.
+    let is_latex = !text[1..].starts_with(['m', 'M']);
+    let shown = formula::plain(source).filter(|_| is_latex).unwrap_or_else(|| {
+        warnings.push(format!(
+            "the formula `{}` stays as typed: only simple LaTeX is converted",
+            excerpt(source)
+        ));
+        source.to_owned()
+    });
+    Some((shown, rest))
 }
 
 fn without_style(mut text: String, mark: &str) -> String {
@@ -63,7 +110,8 @@ fn without_links(mut text: &str) -> String {
 
 fn escape(mark: char, text: &str) -> Markup<'_> {
     let shown = match (mark, text.chars().next()?) {
-        ('\\', 'n' | 'r' | 'l' | 't') => ' ',
+        ('\\', 'n' | 'r' | 'l') => '\n',
+        ('\\', 't') => ' ',
         ('\\', '\\') => '\\',
         ('~', sign) if "*\"_-#<[]".contains(sign) || text.starts_with("//") => sign,
         _ => return None,
@@ -71,15 +119,22 @@ fn escape(mark: char, text: &str) -> Markup<'_> {
     Some((Some(shown), &text[1..]))
 }
 
-fn tag(dialect: Dialect, text: &str) -> Markup<'_> {
+fn tag<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Markup<'a> {
     let (inside, rest) = text.split_once('>').filter(|(inside, _)| !inside.contains('<'))?;
     let inside = inside.to_ascii_lowercase();
     let tag = inside.trim_end_matches(['/', ' ']).trim_start_matches('/');
     let (name, value) = tag.split_at(tag.find([':', ' ']).unwrap_or(tag.len()));
     let is_plantuml = dialect == Dialect::PlantUml;
     let is_style = match name {
-        "br" if value.is_empty() => return Some((Some(' '), rest)),
-        "b" | "i" | "u" | "s" | "w" | "sub" | "sup" | "del" | "strike" | "plain" => !value.starts_with(' '),
+        "br" if value.is_empty() => return Some((Some('\n'), rest)),
+        "sub" | "sup" if value.is_empty() => {
+            warnings.push(format!("`<{name}>` stays as typed: it is nested, or lacks its other tag"));
+            return None;
+        }
+        "em" | "strong" | "code" | "tt" | "small" | "big" | "mark" | "ins" | "span" | "a" if !is_plantuml => {
+            value.is_empty() || value.contains("=\"") || value.contains("='")
+        }
+        "b" | "i" | "u" | "s" | "w" | "del" | "strike" | "plain" => !value.starts_with(' '),
         "color" | "size" | "font" | "back" | "img" => !value.is_empty() || inside.starts_with('/'),
         _ if name.starts_with("u+") => return Some((Some(hexadecimal(&name[2..])?), rest)),
         // A sprite or an icon.
@@ -88,23 +143,38 @@ fn tag(dialect: Dialect, text: &str) -> Markup<'_> {
     // In Mermaid, a bare tag counts as markup only if it is closed, so that `List<U>` stays text. PlantUML needs no
     // closing tag.
     let is_closed = || inside.starts_with('/') || rest.to_ascii_lowercase().contains(&format!("</{name}>"));
-    (is_style && (is_plantuml || !value.is_empty() || is_closed())).then_some((None, rest))
+    if !is_style || (!is_plantuml && value.is_empty() && !is_closed()) {
+        return None;
+    }
+
+    if matches!(name, "s" | "del" | "strike") {
+        warnings.push("struck-out text is drawn as ordinary text".to_owned());
+    } else if name == "img" || name.starts_with(['$', '&']) {
+        warnings.push(format!("skipped `<{}>`: labels have no pictures", excerpt(tag)));
+    }
+    Some((None, rest))
 }
 
-fn entity(text: &str) -> Markup<'_> {
+fn entity<'a>(mark: char, text: &'a str, warnings: &mut Vec<String>) -> Markup<'a> {
     let (name, rest) = text.split_once(';').filter(|(name, _)| name.len() < 12)?;
-    let shown = match name.trim_start_matches('#').to_ascii_lowercase().as_str() {
+    let shown = formula::sign(name).or_else(|| character(name));
+    if shown.is_none() && name.len() > 1 && name.chars().all(|c| c.is_ascii_alphabetic()) {
+        warnings.push(format!("`{mark}{name};` stays as typed: write the character itself"));
+    }
+    Some((Some(shown?), rest))
+}
+
+fn character(entity: &str) -> Option<char> {
+    Some(match entity.trim_start_matches('#').to_ascii_lowercase().as_str() {
         "nbsp" => ' ',
         "lt" => '<',
         "gt" => '>',
         "amp" => '&',
         "quot" => '"',
         "apos" => '\'',
-        "infin" => '∞',
         code if code.starts_with('x') => hexadecimal(&code[1..])?,
         code => char::from_u32(code.parse().ok()?)?,
-    };
-    Some((Some(shown), rest))
+    })
 }
 
 fn hexadecimal(code: &str) -> Option<char> {

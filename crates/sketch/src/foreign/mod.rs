@@ -1,6 +1,7 @@
 //! Parses Mermaid and PlantUML sequence diagrams. They have no times, so each message arrives before the next is sent.
 
 mod find;
+mod formula;
 mod frames;
 mod markup;
 mod mermaid;
@@ -9,7 +10,7 @@ mod plantuml;
 use std::collections::BTreeMap;
 
 use self::find::Block;
-use crate::model::{Diagram, Item, Point, Remark, Sketch, excerpt};
+use crate::model::{Diagram, Item, Point, Remark, Sketch, Time, excerpt, label};
 
 /// The prefix of the line that selects one of a file's diagrams. Markdown and HTML treat that line as a comment.
 const CHOICE: &str = "<!-- lightcone diagram ";
@@ -99,6 +100,8 @@ struct Sequence {
     styling: BTreeMap<usize, String>,
     /// The blocks that await their `end`. `None` is a block that is only styling.
     blocks: Vec<Option<frames::OpenFrame>>,
+    /// The first time after the latest beginning or end of a frame.
+    frame_edge: Time,
     error: Option<Remark>,
     /// Whether `error` says that this is not a sequence diagram.
     is_other_kind: bool,
@@ -107,8 +110,8 @@ struct Sequence {
 impl Sequence {
     fn read(block: &Block<'_>, bytes_left: &mut usize) -> Sequence {
         let Block { dialect, first_line, .. } = *block;
-        let mut sequence = Sequence { dialect, first_line, ..Sequence::default() };
-        sequence.heading = sequence.plain(block.heading);
+        let mut sequence = Sequence { dialect, first_line, line: first_line, ..Sequence::default() };
+        sequence.heading = label(&markup::plain(dialect, block.heading, &mut Vec::new()));
         let result = match dialect {
             Dialect::Mermaid => mermaid::read(&mut sequence, block),
             Dialect::PlantUml => plantuml::read(&mut sequence, &block.lines, bytes_left),
@@ -132,8 +135,16 @@ impl Sequence {
         sequence
     }
 
-    fn plain(&self, text: &str) -> String {
-        markup::plain(self.dialect, text)
+    /// A name or a title without its markup, in one line.
+    fn plain(&mut self, text: &str) -> String {
+        label(&self.plain_lines(text))
+    }
+
+    fn plain_lines(&mut self, text: &str) -> String {
+        let mut warnings = Vec::new();
+        let plain = markup::plain(self.dialect, text, &mut warnings);
+        warnings.into_iter().for_each(|warning| self.warn(warning));
+        plain
     }
 
     /// The lane of a participant. Its first mention creates it.
@@ -164,7 +175,8 @@ impl Sequence {
         arrow: Arrow,
         text: &str,
     ) -> Result<(), String> {
-        let (time, label) = (self.sketch.end().next(), self.plain(text));
+        let time = self.sketch.end().next();
+        let label = self.plain_lines(text);
         let sender = if arrow.is_forward { left } else { right };
         let ways = [arrow.is_forward.then_some((left, right)), arrow.is_backward.then_some((right, left))];
         for (from, to) in ways.into_iter().flatten().chain(more.iter().map(|&to| (sender, to))) {
@@ -176,10 +188,14 @@ impl Sequence {
     }
 
     fn note(&mut self, lane: usize, text: &str) -> Result<(), String> {
-        match self.plain(text) {
-            text if text.is_empty() => Ok(()),
-            text => self.sketch.push(self.line, Item::Note(self.sketch.place_for_note(lane), text)),
+        let text = self.plain_lines(text);
+        if text.is_empty() {
+            return Ok(());
         }
+
+        // The previous message may be in another branch. The note then gets an event in its own.
+        let time = self.sketch.place_for_note(lane).time.max(self.frame_edge);
+        self.sketch.push(self.line, Item::Note(Point { time, lane }, text))
     }
 
     /// Warns of skipped text that may change the meaning.

@@ -1,13 +1,15 @@
 //! Reads the text of a sketch, line by line. `docs/sketches.md` has the grammar.
 
 mod annotations;
+mod operation;
 
-use crate::model::{Item, Point, Remark, Sketch, Time, excerpt, label};
+use crate::model::{Item, Point, Remark, Sketch, Time, excerpt, label, label_lines};
 use crate::{VERSION, scripts};
 
 /// Statement keywords. A node with such a name must be quoted.
 pub(crate) const KEYWORDS: [&str; 9] =
     ["sketch", "title", "nodes", "clocks", "crash", "recover", "note", "cut", "partition"];
+pub(crate) const LINE_BREAK: &str = "<br>";
 /// Operations that need no colon before them.
 const VERBS: [&str; 5] = ["read", "write", "cas", "get", "put"];
 /// Arrows, and whether their message is lost. Word processors turn `->` into the last three.
@@ -292,16 +294,23 @@ impl<'a> Reader<'a> {
 
     fn call(&mut self, at: Point, end: Option<Time>) -> Parsed<()> {
         self.eat(":");
-        let text = label(&self.rest.replace('→', "->"));
+        let text =
+            ["→", "⇒", "=>", "-->"].iter().fold(label(self.rest), |text, arrow| text.replace(arrow, "->"));
+        let text = text.replace("):", ") ");
         let (request, result) = text.split_once("->").unwrap_or((&text, ""));
-        // `write(x, 1)` and `write x=1` mean `write x 1`.
-        let mut words: Vec<&str> =
-            request.split([' ', '(', ')', ',', '=']).filter(|word| !word.is_empty()).collect();
+        let mut words = operation::words(request, end.is_some() && result.trim().is_empty());
         let verb = words.first().map(|verb| verb.to_lowercase()).unwrap_or_default();
-        let mut result = result.trim();
+        let mut result = operation::value(result.trim());
         if result.is_empty() && matches!(verb.as_str(), "read" | "get") && words.len() == 3 {
             result = words.pop().unwrap_or_default();
         }
+        if matches!((verb.as_str(), words.len()), ("write" | "put", 2) | ("cas", 3))
+            && !matches!(result, "" | "ok" | "failed")
+            && !result.contains(' ')
+        {
+            words.push(std::mem::take(&mut result));
+        }
+
         let form = match (verb.as_str(), words.len()) {
             ("read" | "get", 2) if !result.is_empty() || end.is_none() => None,
             ("read" | "get", _) => {
@@ -428,7 +437,7 @@ impl<'a> Reader<'a> {
     /// `: label`, or the end of the line.
     fn label(&mut self, form: &str) -> Parsed<String> {
         match self.rest.is_empty() || self.eat(":") {
-            true => Ok(label(self.rest)),
+            true => Ok(label_lines(&self.rest.replace(LINE_BREAK, "\n"))),
             false => Err(self.expected("`:` before the label", form)),
         }
     }

@@ -43,11 +43,11 @@ fn warned(text: &str) -> Vec<usize> {
 #[test]
 fn mermaid_gives_its_participants_arrows_and_notes() {
     let expected = r#"nodes "The user", "my-xml", Link
-"The user"@1 -> "my-xml"@2: a < b twice
+"The user"@1 -> "my-xml"@2: a < b<br>twice
 "my-xml"@3 -x "The user"@4: lost
 "The user"@5 -> Link@6: ping
 Link@5 -> "The user"@6: ping
-note Link@5: done
+note Link@7: done
 frame "loop" @5..6: daily
 "#;
     assert_eq!(written(MERMAID), expected);
@@ -73,10 +73,10 @@ fn each_branch_of_a_block_gets_a_frame() {
 #[test]
 fn plantuml_gives_the_same_and_returns() {
     let expected = r#"nodes "Web as such", Store
-"Web as such"@1 -> Store@2: get x
+"Web as such"@1 -> Store@2: get<br>x
 Store@3 -> "Web as such"@4: 1
 Store@5 -x "Web as such"@6
-note "Web as such"@7: never arrives
+note "Web as such"@7: never<br>arrives
 "Web as such"@8: timer
 "#;
     assert_eq!(written(PLANTUML), expected);
@@ -175,7 +175,7 @@ fn styling_gets_one_warning_and_each_loss_of_meaning_its_own() {
         "note left\nB -> A",
         "/' open",
     ] {
-        let text = uml(&format!("autonumber\nA -> B\nactivate B\n== two ==\n...\n{line}"));
+        let text = uml(&format!("autonumber\nA -> B\nactivate B\n====\n...\n{line}"));
         assert_eq!(warned(&text), [2, 7], "{line}");
         assert_eq!(
             Sketch::read(&text).unwrap().warnings[0].text,
@@ -258,5 +258,57 @@ fn a_line_of_dots_does_not_end_a_mermaid_diagram() {
     for (text, line) in [(bare.to_owned(), 3), (format!("Prose\n```mermaid\n{bare}```"), 5)] {
         assert_eq!(Sketch::read(&text).unwrap().items.len(), 2);
         assert_eq!(warned(&text), [line]);
+    }
+}
+
+#[test]
+fn a_note_stays_on_its_side_of_every_frame() {
+    for (kind, branch) in [
+        ("alt", "else"),
+        ("par", "and"),
+        ("critical", "option"),
+        ("loop", "end\nopt"),
+        ("break", "end\nloop"),
+    ] {
+        let body = format!(
+            "A->>B: go\n{kind} one\nnote over B: first\nA->>B: yes\n{branch} two\nnote over A: second\nend\nopt\nA->>B: no\nend\nnote over B: after"
+        );
+        for text in [format!("sequenceDiagram\n{body}"), uml(&body)] {
+            let sketch = written(&text);
+            for part in ["B@3: first", "@3..5: one", "A@6: second", "@6..6: two", "@7..8", "B@9: after"] {
+                assert!(sketch.contains(part), "{part} in {sketch}");
+            }
+            assert!(warned(&text).is_empty());
+        }
+    }
+}
+
+#[test]
+fn a_divider_names_a_phase() {
+    let sketch = written(&uml("== Vote ==\nloop\nA -> B\n== Inner ==\nA -> B\nend\n== Decide ==\nB -> A"));
+    for part in ["@1..4: Vote", "\"loop\" @1..4", "@3..4: Inner", "@5..6: Decide"] {
+        assert!(sketch.contains(part), "{part} in {sketch}");
+    }
+}
+
+#[test]
+fn markup_keeps_its_meaning_or_gets_a_warning() {
+    let mermaid = |label| format!("sequenceDiagram\nA->>B: {label}");
+    let plantuml = |label| uml(&format!("A -> B: {label}"));
+    for (text, shown, is_warned) in [
+        (plantuml("2<sup>32</sup> x<SUB><b>1</b></SUB>"), "2³² x₁", false),
+        (mermaid("2<sup>k-1</sup> C<sub>new</sub>"), "2^(k-1) C_(new)", false),
+        (plantuml(r"x = 1\ny = 2"), "x = 1\ny = 2", false),
+        (mermaid("<code>a</code> &le; b #rarr; c"), "a ≤ b → c", false),
+        (mermaid(r"$$g^a \bmod p$$"), "g^a mod p", false),
+        (plantuml(r"<latex>q_1 \ge \frac{n+1}{2}</latex>"), "q₁ ≥ ((n+1)/2)", false),
+        (mermaid(r"$$\binom{n}{2}$$"), r"\binom{n}{2}", true),
+        (plantuml("<math>2^32</math>"), "2^32", true),
+        (plantuml("2<sup>32"), "2<sup>32", true),
+        (plantuml("<s>commit</s>"), "commit", true),
+    ] {
+        assert_eq!(messages(&text), format!("A>B {shown}"));
+        assert_eq!(messages(&written(&text)), messages(&text));
+        assert_eq!(warned(&text) == [2], is_warned, "{text}");
     }
 }

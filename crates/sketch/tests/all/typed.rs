@@ -146,3 +146,19 @@ fn a_lecturer_adds_clocks_spans_and_subscripts() {
         assert!(Sketch::read(text).unwrap_err().text.contains(cause), "{text}");
     }
 }
+
+#[test]
+fn punctuation_is_no_part_of_a_key_or_a_value() {
+    let forms = [
+        " k: 4", " k:4", " k : 4", " k :4", " k; 4", " k? 4", " k := 4", " k <- 4", " k←4", " k => 4",
+        "(k): 4", ": k 4.", "(k, 4);",
+    ];
+    for verb in ["read", "write"] {
+        for form in forms {
+            assert_eq!(written(&format!("A {verb}{form}")), written(&format!("A {verb} k 4")), "{form}");
+        }
+    }
+    for kept in ["write user:1 -4.5", "write k' ?", "read a:b -> -", "enqueue hi!"] {
+        assert!(written(&format!("A@1..2 {kept}")).contains(kept), "{kept}");
+    }
+}

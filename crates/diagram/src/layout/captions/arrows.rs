@@ -191,6 +191,7 @@ impl Writer<'_> {
             let found = match effort {
                 Effort::Beside => self.beside(&words, owner),
                 Effort::Tied => self.tied(&words, owner),
+                _ if label.contains('\n') => None,
                 _ => self.clear(arrow(place), &own, &words, effort),
             };
             best = best.into_iter().chain(found.map(|found| (found, place))).min_by_key(|best| best.0.cost);

@@ -141,6 +141,12 @@ impl Reader<'_> {
         }
         match word.as_str() {
             _ if line.is_empty() => {}
+            _ if line.starts_with("==") => self.sequence.divide(line),
+            _ if (line.starts_with("...") || line.starts_with('…'))
+                && line.contains(char::is_alphanumeric) =>
+            {
+                self.sequence.skip(line, "the delay and its text are not drawn")
+            }
             "end" if !rest.eq_ignore_ascii_case("box") => self.sequence.end_block(),
             "end" | "endbox" => {}
             word if super::frames::is_frame(word) || word == "group" || word == "partition" => {
@@ -202,8 +208,8 @@ impl Reader<'_> {
             "skinparam" | "skin" | "sprite" | "legend" | "header" | "footer" | "caption" | "autonumber"
             | "box" | "hide" | "show" | "scale" | "mainframe" | "footbox" | "url" | "ignore"
             | "autonewpage" | "ignorenewpage" | "rotate" | "minwidth" => {}
-            // Dividers, spaces, durations and delays.
-            "" => return ["==", "||", "{", "…", "<style>"].iter().any(|mark| rest.starts_with(mark)),
+            // Spaces, durations and delays.
+            "" => return ["||", "{", "…", "<style>"].iter().any(|mark| rest.starts_with(mark)),
             word if word.starts_with("...") => {}
             _ if rest.starts_with("++") => self.activate(),
             _ if rest == "--" => self.deactivate(),
@@ -250,7 +256,7 @@ impl Reader<'_> {
     fn note(&mut self, text: &str, lines: Lines<'_, '_>) -> Result<(), String> {
         let (mut head, text) = match split_label(text) {
             Some((head, text)) => (head, text.to_owned()),
-            None => (text, block(self.sequence, lines, "end note").join(" ")),
+            None => (text, block(self.sequence, lines, "end note").join("\n")),
         };
         take_between(&mut head, "<<", ">>");
         let (side, rest) = keyword(head);
@@ -325,7 +331,7 @@ impl Reader<'_> {
         sequence
             .warn(format!("`{}` has one end outside the diagram: it is drawn as an event", excerpt(line)));
         let at = Point { time: sequence.sketch.end().next(), lane: ends.0.or(ends.1).unwrap_or(0) };
-        let event = Item::Event(at, sequence.plain(text));
+        let event = Item::Event(at, sequence.plain_lines(text));
         sequence.sketch.push(sequence.line, event)
     }
 }
