@@ -258,7 +258,10 @@ impl Grader {
         let mut session =
             (protocol(&self.registry, made)?.start)(made.clone()).map_err(|bad| bad.to_string())?;
         if session.run_until(made.until, MAX_EVENTS) == Progress::More {
-            return Err(format!("it has more than {MAX_EVENTS} events"));
+            return Err(match session.runaway() {
+                Some(runaway) => runaway.to_string(),
+                None => format!("it has more than {MAX_EVENTS} events"),
+            });
         }
         let judge = Judge::new(&*session, &given.script);
         if judge.holds(&task.when, end(&*session)) {

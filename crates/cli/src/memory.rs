@@ -21,9 +21,10 @@ impl MemoryLimits {
             [kilobytes("/proc/meminfo", "MemAvailable:"), free_in_container()].into_iter().flatten().min();
         let limit =
             |taken: Option<u64>, free: Option<u64>| Some(taken?.saturating_add(free? / 100 * percent));
-        let (mapped, most) = (resident("VmSize:"), number("/proc/self/limits", "Max address space"));
-        let unmapped = most.zip(mapped).map(|(most, mapped)| most.saturating_sub(mapped));
-        MemoryLimits { resident: limit(resident("VmRSS:"), free), addresses: limit(mapped, unmapped) }
+        MemoryLimits {
+            resident: limit(resident("VmRSS:"), free),
+            addresses: limit(resident("VmSize:"), unmapped()),
+        }
     }
 
     pub(crate) fn left(&self) -> u64 {
@@ -53,6 +54,11 @@ pub(crate) fn finish<T>(work: impl Future<Output = T>) -> Option<T> {
         Poll::Ready(done) => Some(done),
         Poll::Pending => None,
     }
+}
+
+/// The address space that `ulimit -v` still allows.
+pub(crate) fn unmapped() -> Option<u64> {
+    Some(number("/proc/self/limits", "Max address space")?.saturating_sub(resident("VmSize:")?))
 }
 
 /// Returns the cgroup's memory limit minus its anonymous memory. The page cache counts as free.

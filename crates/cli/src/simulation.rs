@@ -10,10 +10,11 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Entry, Target};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
 
 use crate::args::Budget;
 use crate::failure::{Code, Failure};
-use crate::memory::MemoryLimits;
+use crate::memory::{self, MemoryLimits};
 use crate::source::Source;
 
 /// The percentage of free memory that a run may use. The rest is headroom, because many of its vectors can double at
@@ -23,6 +24,20 @@ const SHARE: u64 = 70;
 const PORTION: u64 = 1_024;
 /// The number of messages between memory checks, if every event sends one to every node.
 const MESSAGES: u64 = 65_536;
+
+/// Whether the address space has room for the vectors that may double within the next `events`. Nodes that all do the
+/// same double theirs together, which needs more than the usual headroom.
+fn can_grow(trace: &Trace, events: usize) -> bool {
+    let growth = |spare: usize, bytes: usize| if spare < events { bytes as u64 } else { 0 };
+    let lanes = trace.lanes().map(|(_, lane)| {
+        growth(lane.events.capacity() - lane.events.len(), size_of_val(&lane.events[..]))
+            + growth(lane.timers.capacity() - lane.timers.len(), size_of_val(&lane.timers[..]))
+            + growth(lane.messages.capacity() - lane.messages.len(), size_of_val(&lane.messages[..]))
+    });
+    // The payloads and the clocks grow along with the records.
+    let bytes = lanes.sum::<u64>() * 3 / 2;
+    bytes < 1 << 20 || memory::unmapped().is_none_or(|free| bytes < free)
+}
 
 /// A run computed to its end, or until the event budget ran out.
 pub(crate) struct Simulation<'a> {
@@ -51,19 +66,27 @@ impl<'a> Simulation<'a> {
         }
         let (memory_limits, mut left, mut is_full) = (MemoryLimits::new(SHARE), budget.max_events, false);
         let most = (MESSAGES / session.trace().nodes().len().max(1) as u64).clamp(1, PORTION);
+        let is_guarded = budget.max_events <= Budget::USUAL.max_events;
         let progress = loop {
             let portion = left.min(most);
+            let work = session.trace().order().len() as u64 + session.effort();
             let progress = session.run_until(document.scenario.until, portion);
-            left -= portion;
-            if progress == Progress::Done || left == 0 {
+            let has_run_away = session.runaway().is_some();
+            let done = (session.trace().order().len() as u64 + session.effort()).saturating_sub(work);
+            left -= if has_run_away { done.min(portion) } else { portion };
+            if progress == Progress::Done || left == 0 || has_run_away && is_guarded {
                 break progress;
             }
-            is_full = memory_limits.is_full();
+            is_full = memory_limits.is_full() || !can_grow(session.trace(), most as usize);
             if is_full {
                 break progress;
             }
         };
         let simulation = Simulation { entry, session, document, progress, budget, is_shortened };
+
+        if let Some(runaway) = simulation.session.runaway().filter(|_| is_guarded) {
+            return Err(simulation.stopped(&runaway.to_string()));
+        }
         if is_full { Err(simulation.out_of_memory("compute more")) } else { Ok(simulation) }
     }
 
@@ -77,9 +100,13 @@ impl<'a> Simulation<'a> {
     }
 
     fn out_of_memory(&self, to: &str) -> Failure {
+        self.stopped(&format!("too little memory to {to}"))
+    }
+
+    fn stopped(&self, cause: &str) -> Failure {
         let (events, at) = (self.session.trace().order().len(), self.session.trace().reached());
         let sentence = format!(
-            "not finished: too little memory to {to}. After {events} events the run is at {at} of {}. Use --until or --max-events for a part of it",
+            "not finished: {cause}. After {events} events the run is at {at} of {}. Use --until or --max-events for a part of it",
             self.until()
         );
         match self.violation() {

@@ -4,11 +4,13 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use lightcone_class::program::Problem;
 use lightcone_decode::Text;
 use lightcone_formats::import::{Kind, foreign};
 use lightcone_formats::link::{self, Document};
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::named::NamedEntries;
 use lightcone_sketch::Diagram;
 
@@ -93,7 +95,7 @@ fn find(
     let Text { text: content, notes } = content(args, streams)?;
     if is_program(text) {
         warn(&notes, args, streams)?;
-        let scenario = program::scenario(entry(registry, program::NAME)?, &content);
+        let scenario = program_scenario(entry(registry, program::NAME)?, &content, streams.err)?;
         return Ok((complete(scenario.into()), content.into_owned()));
     }
     let opened = match is_sketch(&content, args) {
@@ -114,6 +116,21 @@ fn find(
 /// Whether a file's name says that it is a protocol in JavaScript.
 pub(crate) fn is_program(file: &str) -> bool {
     file.to_lowercase().ends_with(".js") && Path::new(file).is_file()
+}
+
+/// The scenario of a `.js` file: that of its exercise, if it names one.
+pub(crate) fn program_scenario(
+    entry: &ProtocolEntry,
+    text: &str,
+    err: &mut dyn io::Write,
+) -> io::Result<Scenario> {
+    let Some((problem, source)) = Problem::of_file(text) else { return Ok(program::scenario(entry, text)) };
+    writeln!(
+        err,
+        "lightcone: the file names the exercise `{}`, whose settings and judges replace the program's own",
+        problem.name
+    )?;
+    Ok(problem.scenario(entry, source))
 }
 
 pub(crate) fn is_sketch(content: &str, args: &SourceArgs) -> bool {

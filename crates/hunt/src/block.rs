@@ -39,6 +39,9 @@ const SYSTEMS: usize = 4;
 /// reach the situation.
 const LATER: Ns = Ns::ms(30);
 
+/// A hunt gives up once this many runs of a program were endless, if they are most of its runs.
+const MOST_ENDLESS: u64 = 5;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tally {
@@ -48,6 +51,8 @@ pub struct Tally {
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
+    /// Whether more runs are pointless, because most runs of the program were stopped at a limit.
+    pub is_given_up: bool,
 }
 
 impl Tally {
@@ -56,10 +61,16 @@ impl Tally {
         self.effort += session.effort();
     }
 
+    /// Whether too few runs were judged to say that nothing was found.
+    pub fn is_inconclusive(&self) -> bool {
+        self.is_given_up || self.unjudged.values().sum::<u64>() >= self.runs
+    }
+
     pub fn add(&mut self, other: &Tally) {
         self.runs += other.runs;
         self.events += other.events;
         self.effort += other.effort;
+        self.is_given_up |= other.is_given_up;
         for (reason, count) in &other.unjudged {
             *self.unjudged.entry(reason.clone()).or_default() += count;
         }
@@ -124,6 +135,7 @@ pub struct Block {
     hunt: Hunt,
     first_seed: u64,
     tally: Tally,
+    endless_runs: u64,
     reached: BTreeMap<Situation, Reached>,
     /// The latest run of the present chain, and how many more runs the chain has.
     chain: Option<(Link, u64)>,
@@ -131,7 +143,14 @@ pub struct Block {
 
 impl Block {
     pub(crate) fn new(hunt: Hunt, first_seed: u64) -> Block {
-        Block { hunt, first_seed, tally: Tally::default(), reached: BTreeMap::new(), chain: None }
+        Block {
+            hunt,
+            first_seed,
+            tally: Tally::default(),
+            endless_runs: 0,
+            reached: BTreeMap::new(),
+            chain: None,
+        }
     }
 
     pub fn tally(&self) -> &Tally {
@@ -158,6 +177,14 @@ impl Block {
         if let Some(failure) = judgement.failure {
             return Some(Finding { scenario: trial.scenario, failure });
         }
+        if trial.is_endless {
+            // Such a run is too large to keep for later chains.
+            self.endless_runs += 1;
+            self.tally.is_given_up |=
+                self.endless_runs >= MOST_ENDLESS && self.endless_runs * 2 > self.tally.runs;
+            return None;
+        }
+
         let finding = self.try_lasting_fault(&trial, &mut Dice::new(!seed));
         self.learn(trial, plan, dice);
         finding

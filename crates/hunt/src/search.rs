@@ -18,7 +18,7 @@ pub struct HuntResult {
 
 struct Shared {
     next_block: AtomicU64,
-    /// The lowest block with a failure so far. Later blocks are given up.
+    /// The lowest block that has failed or given up so far. Later blocks are dropped.
     failed_block: AtomicU64,
     runs: AtomicU64,
     is_stopped: AtomicBool,
@@ -47,7 +47,7 @@ impl Hunt {
         let mut all = HuntResult::default();
         for HuntResult { tally, finding } in blocks.into_values() {
             all.tally.add(&tally);
-            if finding.is_some() {
+            if finding.is_some() || tally.is_given_up {
                 return HuntResult { finding, ..all };
             }
         }
@@ -69,13 +69,17 @@ impl Hunt {
                 return outcomes;
             }
             let (mut block, mut finding) = (self.block(number), None);
-            while finding.is_none() && block.tally().runs < length && is_wanted() {
+            while finding.is_none()
+                && !block.tally().is_given_up
+                && block.tally().runs < length
+                && is_wanted()
+            {
                 finding = block.step();
                 if !goes_on(shared.runs.fetch_add(1, Relaxed) + 1) {
                     shared.is_stopped.store(true, Relaxed);
                 }
             }
-            if finding.is_some() {
+            if finding.is_some() || block.tally().is_given_up {
                 shared.failed_block.fetch_min(number, Relaxed);
             }
             outcomes.insert(number, HuntResult { tally: block.tally().clone(), finding });

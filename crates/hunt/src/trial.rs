@@ -1,6 +1,7 @@
 //! Plays one run, and judges it on the protocol's promises.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::program;
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
@@ -169,13 +170,15 @@ pub(crate) struct Trial {
     pub scenario: Scenario,
     pub promises: Promises,
     hazards: Hazards,
+    /// Whether this is a program's run that was stopped at a limit.
+    pub is_endless: bool,
 }
 
 impl Trial {
     fn start(hunt: &Hunt, scenario: Scenario) -> Result<Trial, BadScenario> {
         let session = (hunt.entry.start)(scenario.clone())?;
         let promises = session.promises().unwrap_or_default();
-        Ok(Trial { hazards: promises.hazards(&scenario), session, scenario, promises })
+        Ok(Trial { hazards: promises.hazards(&scenario), session, scenario, promises, is_endless: false })
     }
 
     fn case(&self) -> Case<'_> {
@@ -199,7 +202,14 @@ impl Trial {
                 MOST_EVENTS.saturating_sub(self.session.trace().order().len() as u64 + self.session.effort());
             if self.session.run_until(now, left) == Progress::More {
                 self.scenario.until = self.session.trace().reached();
-                let unjudged = Some(format!("the run has more than {MOST_EVENTS} events"));
+                self.is_endless = program::source(&self.scenario).is_some();
+                let unjudged = Some(match self.session.runaway() {
+                    Some(runaway) => runaway.to_string(),
+                    None if self.is_endless => format!(
+                        "the run has more than {MOST_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"
+                    ),
+                    None => format!("the run has more than {MOST_EVENTS} events"),
+                });
                 let failure = self.case().broken_invariant(scope);
                 return (self, Judgement { failure, unjudged });
             }
@@ -253,7 +263,11 @@ impl Trial {
         let most = if network == Hazards::NONE { until } else { calm + PATIENCE };
         let (trial, judgement) =
             trial.play(scope, |trial, now| now >= least && (now >= most || !is_unsettled(trial)));
-        if judgement.failure.is_none() && network != Hazards::NONE && is_unsettled(&trial) {
+        if judgement.failure.is_none()
+            && !trial.is_endless
+            && network != Hazards::NONE
+            && is_unsettled(&trial)
+        {
             // Random network faults never end, so the system cannot heal. Turn those before `calm` into script entries,
             // and rerun without the later ones.
             let pinned = script::pin_chance(&*trial.session, &trial.scenario, calm);

@@ -427,6 +427,9 @@ pub(crate) fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Box<dyn 
     let most = MAX_EVENTS.min(MAX_EVENTS_BY_SERVERS / u64::from(scenario.nodes.max(1)));
     match session.run_until(scenario.until, most) {
         Progress::Done => Ok(session),
-        Progress::More => Err(format!("the run has more than {most} events")),
+        Progress::More => Err(match session.runaway() {
+            Some(runaway) => runaway.to_string(),
+            None => format!("the run has more than {most} events"),
+        }),
     }
 }

@@ -142,7 +142,12 @@ impl Recorder {
         loop {
             let due = self.gauges.iter().filter_map(Gauges::due).min().filter(|&due| due <= self.end);
             let left = enough.saturating_sub(self.run.events());
-            match self.run.run_until(due.unwrap_or(self.end), left, &mut self.counters) {
+            let progress = self.run.run_until(due.unwrap_or(self.end), left, &mut self.counters);
+            if let Some(runaway) = self.run.runaway() {
+                return Err(runaway.to_string());
+            }
+
+            match progress {
                 Progress::More if enough == most => {
                     return Err(format!(
                         "the run has more than {most} events. Shorten it, or lower its load"
@@ -167,6 +172,11 @@ impl Recorder {
     pub fn finish(mut self) -> Result<Readings, String> {
         self.advance(u64::MAX)?;
         Ok(self.readings())
+    }
+
+    /// Whether `advance` has failed because a program ran away.
+    pub fn has_run_away(&self) -> bool {
+        self.run.runaway().is_some()
     }
 
     pub fn events(&self) -> u64 {

@@ -62,6 +62,7 @@ pub mod protocol;
 pub mod recorded;
 pub mod rules;
 pub mod run;
+pub mod runaway;
 pub mod scenario;
 pub mod session;
 pub mod trace;

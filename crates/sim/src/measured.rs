@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use crate::engine::{Engine, Factory, Untraced};
 use crate::ids::{NodeId, OpId};
 use crate::numbers::{CallResult, Gauge, Served};
+use crate::runaway::Runaway;
 use crate::scenario::{Action, Scenario};
 use crate::session::{Progress, Session};
 use crate::time::Ns;
@@ -89,6 +90,14 @@ impl Measured {
         match &mut self.run {
             Run::Untraced(run) => run.compute(until, max_events, &mut watch),
             Run::Traced(run) => run.compute_watched(until, max_events, &mut watch),
+        }
+    }
+
+    /// See [`Session::runaway`].
+    pub fn runaway(&self) -> Option<Runaway> {
+        match &self.run {
+            Run::Untraced(run) => run.guard.found,
+            Run::Traced(run) => run.guard.found,
         }
     }
 

@@ -14,6 +14,7 @@ use crate::promise::Promises;
 use crate::protocol::any::{cast, cast_some};
 use crate::protocol::{LogView, MsgView, Protocol, Status};
 use crate::rules::Mark;
+use crate::runaway::Runaway;
 use crate::scenario::Scenario;
 use crate::session::{EventExplanation, NodeView, Pending, Progress, Session};
 use crate::time::Ns;
@@ -130,6 +131,10 @@ impl<P: Protocol> Session for Run<P> {
 
     fn run_until(&mut self, until: Ns, max_events: u64) -> Progress {
         self.engine.run_until(until, max_events)
+    }
+
+    fn runaway(&self) -> Option<Runaway> {
+        self.engine.runaway()
     }
 
     fn effort(&self) -> u64 {

@@ -11,6 +11,7 @@ use crate::pictures::{Legend, Picture};
 use crate::promise::Promises;
 use crate::protocol::{LogView, MsgView, Status, View};
 use crate::rules::Mark;
+use crate::runaway::Runaway;
 use crate::scenario::Scenario;
 use crate::time::{LocalNs, Ns};
 use crate::trace::{Instant, Trace};
@@ -31,6 +32,11 @@ pub trait Session {
     /// The work that slow steps have added to the run's events: see [`Protocol::effort`](crate::protocol::Protocol::effort).
     fn effort(&self) -> u64 {
         0
+    }
+
+    /// The reason why the last call of `run_until` stopped a program before its budget was spent. Another call goes on.
+    fn runaway(&self) -> Option<Runaway> {
+        None
     }
 
     /// For downcasting to the concrete run type.

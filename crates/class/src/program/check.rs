@@ -123,8 +123,12 @@ impl Check {
         let session = &*session;
         let broken = lightcone_hunt::judge(session).failure.filter(|failure| failure.beyond.is_some());
         let endless = is_endless.then(|| {
+            let cause = match session.runaway() {
+                Some(runaway) => format!(", and {runaway}."),
+                None => ". Do messages or timers multiply?".to_owned(),
+            };
             let text = format!(
-                "The servers do too much: {} events in {}. Do messages or timers multiply?",
+                "The servers do too much: {} events in {}{cause}",
                 session.trace().order().len(),
                 session.trace().reached()
             );
@@ -148,7 +152,7 @@ impl Check {
     }
 
     fn hunt(&mut self) -> Result<Option<Outcome>, String> {
-        if self.work() >= self.budget {
+        if self.work() >= self.budget || self.tally().is_given_up {
             return Ok(Some(self.verdict()));
         }
         let (hunt, mut block) = match self.hunting.take() {
@@ -191,7 +195,7 @@ impl Check {
         {
             return failed(
                 "With random faults".to_owned(),
-                format!("Most runs could not be judged: {reason}. Do messages or timers multiply?"),
+                format!("Most runs could not be judged: {reason}."),
                 None,
             );
         }

@@ -13,6 +13,9 @@ pub use self::check::{CHECK_WORK, Check, Failed, GRADING_WORK, Outcome};
 /// The files of an exercise's folder.
 pub const FILES: [&str; 4] = ["task.toml", "rules.js", "start.js", "solution.js"];
 
+/// Begins the line by which a file names its exercise.
+const MARK: &str = "// Lightcone exercise: ";
+
 macro_rules! folders {
     ($($name:literal),*) => {
         /// The course's exercises, from the easiest on.
@@ -107,6 +110,19 @@ impl Problem {
         scenario.params.insert(EXERCISE.to_owned(), self.name.as_str().into());
         (entry.fit)(&mut scenario);
         scenario
+    }
+
+    /// A program as a file that names this exercise. The name comes last, so that the lines keep their numbers.
+    pub fn file(&self, source: &str) -> String {
+        let is_named = Problem::of_file(source).is_some_and(|(problem, _)| problem.name == self.name);
+        if is_named { source.to_owned() } else { format!("{source}\n{MARK}{}\n", self.name) }
+    }
+
+    /// The course's exercise that a [file](Problem::file) names, and its program.
+    pub fn of_file(text: &str) -> Option<(Problem, &str)> {
+        let name = text.lines().rev().find_map(|line| line.trim().strip_prefix(MARK))?;
+        let source = text.strip_suffix(&format!("\n{MARK}{name}\n")).unwrap_or(text);
+        Some((Problem::named(name)?, source))
     }
 
     /// The solution with a mistake in it.

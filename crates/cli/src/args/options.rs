@@ -192,9 +192,13 @@ pub(crate) enum Transport {
 /// How far to compute.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct Budget {
-    /// Stop after this many events, with exit code 3.
-    #[arg(long, value_name = "N", default_value_t = 10_000_000)]
+    /// Stop after this many events, with exit code 3. More than the default also lets a program go on that seems endless.
+    #[arg(long, value_name = "N", default_value_t = Budget::USUAL.max_events)]
     pub(crate) max_events: u64,
+}
+
+impl Budget {
+    pub(crate) const USUAL: Budget = Budget { max_events: 10_000_000 };
 }
 
 /// How a run is printed.

@@ -12,6 +12,7 @@ use lightcone_models::{Query, Question, all, ask_program, find};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::runaway::Runaway;
 use serde_json::{Value, json};
 
 use self::interrupt::Interrupt;
@@ -24,6 +25,10 @@ use crate::{settings, source};
 
 /// The number of states to expand between checks for Ctrl+C and low memory.
 const SLICE: u64 = 1 << 17;
+/// The number of events of a program's usual run in which a runaway must show.
+const TRIAL_EVENTS: u64 = 200_000;
+/// The default limit on states for a program whose messages multiply. Its search would never end.
+const FLOODED_STATES: u64 = 100_000;
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
@@ -31,8 +36,8 @@ pub(super) fn run(
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
     let Some(name) = args.model.as_deref().filter(|_| !args.list) else { return list(streams.out) };
-    let question = question(args)?;
-    let mut query = query(registry, name, &question)?;
+    let mut question = question(args)?;
+    let mut query = query(registry, name, &mut question, streams.err)?;
     let (mut progress, memory_limits) = (Progress::new(args.progress), MemoryLimits::new(90));
     let interrupt = Interrupt::catch();
     let mut next = Ok(Next::More);
@@ -66,14 +71,28 @@ pub(super) fn run(
     })
 }
 
-fn query(registry: &[ProtocolEntry], name: &str, question: &Question) -> Result<Query, Failure> {
+fn query(
+    registry: &[ProtocolEntry],
+    name: &str,
+    question: &mut Question,
+    err: &mut dyn Write,
+) -> Result<Query, Failure> {
     let query = match find(name) {
         Some(model) => model.ask(question),
         None if source::is_program(name) => {
-            let scenario = program::scenario(
-                source::entry(registry, program::NAME)?,
-                &super::program::read(name.as_ref())?,
-            );
+            let entry = source::entry(registry, program::NAME)?;
+            let scenario = source::program_scenario(entry, &super::program::read(name.as_ref())?, err)?;
+            let runaway = (entry.start)(scenario.clone()).ok().and_then(|mut run| {
+                run.run_until(scenario.until, TRIAL_EVENTS);
+                run.runaway()
+            });
+
+            if let Some(runaway) = runaway {
+                writeln!(err, "lightcone: {name}: warning: in its usual run, {runaway}")?;
+            }
+            if runaway == Some(Runaway::Messages) && question.limits.states == Limits::default().states {
+                question.limits.states = FLOODED_STATES;
+            }
             ask_program(&scenario, question)
         }
         None => {

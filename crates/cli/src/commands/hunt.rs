@@ -79,7 +79,11 @@ pub(super) fn run(
         }
     }
     unless_closed(print(registry, &report, args.json, streams.out))?;
-    Ok(if report.found.is_some() { Code::Violated } else { Code::Fine })
+    Ok(match report.found {
+        Some(_) => Code::Violated,
+        None if report.tally.is_inconclusive() => Code::Unfinished,
+        None => Code::Fine,
+    })
 }
 
 fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
@@ -102,7 +106,7 @@ fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> FixedParts {
 }
 
 fn replay<'a>(source: Source<'a>, hunt: &Hunt, is_beyond: bool) -> Result<Report<'a>, Failure> {
-    let simulation = Simulation::new(source, Budget { max_events: 10_000_000 })?;
+    let simulation = Simulation::new(source, Budget::USUAL)?;
     let judgement = lightcone_hunt::judge(&*simulation.session);
     let mut tally = Tally::default();
     (tally.runs, tally.events) = (1, simulation.session.trace().order().len() as u64);
@@ -182,6 +186,7 @@ fn print(
     match (&found, seconds) {
         (Some(_), Some(seconds)) => writeln!(out, "Found a failure after {runs} and {seconds:.1} s.")?,
         (Some(_), None) => writeln!(out, "This run fails.")?,
+        (None, _) if tally.is_inconclusive() => writeln!(out, "No verdict after {runs}.")?,
         (None, Some(seconds)) => {
             writeln!(out, "Nothing found in {runs} and {seconds:.1} s. That is no proof.")?
         }

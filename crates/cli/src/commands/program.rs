@@ -81,7 +81,10 @@ pub(super) fn run(
             }
         }
         ProgramCommand::Start { exercise } => {
-            let Problem { title, task, hints, start, .. } = problem(exercise)?;
+            let problem = problem(exercise)?;
+            let is_of_course = Problem::named(&problem.name).as_ref() == Some(&problem);
+            let start = if is_of_course { problem.file(&problem.start) } else { problem.start.clone() };
+            let Problem { title, task, hints, .. } = problem;
             let paragraphs =
                 [title].into_iter().chain(task).chain(hints.iter().map(|hint| format!("Hint: {hint}")));
             let comments: Vec<String> =

@@ -78,6 +78,15 @@ fn in_little_memory(words: &[&str]) -> (Option<i32>, String) {
 
 #[cfg(target_os = "linux")]
 #[test]
+fn nodes_that_grow_in_step_stop_before_memory_ends() {
+    let source = r#"setTimer("poll", 0.001); onTimer("poll", () => setTimer("poll", 0.001));"#;
+    let file = crate::common::TempFile::new("microsecond.js", source);
+    let (code, err) = in_little_memory(&["run", file.path()]);
+    assert!(code == Some(3) && err.contains("too little memory"), "{code:?}: {err}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
 fn a_measured_run_stops_before_memory_ends() {
     let tier = |name, next| format!(r#"{{"name":"{name}","count":200,"calls":[{{"to":"{next}","fan":0}}]}}"#);
     let tiers = format!(

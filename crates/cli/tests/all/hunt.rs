@@ -106,8 +106,12 @@ fn runs_that_a_checker_cannot_judge_are_counted_and_named() {
     let ops = json!([{ "op": "txn w x 1" }, { "op": "txn r x" }]);
     let same_values = scenario(&["percolator"], |scenario| scenario["workload"]["ops"] = ops);
     let said = lightcone_reading(&same_values, &["hunt", "-", "--runs", "5"]);
-    assert_eq!(said.code, 0);
-    assert!(said.out.contains("Not judged in") && said.out.contains("snapshot-isolation: "), "{}", said.out);
+    assert_eq!(said.code, 3);
+    assert!(
+        said.out.contains("Not judged in 5 runs") && said.out.contains("snapshot-isolation: "),
+        "{}",
+        said.out
+    );
 }
 
 #[test]

@@ -4,6 +4,9 @@ use crate::common::{TempFile, lightcone, printed};
 
 const ABD: &str = include_str!("../../../own/programs/abd.js");
 const PAXOS: &str = include_str!("../../../own/programs/paxos.js");
+const POLL: &str = r#"setTimer("poll", 0); onTimer("poll", () => setTimer("poll", 0));"#;
+const RELAY: &str =
+    r#"protocol({ servers: 9 }); send(peers, "Tell", {}); on("Tell", () => send(peers, "Tell", {}));"#;
 
 #[test]
 fn abd_without_majorities_is_hunted_and_its_link_runs() {
@@ -41,6 +44,53 @@ fn an_exercise_starts_with_a_program_that_fails() {
     assert_eq!(checked.code, 1, "{checked:?}");
     assert!(checked.out.starts_with("In the scenario"), "{}", checked.out);
     assert!(lightcone(&["program", "start", "paxo"]).err.contains("paxos, raft"));
+}
+
+#[test]
+fn commands_stop_an_endless_program_and_name_the_cause() {
+    for (source, cause) in [(POLL, "time does not advance"), (RELAY, "Do messages or timers multiply?")] {
+        let file = TempFile::new("endless.js", source);
+        for command in [&["run"][..], &["measure"], &["hunt", "--replay"], &["hunt", "--runs", "1"]] {
+            let said = lightcone(&[command, &[file.path()]].concat());
+            assert!(
+                said.code == 3 && format!("{}{}", said.out, said.err).contains(cause),
+                "{command:?}: {said:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_hunt_gives_up_on_an_endless_program() {
+    let file = TempFile::new("relay.js", RELAY);
+    let said = lightcone(&["hunt", file.path(), "--threads", "2"]);
+    assert!(said.code == 3 && said.out.starts_with("No verdict after 5 runs."), "{said:?}");
+}
+
+#[test]
+fn a_long_run_and_a_short_burst_are_not_stopped() {
+    let source = r#"let left = 1000; setTimer("work", 0);
+        onTimer("work", () => { if (left-- > 0) setTimer("work", 0); });
+        every("tick", 1, () => send(peers, "Beat", {})); on("Beat", () => {});"#;
+    let file = TempFile::new("busy.js", source);
+    assert_eq!(lightcone(&["hash", file.path(), "--until", "9s"]).code, 0);
+}
+
+#[test]
+fn a_larger_budget_lets_a_long_burst_end() {
+    let source = r#"let left = 18000; setTimer("work", 0);
+        onTimer("work", () => { if (left-- > 0) setTimer("work", 0); });"#;
+    let file = TempFile::new("burst.js", source);
+    assert_eq!(lightcone(&["state", file.path()]).code, 3);
+    assert_eq!(lightcone(&["state", file.path(), "--max-events", "20000000"]).code, 0);
+}
+
+#[test]
+fn the_file_of_an_exercise_is_hunted_by_its_rules() {
+    let text = printed(&["program", "start", "counter"]) + "// More follows.\n";
+    let file = TempFile::new("week-5.js", &text.replace('\n', "\r\n"));
+    let said = lightcone(&["hunt", file.path()]);
+    assert!(said.code == 1 && said.err.contains("the exercise `counter`"), "{said:?}");
 }
 
 #[cfg(target_os = "linux")]

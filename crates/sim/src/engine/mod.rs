@@ -40,6 +40,7 @@ use crate::network::Links;
 use crate::order::{Key, TIMER};
 use crate::plan::Plan;
 use crate::protocol::any_ctx::Setting;
+use crate::runaway::Guard;
 use crate::scenario::Scenario;
 use crate::session::Progress;
 use crate::time::Ns;
@@ -51,6 +52,7 @@ use crate::vectors::Vectors;
 pub(crate) struct Engine {
     pub scenario: Scenario,
     pub machine: Machine,
+    pub guard: Guard,
     plan: Plan,
     chance: Chance,
     pub trace: Trace,
@@ -98,6 +100,7 @@ impl Engine {
             checkpoints: vec![Vec::new(); set.len()],
             nodes: vec![LiveNode::default(); set.len()],
             queue: Queue::new(),
+            guard: Guard::new(&scenario),
             #[cfg(feature = "planted")]
             flaw: None,
             #[cfg(feature = "planted")]
@@ -180,6 +183,7 @@ impl Engine {
 
     /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn compute(&mut self, until: Ns, max_events: u64) -> Progress {
+        self.guard.found = None;
         let effort = self.machine.protocol.effort();
         let enough = (self.trace.order.len() as u64 + effort.unwrap_or(0)).saturating_add(max_events);
         while self.trace.order.len() as u64 + self.machine.effort_after(effort) < enough {
@@ -195,8 +199,16 @@ impl Engine {
             if self.queue.has_grown() {
                 self.forget_ended_timers();
             }
+            if self.trace.order.len() as u64 >= self.guard.due && self.runs_away(key) {
+                break;
+            }
         }
         Progress::More
+    }
+
+    fn runs_away(&mut self, last: Key) -> bool {
+        let timers = self.nodes.iter().map(|node| node.timers.len()).max().unwrap_or(0);
+        self.guard.check(last, self.trace.order.len() as u64, self.queue.iter().map(key_of), timers)
     }
 
     /// Removes cancelled and replaced timers from the queue. Most timers are reset before they fire, and removing them

@@ -17,6 +17,7 @@ use crate::pictures::{Legend, Picture};
 use crate::promise::Promises;
 use crate::protocol::{Effect, LogView, MsgView};
 use crate::rules::Mark;
+use crate::runaway::Runaway;
 use crate::scenario::Scenario;
 use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
 use crate::time::Ns;
@@ -33,6 +34,10 @@ impl Session for Engine {
 
     fn run_until(&mut self, until: Ns, max_events: u64) -> Progress {
         self.compute(until, max_events)
+    }
+
+    fn runaway(&self) -> Option<Runaway> {
+        self.guard.found
     }
 
     fn effort(&self) -> u64 {

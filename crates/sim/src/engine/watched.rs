@@ -22,7 +22,7 @@ impl Engine {
                 self.tell(event, watch);
             }
             self.trace.order[known..].iter().for_each(|&event| self.report_state(event, watch));
-            if progress == Progress::Done {
+            if progress == Progress::Done || self.guard.found.is_some() {
                 return progress;
             }
         }

@@ -155,6 +155,9 @@ impl NamedEntries {
             // Run at least up to the entry's time, even if `--until` has set an earlier end.
             let mut run = (protocol.start)(Scenario { until: scenario.until.max(at), ..scenario.clone() })?;
             if run.run_until(at, budget) == Progress::More {
+                if let Some(runaway) = run.runaway() {
+                    return bad(format!("script entry {id}: the run stops before it: {runaway}"));
+                }
                 return bad(format!(
                     "script entry {id}: finding the described targets takes more than {MAX_EVENTS} events; use ids"
                 ));

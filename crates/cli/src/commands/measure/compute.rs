@@ -79,7 +79,7 @@ fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, W
     for run in runs.take_while(|&run| run < plan.runs()) {
         let readings = plan.start(run).map_err(Failure::BadInput).and_then(|mut recorder| {
             let slice = || (memory_limits.left() / EVENT_BYTES / threads).clamp(64, SLICE);
-            while !recorder.advance(slice()).map_err(Failure::BadInput)? {
+            while !recorder.advance(slice()).map_err(|why| stopped(why, recorder.has_run_away()))? {
                 if memory_limits.is_full() {
                     return Err(out_of_memory(&recorder, plan.scenario(run).until));
                 }
@@ -100,4 +100,12 @@ fn out_of_memory(recorder: &Recorder, until: Ns) -> Failure {
         "not finished: too little memory for the requests under way. After {events} events the run is at {at} of {until}. Use --until for a part of it, or lower its load"
     );
     Failure::OutOfMemory(Code::Unfinished, sentence)
+}
+
+fn stopped(why: String, has_run_away: bool) -> Failure {
+    if has_run_away {
+        Failure::OutOfMemory(Code::Unfinished, format!("not finished: {why}"))
+    } else {
+        Failure::BadInput(why)
+    }
 }

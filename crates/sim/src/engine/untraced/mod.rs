@@ -19,6 +19,7 @@ use crate::numbers::Served;
 use crate::order::{Key, TIMER};
 use crate::plan::Plan;
 use crate::protocol::any::Text;
+use crate::runaway::Guard;
 use crate::scenario::Scenario;
 use crate::session::Progress;
 use crate::sorted::Map;
@@ -33,6 +34,7 @@ pub(crate) struct Untraced {
     pub scenario: Scenario,
     /// `machine.lines` stays empty: payloads are in `messages` and `timers`.
     pub machine: Machine,
+    pub guard: Guard,
     pub reached: Ns,
     pub events: u64,
     set: Nodes,
@@ -86,6 +88,7 @@ impl Untraced {
             links: Links::new(network),
             nodes: vec![Node::default(); set.len()],
             queue: Queue::new(),
+            guard: Guard::new(&scenario),
             messages: Slots::new(factory.messages),
             timers: Slots::new(factory.timers),
             reached: Ns::ZERO,
@@ -113,6 +116,7 @@ impl Untraced {
 
     /// Advances the run to `until`, or by about `max_events` events if that comes first.
     pub fn compute(&mut self, until: Ns, max_events: u64, watch: &mut Watch<'_>) -> Progress {
+        self.guard.found = None;
         let effort = self.machine.protocol.effort();
         let enough = (self.events + effort.unwrap_or(0)).saturating_add(max_events);
         while self.events + self.machine.effort_after(effort) < enough {
@@ -125,8 +129,16 @@ impl Untraced {
             if self.queue.has_grown() {
                 self.forget_ended_timers();
             }
+            if self.events >= self.guard.due && self.runs_away(queued.0) {
+                break;
+            }
         }
         Progress::More
+    }
+
+    fn runs_away(&mut self, last: Key) -> bool {
+        let timers = self.nodes.iter().map(|node| node.timers.len()).max().unwrap_or(0);
+        self.guard.check(last, self.events, self.queue.iter().map(|(key, _)| key), timers)
     }
 
     pub fn unfinished(&self, index: usize) -> Vec<Served> {

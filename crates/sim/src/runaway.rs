@@ -1,0 +1,99 @@
+//! Notices when the run of a [program](crate::program) would fill the memory before it ends.
+//!
+//! The guard changes no event. It only makes `run_until` return early, and the caller decides whether to go on.
+
+use std::fmt;
+
+use crate::order::{Key, MESSAGE, TIMER};
+use crate::program;
+use crate::scenario::Scenario;
+use crate::time::Ns;
+
+/// The number of events between two checks.
+const CHECK_EVERY: u64 = 256;
+const WINDOW: Ns = Ns::ms(1);
+const MOST_IN_WINDOW: u64 = 50_000;
+const MOST_MESSAGES: usize = 50_000;
+const MOST_TIMERS: usize = 10_000;
+/// A timer that fires after this many events in one window is taken for the source of a flood of messages.
+const BUSY_WINDOW: u64 = 1_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Runaway {
+    TimerLoop,
+    MessageLoop,
+    Messages,
+    Timers,
+}
+
+impl Runaway {
+    pub fn headline(self) -> &'static str {
+        match self {
+            Runaway::TimerLoop | Runaway::MessageLoop => "Time does not advance",
+            Runaway::Messages => "Messages multiply",
+            Runaway::Timers => "Timers multiply",
+        }
+    }
+}
+
+/// The cause and its remedy, to follow a colon. It has no full stop at its end.
+impl fmt::Display for Runaway {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Runaway::TimerLoop => f.write_str(
+                "time does not advance. Does a timer of 0 ms set itself again? Give it 1 ms or more",
+            ),
+            Runaway::MessageLoop => f.write_str(
+                "time does not advance. Do messages answer each other without delay? End the exchange, or give the network a latency",
+            ),
+            Runaway::Messages => write!(
+                f,
+                "more than {MOST_MESSAGES} messages are on their way. Do messages or timers multiply? Pass on only what is new"
+            ),
+            Runaway::Timers => write!(
+                f,
+                "a node has more than {MOST_TIMERS} timers. Do timers multiply? Each name is a timer of its own"
+            ),
+        }
+    }
+}
+
+pub(crate) struct Guard {
+    /// The event count at which the next check is due.
+    pub due: u64,
+    /// The reason why the last call of `run_until` returned early.
+    pub found: Option<Runaway>,
+    /// The time and the event count at which the current window began.
+    window: (Ns, u64),
+}
+
+impl Guard {
+    /// Compiled protocols are never checked: with a thousand nodes, a right one exceeds these limits.
+    pub fn new(scenario: &Scenario) -> Guard {
+        let due = if scenario.protocol == program::NAME { CHECK_EVERY } else { u64::MAX };
+        Guard { due, found: None, window: (Ns::ZERO, 0) }
+    }
+
+    /// Returns whether the run must stop after the event `last`. `timers` counts those of the node that has most.
+    pub fn check(&mut self, last: Key, events: u64, queue: impl Iterator<Item = Key>, timers: usize) -> bool {
+        self.due = events + CHECK_EVERY;
+        if last.at >= self.window.0 + WINDOW {
+            self.window = (last.at, events);
+        }
+
+        let in_window = events - self.window.1;
+        let is_stalled = in_window > MOST_IN_WINDOW;
+        let is_flooded = queue.filter(|key| key.kind() == MESSAGE).count() > MOST_MESSAGES;
+        self.found = if timers > MOST_TIMERS {
+            Some(Runaway::Timers)
+        } else if last.kind() == TIMER && (is_stalled || is_flooded && in_window > BUSY_WINDOW) {
+            Some(Runaway::TimerLoop)
+        } else if is_flooded {
+            Some(Runaway::Messages)
+        } else {
+            is_stalled.then_some(Runaway::MessageLoop)
+        };
+        self.found.is_some()
+    }
+}
