@@ -23,6 +23,7 @@ const SHEETS: &[&str] = &[
     "sandbox/panels/script",
     "sandbox/panels/setup/setup",
     "sandbox/panels/start/start",
+    "sandbox/parts/kept_list",
     "sandbox/program/program",
     "sandbox/rule/rule",
     "sandbox/sketch/sketch",

@@ -217,3 +217,21 @@ test("a lecturer grades a folder with namesakes and an archive in it", undrivabl
     await page.getByRole("button", { name: "Close the hand-ins" }).click();
   }
 });
+
+test("assignments that are written in two tabs are both kept", async (t) => {
+  const { page, context, shot } = await open(t, { url: "labs/#homework" });
+  const text = (tab) => tab.getByRole("textbox", { name: "Assignment", exact: true });
+  await text(page).waitFor();
+  const other = await context.newPage();
+  await other.goto(page.url());
+  await text(other).fill("assignment 1\ntitle Week 1\nexercise cut");
+
+  await page.bringToFront();
+  await page.waitForFunction(() => localStorage.getItem("lightcone.homework.written"));
+  await text(page).fill("assignment 1\ntitle Week 2\nexercise vector");
+  await page.getByRole("button", { name: /^Week 1/ }).click();
+  await page.locator(".kept-open[aria-current]", { hasText: "Week 1" }).waitFor();
+  assert.match(await text(page).inputValue(), /exercise cut/);
+  await page.getByRole("button", { name: /^Week 2/ }).waitFor();
+  await shot("homework-texts");
+});

@@ -92,3 +92,132 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await editor.getByText("This browser keeps another text for this exercise").waitFor();
   await hasText(editor, bob.answers["program counter"][0]);
 });
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const rows = (page) => page.locator(".kept-open");
+/** A program whose run shows `word`. */
+const saying = (word) => `// ${word}\nsend(peers, "${word}", {});\non("${word}", () => {});\n`;
+const stored = (page, name) => page.evaluate((key) => localStorage.getItem(key), `lightcone.program.${name}`);
+
+async function append(page, text) {
+  await field(page).press("Control+End");
+  await page.keyboard.insertText(text);
+}
+
+async function openKept(page, title, place = 0) {
+  await button(page, "Your programs").click();
+  await rows(page).filter({ hasText: title }).nth(place).click();
+}
+
+test("a fresh protocol leaves the kept programs alone, and even a wrong one opens again", async (t) => {
+  const { page, context } = await open(t, { url: "#own", viewport: DESK });
+  await page.evaluate((text) => localStorage.setItem("lightcone.program.", text), saying("Monday"));
+  const start = await field(page).inputValue();
+  await append(page, "(");
+
+  const later = await context.newPage();
+  await later.goto(new URL("#own", page.url()).href);
+  await page.close();
+  await openKept(later, "Monday");
+  await hasText(later, saying("Monday"));
+  await openKept(later, "");
+  await hasText(later, `${start}(`);
+  await later.getByText(/^Not run/).waitFor();
+
+  await append(later, "1);");
+  await button(later, "Your programs").click();
+  await rows(later).nth(1).waitFor();
+  assert.equal(await rows(later).count(), 2);
+  assert.deepEqual(await violations(later), []);
+  await screenshot(later, "program-list");
+  later.once("dialog", (dialog) => dialog.accept());
+  await button(later, "Remove Monday").click();
+  await until(async () => (await rows(later).count()) === 1, "one program");
+});
+
+test("two tabs and a paste over everything lose no program", async (t) => {
+  const { page, context } = await open(t, { url: "#own", viewport: DESK });
+  await field(page).fill(saying("Shared"));
+  const other = await context.newPage();
+  await other.goto(new URL("#own", page.url()).href);
+  await openKept(other, "Shared");
+  await hasText(other, saying("Shared"));
+  await append(other, "// there");
+
+  await page.bringToFront();
+  await until(async () => (await stored(page, "")).endsWith("there"), "the other tab's change");
+  await append(page, "// here");
+  await field(page).fill(saying("Pasted"));
+  for (const [place, text] of [saying("Pasted"), `${saying("Shared")}// here`, `${saying("Shared")}// there`].entries()) {
+    await openKept(page, "", place);
+    await hasText(page, text);
+  }
+});
+
+test("an exercise is still saved after Undo, and a full storage is named", async (t) => {
+  const { page } = await open(t, { url: "labs/#program/counter", viewport: DESK });
+  const start = await field(page).inputValue();
+  for (const word of ["First", "Second"]) {
+    await append(page, saying(word));
+    // Check is enabled once the text has become the run's program, which is one step to undo.
+    await page.locator(".code-lines", { hasText: word }).waitFor();
+    await until(() => button(page, "Check").isEnabled(), "the run");
+  }
+  await button(page, "Undo").click();
+  await hasText(page, start + saying("First"));
+  await append(page, "// more");
+  const typed = `${start}${saying("First")}// more`;
+  assert.equal(await stored(page, "counter"), typed);
+
+  await page.evaluate(() => {
+    for (let size = 1 << 24; size > 0; size >>= 1) {
+      try {
+        localStorage.setItem("filler", (localStorage.getItem("filler") ?? "") + "x".repeat(size));
+      } catch {
+        // A smaller piece may still fit.
+      }
+    }
+  });
+  await append(page, " and more");
+  await page.getByText("its storage is full").waitFor();
+  await page.evaluate(() => localStorage.removeItem("filler"));
+  await append(page, "!");
+  assert.equal(await stored(page, "counter"), `${typed} and more!`);
+  await openKept(page, "Other attempt");
+  await hasText(page, start + saying("First") + saying("Second"));
+});
+
+test("a saved exercise opens as that exercise, beside the kept attempt", async (t) => {
+  const { page } = await open(t, { url: "labs/#program/counter", viewport: DESK });
+  const start = await field(page).inputValue();
+  await append(page, "// saved");
+  const [file] = await Promise.all([page.waitForEvent("download"), button(page, "Save the program").click()]);
+  await append(page, ", and changed");
+
+  await drop(page, "renamed.js", readFileSync(await file.path(), "utf8"));
+  await hasText(page, `${start}// saved`);
+  await button(page, "Check").click();
+  await page.locator(".program-report .wrong", { hasText: "In the scenario" }).waitFor();
+  await button(page, "Keep this text instead").click();
+  assert.equal(await stored(page, "counter"), `${start}// saved`);
+  await openKept(page, "Other attempt");
+  await hasText(page, `${start}// saved, and changed`);
+  await button(page, "Open the kept text").click();
+  await hasText(page, `${start}// saved`);
+
+  await drop(page, "abd (1).js", read("class/programs/abd/start.js"));
+  await page.locator(".program-task h2", { hasText: /ABD|register/ }).waitFor();
+});
+
+test("an endless run stops with its cause, and the mended program runs", async (t) => {
+  const { page, shot } = await open(t, { url: "#own", viewport: DESK });
+  await field(page).fill('setTimer("poll", 0);\nonTimer("poll", () => setTimer("poll", 0));');
+  await page.locator(".program-status", { hasText: "time does not advance" }).waitFor();
+  await field(page).fill('protocol({ servers: 9 });\nsend(peers, "Tell", {});\non("Tell", () => send(peers, "Tell", {}));');
+  await page.locator(".computing", { hasText: "Messages multiply" }).waitFor();
+  await button(page, "Try to break it").click();
+  await page.locator(".program-report .wrong", { hasText: "No verdict" }).waitFor();
+  await shot("program-endless");
+  await field(page).fill(saying("Mended"));
+  await drawn(page, "Mended");
+});

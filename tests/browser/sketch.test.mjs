@@ -244,3 +244,11 @@ test("in a deck the text is the source: inside the element, and as a fenced bloc
   });
   await (await live(page)).locator("svg.body text.label", { hasText: "changed" }).waitFor();
 });
+
+test("a sketch with a wrong line survives a reload", async (t) => {
+  const { page } = await open(t, { url: "#sketch" });
+  await field(page).fill("nodes A, B\nA -> C: hello");
+  await page.locator(".sketch p.wrong").waitFor();
+  await page.reload();
+  await written(page, "A -> C: hello");
+});

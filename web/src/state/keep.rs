@@ -81,6 +81,19 @@ pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
     set(&document_place(number), &[fragment, before, file].join("\n"));
 }
 
+fn draft_place(number: u32) -> String {
+    format!("lightcone.draft.{number}")
+}
+
+/// Stores an editor's text while it differs from the document's `source`, for example because it has an error.
+pub fn keep_draft(number: u32, source: &str, text: &str) {
+    set(&draft_place(number), &if text == source { String::new() } else { format!("{source}\0{text}") });
+}
+
+pub fn draft(number: u32, source: &str) -> Option<String> {
+    Some(get(&draft_place(number))?.strip_prefix(source)?.strip_prefix('\0')?.to_owned())
+}
+
 fn history_place(number: u32) -> String {
     format!("lightcone.history.{number}")
 }

@@ -17,6 +17,7 @@ pub mod requests;
 pub mod run;
 pub mod search;
 pub mod shown;
+pub mod texts;
 pub mod verdict;
 pub mod warnings;
 pub mod words;

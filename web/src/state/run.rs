@@ -8,6 +8,7 @@ use lightcone_formats::checksum::Seal;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::runaway::Runaway;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
@@ -66,6 +67,8 @@ pub struct Run {
     is_stopped: bool,
     /// Whether computation stopped for lack of memory.
     is_full: bool,
+    /// Whether a runaway stops the computation. False once the reader has chosen to go on after one.
+    is_guarded: bool,
 }
 
 impl fmt::Debug for Run {
@@ -85,7 +88,7 @@ impl Run {
     fn stretch(&mut self, ms: f64, least: u64) {
         let (begin, memory, mut count) = (dom::ms(), Watch::begin(), 0);
         let mut session = self.session.borrow_mut();
-        while !self.is_full {
+        while !self.is_full && !(self.is_guarded && session.runaway().is_some()) {
             self.progress = session.run_until(self.wanted, PORTION);
             count += PORTION;
             if self.progress == Progress::Done {
@@ -135,6 +138,7 @@ impl Run {
             seen,
             is_stopped: false,
             is_full: false,
+            is_guarded: true,
         }
     }
 
@@ -146,7 +150,7 @@ impl Run {
         run.stretch(STRETCH_MS, 0);
         let ((events, reached), (drawn, drawn_to)) = (run.extent(), run.seen);
         let is_worth_it =
-            run.is_done() || run.is_full || events >= drawn * GROWTH || (drawn_to < now && now <= reached);
+            !run.is_going_on() || events >= drawn * GROWTH || (drawn_to < now && now <= reached);
         if is_worth_it { run.drawn() } else { run }
     }
 
@@ -170,6 +174,7 @@ impl Run {
     #[must_use]
     pub fn stopped(mut self, is_stopped: bool) -> Run {
         self.is_stopped = is_stopped;
+        self.is_guarded &= is_stopped || self.runaway().is_none();
         self
     }
 
@@ -193,7 +198,12 @@ impl Run {
     }
 
     pub fn is_going_on(&self) -> bool {
-        !self.is_done() && !self.is_stopped && !self.is_full
+        !self.is_done() && !self.is_stopped && !self.is_full && self.runaway().is_none()
+    }
+
+    /// The reason why a program's run was stopped.
+    pub fn runaway(&self) -> Option<Runaway> {
+        self.session().runaway().filter(|_| self.is_guarded)
     }
 
     pub fn is_full(&self) -> bool {

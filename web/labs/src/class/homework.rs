@@ -16,7 +16,9 @@ use lightcone_web::base::parts::button::Button;
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::routes::lab::place;
+use lightcone_web::sandbox::parts::kept_list::KeptList;
 use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::state::texts::{self, Keeper, Kept};
 use lightcone_web::state::{code, keep};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
@@ -308,12 +310,32 @@ struct WritingProps {
 #[component]
 fn Writing(props: &WritingProps) -> Html {
     let text = use_state_eq(|| {
-        props.opened.clone().or_else(|| stored(WRITTEN)).unwrap_or_else(|| EXAMPLE.to_owned())
+        let latest = || texts::all(WRITTEN).into_iter().next().map(|kept| kept.text);
+        props.opened.clone().or_else(latest).unwrap_or_else(|| EXAMPLE.to_owned())
     });
-    let write = use_callback(text.setter(), |written: String, text| {
-        store(WRITTEN, Some(&written));
-        text.set(written);
+    let keeper = use_mut_ref(|| Keeper::new(WRITTEN.to_owned(), &text));
+    let is_unsaved = keeper.borrow().has_failed;
+    let write = {
+        let (text, keeper) = (text.setter(), keeper.clone());
+        Callback::from(move |written: String| {
+            keeper.borrow_mut().edit(&written);
+            text.set(written);
+        })
+    };
+    let onopen = {
+        let text = text.setter();
+        Callback::from(move |kept: Kept| {
+            keeper.replace(Keeper::new(WRITTEN.to_owned(), &kept.text));
+            text.set(kept.text);
+        })
+    };
+    let title = Callback::from(|kept: Kept| {
+        kept.text.lines().find_map(|line| line.strip_prefix("title ")).unwrap_or("Without a title").to_owned()
     });
+    let list = texts::all(WRITTEN).iter().any(|kept| kept.text != *text).then(|| {
+        html! { <><h2>{ "Your texts" }</h2><KeptList label="Your texts" prefix={WRITTEN} current={(*text).clone()} {title} {onopen} /></> }
+});
+
     let oninput = write.reform(|event: InputEvent| dom::written(&event));
     let add = {
         let text = text.clone();
@@ -329,6 +351,7 @@ fn Writing(props: &WritingProps) -> Html {
             <p class="alert" role="status" hidden={!props.has_files}>{ "To grade what you opened, open its assignment too. That is a text file which begins with the line “assignment 1”." }</p>
             <p class="home-lead">{ "An assignment is a short text that names labs and exercises. The exercises are lamport, vector, concurrent, cut and linearizable, with a size from 3 to 8." }{ format!(" A line such as “program abd” asks for a protocol in JavaScript: {}.", NAMES.join(", ")) }</p>
             <textarea aria-label="Assignment" rows={(text.lines().count() + 1).clamp(7, 20).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
+            <div role="status" hidden={!is_unsaved}>{ is_unsaved.then(|| html! { <p class="alert">{ "This browser does not keep your text. Save it as a file." }</p> }) }</div>
             <div role="status">{ error.as_ref().map(|bad| html! { <p class="alert">{ bad.to_string() }</p> }) }</div>
             <div class="row">
                 // The key remounts the list when the text's length changes, which resets it to the placeholder.
@@ -340,6 +363,7 @@ fn Writing(props: &WritingProps) -> Html {
                 <button key="save" type="button" class="button" onclick={save}>{ icon(Sign::Save) }<span>{ "Save as file" }</span></button>
             </div>
             <div>{ error.is_none().then(|| html! { <Link key={(*text).clone()} text={(*text).clone()} /> }) }</div>
+            <div>{ list }</div>
         </>
     }
 }

@@ -77,7 +77,7 @@ fn Import(props: &ImportProps) -> Html {
                     }
                     Ok((Kind::Ours, _)) => ours(&actions, &files, Opening::File).await,
                     Ok((Kind::Sketch, _)) => ours(&actions, &files, crate::sandbox::sketch::opening).await,
-                    Ok((Kind::Program, _)) => ours(&actions, &files, crate::sandbox::program::opening).await,
+                    Ok((Kind::Program, _)) => program(&actions, &files).await,
                     Ok((Kind::Lecture, _)) => lecture(&actions, &files).await,
                     Ok(found) => set.set(Some(found)),
                     Err(why) => {
@@ -127,6 +127,17 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
     Ok((kind(&first.name(), &head.text, whole.as_deref().unwrap_or(&head.text)), head))
 }
 
+async fn program(actions: &Actions, files: &[File]) {
+    let code = crate::state::code::programs().await;
+    let opening = |text: String| match code {
+        Ok(_) => crate::sandbox::program::opening(&files[0].name(), &text),
+        Err(_) => {
+            Opening::Unreadable("the code that runs programs could not be loaded. Try again".to_owned())
+        }
+    };
+    ours(actions, files, opening).await;
+}
+
 /// Opens a lecture file in the labs page.
 async fn lecture(actions: &Actions, files: &[File]) {
     let read = if files[0].size() > lightcone_lectures::MAX_BYTES as f64 {
@@ -146,7 +157,7 @@ async fn lecture(actions: &Actions, files: &[File]) {
 }
 
 /// Opens a Lightcone document or a sketch, unless the file exceeds `MAX_FILE`.
-async fn ours(actions: &Actions, files: &[File], opening: fn(String) -> Opening) {
+async fn ours(actions: &Actions, files: &[File], opening: impl FnOnce(String) -> Opening) {
     let opening = match files.first() {
         Some(file) if file.size() > MAX_FILE as f64 => {
             Opening::Unreadable("it is larger than any scenario".to_owned())

@@ -218,6 +218,9 @@ async fn run_hunt(search: &mut Search, ticket: &JobToken, set: &Callback<Option<
                 .iter()
                 .map(|(reason, count)| format!(" {count} were not judged: {reason}."))
                 .collect();
+            if tally.is_inconclusive() {
+                return Some(failed(format!("No verdict after {} runs.{unjudged}", tally.runs), None));
+            }
             Report::Passed(format!(
                 "Nothing found in {} runs with random faults.{unjudged} That is no proof. Looked for: {}.",
                 tally.runs,

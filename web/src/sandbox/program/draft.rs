@@ -1,64 +1,86 @@
-//! The text in the editor, which may be ahead of the run's program, and the copies that the browser keeps.
+//! The text in the editor, which may be ahead of the run's program.
 
 use std::rc::Rc;
 
-use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use gloo::utils::window;
-use lightcone_class::program::{NAMES, Problem};
+use lightcone_class::program::Problem;
 use lightcone_sim::program::{self, SOURCE};
 use yew::prelude::*;
 
+use super::stored::{family, problem_of, saved_exercise};
+use crate::sandbox::parts::kept_list::use_storage;
 use crate::state::actions::Actions;
 use crate::state::keep;
 use crate::state::run::{fitted, protocol};
+use crate::state::texts::{Keeper, Kept};
 use crate::state::work::Work;
 
 /// The pause in typing after which the run is computed again.
 const TYPING_MS: u32 = 120;
-/// Stands for the last program outside any exercise, in the place of an exercise's name.
-const FREE: &str = "";
-
-fn key(exercise: &str) -> String {
-    format!("lightcone.program.{exercise}")
-}
-
-/// The text that this browser keeps for an exercise. A hand-in holds it.
-pub fn saved_exercise(name: &str) -> Option<String> {
-    keep::browser()?.get_item(&key(name)).ok()?
-}
-
-pub fn last_program() -> Option<String> {
-    saved_exercise(FREE)
-}
-
-fn save(exercise: &str, text: &str) -> bool {
-    keep::browser().is_some_and(|storage| storage.set_item(&key(exercise), text).is_ok())
-}
-
-pub fn forget_exercises() {
-    for (storage, name) in
-        keep::browser().iter().flat_map(|storage| NAMES.iter().map(move |name| (storage, name)))
-    {
-        let _ = storage.remove_item(&key(name));
-    }
-}
 
 #[derive(Clone, PartialEq)]
 pub struct Draft {
     pub text: Rc<str>,
     /// The reason why the text does not run.
     pub error: Option<Rc<str>>,
-    /// The text that the browser keeps for this exercise, if it is another: from another tab, or because a link was opened.
-    pub other: Option<Rc<str>>,
+    /// Shows the text that a hand-in takes, if that is another: from another tab, or because a link was opened.
+    pub onother: Option<Callback<MouseEvent>>,
     pub is_unsaved: bool,
     pub ontext: Callback<String>,
-    /// Replaces the kept text by this one.
+    /// Makes this text the one that a hand-in takes.
     pub onkeep: Callback<MouseEvent>,
+    pub onopen: Callback<Kept>,
 }
 
-/// Makes a text the run's program, and keeps the faults and the playhead.
-fn apply(actions: &Actions, text: &str) -> Result<(), String> {
+#[derive(Default)]
+struct State {
+    document: Option<u32>,
+    text: Rc<str>,
+    /// The text that was sent to the run, and has not come back as its program yet.
+    applied: Option<Rc<str>>,
+    /// The text for the document that is about to open.
+    opening: Option<String>,
+    /// `None` where the page stores nothing.
+    keeper: Option<Keeper>,
+}
+
+impl State {
+    /// Takes the text of another document, or of an undo. The text's own run changes nothing: typing may have gone on.
+    fn follow(&mut self, actions: &Actions, work: &Work, problem: Option<&Problem>) {
+        let source = program::source(&work.scenario).unwrap_or_default();
+        let has_storage = actions.offer.has_storage;
+        let unbegun = problem.filter(|problem| has_storage && problem.start == source);
+        let applied = self.applied.take();
+
+        if self.document.replace(work.number) != Some(work.number) {
+            let unapplied = || keep::draft(work.number, source).filter(|_| has_storage);
+            let begun = || saved_exercise(&unbegun.filter(|_| !work.can_redo())?.name);
+            self.text =
+                self.opening.take().or_else(unapplied).or_else(begun).as_deref().unwrap_or(source).into();
+            let is_stored = has_storage && (problem.is_some() || !actions.offer.is_hosted);
+            self.keeper = is_stored.then(|| Keeper::new(family(problem), &self.text));
+        } else if applied.as_deref() != Some(source) {
+            self.text = source.into();
+            // One undo too many must not put an exercise's start into the hand-in.
+            if let Some(keeper) = &mut self.keeper {
+                keeper.is_apart = unbegun.is_some();
+                if !keeper.is_apart {
+                    keeper.follow(source);
+                }
+            }
+        }
+    }
+
+    fn edit(&mut self, text: &str) {
+        if let Some(keeper) = &mut self.keeper {
+            keeper.edit(text);
+        }
+        self.text = text.into();
+    }
+}
+
+/// Makes a text the run's program, and keeps the faults and the playhead. Calls `before` if the run changes.
+fn apply(actions: &Actions, text: &str, before: impl FnOnce()) -> Result<(), String> {
     let mut scenario = (*actions.work.get().scenario).clone();
     if program::source(&scenario).is_none_or(|source| source == text) {
         return Ok(());
@@ -69,8 +91,20 @@ fn apply(actions: &Actions, text: &str) -> Result<(), String> {
         .map(|entry| (entry.start)(scenario.clone()))
         .transpose()
         .map_err(|bad| bad.to_string())?;
+
+    before();
     actions.apply(scenario);
     Ok(())
+}
+
+/// Opens a document for a kept text. If the text does not run, the document runs the program to start from.
+fn open(actions: &Actions, kept: &Kept) {
+    let Some(entry) = protocol(program::NAME) else { return };
+    let [own, start] = match problem_of(kept) {
+        Some(problem) => [&kept.text, &problem.start].map(|text| problem.scenario(entry, text)),
+        None => [program::scenario(entry, &kept.text), (entry.scenario)(None)],
+    };
+    actions.open_scenario(if (entry.start)(own.clone()).is_ok() { own } else { start });
 }
 
 /// While the text is wrong, the last good run stays. The tab keeps such a text over a reload.
@@ -78,71 +112,60 @@ fn apply(actions: &Actions, text: &str) -> Result<(), String> {
 pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Draft {
     let source: Rc<str> = program::source(&work.scenario).unwrap_or_default().into();
     let has_storage = actions.offer.has_storage;
-    let in_tab = has_storage.then(|| format!("lightcone.draft.{}", work.number));
-    let problem = problem.filter(|_| has_storage);
-    let exercise = problem.map(|problem| problem.name.clone());
-    let (typed, applied) = (use_mut_ref(|| None::<Rc<str>>), use_mut_ref(|| None::<Rc<str>>));
-    let (error, is_unsaved, render) =
-        (use_state_eq(|| None::<Rc<str>>), use_state_eq(|| false), use_force_update());
-    // An undo or another document replaces the typed text. The text's own run does not: typing may have gone on.
-    use_memo((work.number, source.clone()), |_| {
-        if applied.take().as_ref() != Some(&source) {
-            let unapplied = in_tab
-                .as_deref()
-                .and_then(keep::get)
-                .and_then(|kept| Some(kept.strip_prefix(&*source)?.strip_prefix('\0')?.to_owned()));
-            let begun = problem
-                .filter(|problem| *problem.start == *source && !work.can_redo())
-                .and_then(|problem| saved_exercise(&problem.name));
-            typed.replace(unapplied.or(begun).map(Rc::from));
-        }
-    });
-    let text = typed.borrow().clone().unwrap_or_else(|| source.clone());
-    use_effect_with((text.clone(), source.clone(), in_tab), {
-        let (actions, error, is_free) =
-            (actions.clone(), error.setter(), has_storage && exercise.is_none() && !actions.offer.is_hosted);
-        move |(text, source, in_tab)| {
-            if let Some(in_tab) = in_tab {
-                keep::set(in_tab, &if text == source { String::new() } else { format!("{source}\0{text}") });
+    let state = use_mut_ref(State::default);
+    let error = use_state_eq(|| None::<Rc<str>>);
+    let render = use_storage();
+
+    use_memo((work.number, source.clone()), |_| state.borrow_mut().follow(actions, work, problem));
+    let text = state.borrow().text.clone();
+    use_effect_with((text.clone(), source, work.number), {
+        let (actions, state, error) = (actions.clone(), state.clone(), error.setter());
+        move |(text, source, number)| {
+            if has_storage {
+                keep::keep_draft(*number, source, text);
             }
-            let (text, is_new) = (text.clone(), text != source);
+            let text = text.clone();
             let timer = Timeout::new(TYPING_MS, move || {
-                applied.replace(is_new.then(|| text.clone()));
-                let result = apply(&actions, &text);
-                // Only a program that runs can be opened again.
-                if is_new && is_free && result.is_ok() {
-                    save(FREE, &text);
-                }
+                let result = apply(&actions, &text, || state.borrow_mut().applied = Some(text.clone()));
                 error.set(result.err().map(Rc::from));
             });
             move || drop(timer)
         }
     });
-    use_memo((), |()| {
-        let render = render.clone();
-        EventListener::new(&window(), "storage", move |_| render.force_update())
-    });
-    let other = exercise.as_deref().and_then(saved_exercise).filter(|saved| **saved != *text).map(Rc::from);
-    let keep_text = {
-        let (name, is_unsaved) = (exercise.clone(), is_unsaved.setter());
-        Callback::from(move |text: Rc<str>| {
-            is_unsaved.set(name.as_ref().is_some_and(|name| !save(name, &text)));
+
+    let ontext = {
+        let (state, render) = (state.clone(), render.clone());
+        Callback::from(move |text: String| {
+            state.borrow_mut().edit(&text);
             render.force_update();
         })
     };
     let onkeep = {
-        let text = text.clone();
-        keep_text.reform(move |_| text.clone())
+        let (state, render, text) = (state.clone(), render.clone(), text.clone());
+        Callback::from(move |_| {
+            if let Some(keeper) = &mut state.borrow_mut().keeper {
+                keeper.make_main(&text);
+            }
+            render.force_update();
+        })
     };
-    let (before, render) = (text.clone(), use_force_update());
-    let ontext = Callback::from(move |text: String| {
-        let text: Rc<str> = text.into();
-        let before = typed.replace(Some(text.clone())).unwrap_or_else(|| before.clone());
-        // Typing never overwrites a kept text that the reader has not seen here.
-        if exercise.as_deref().and_then(saved_exercise).is_none_or(|saved| *saved == *before) {
-            keep_text.emit(text);
-        }
-        render.force_update();
+    let onopen = {
+        let (state, actions) = (state.clone(), actions.clone());
+        Callback::from(move |kept: Kept| {
+            state.borrow_mut().opening = Some(kept.text.clone());
+            open(&actions, &kept);
+        })
+    };
+
+    let is_unsaved = state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.has_failed);
+    let saved = problem.filter(|_| has_storage).and_then(|problem| saved_exercise(&problem.name));
+    let onother = saved.filter(|saved| **saved != *text).map(|saved| {
+        let family = family(problem);
+        Callback::from(move |_| {
+            state.borrow_mut().keeper = Some(Keeper::new(family.clone(), &saved));
+            state.borrow_mut().text = saved.as_str().into();
+            render.force_update();
+        })
     });
-    Draft { text, error: (*error).clone(), other, is_unsaved: *is_unsaved, ontext, onkeep }
+    Draft { text, error: (*error).clone(), onother, is_unsaved, ontext, onkeep, onopen }
 }

@@ -13,14 +13,16 @@ use yew::prelude::*;
 
 use super::checks::Checks;
 use super::code::Code;
-use super::draft::{Draft, last_program, use_draft};
+use super::draft::{Draft, use_draft};
 use super::exercise::Task;
 use super::reference::reference;
+use super::stored;
 use crate::base::hooks::store::use_store_by;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, style};
+use crate::sandbox::parts::kept_list::KeptList;
 use crate::sandbox::rule;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::run::protocol;
@@ -28,9 +30,6 @@ use crate::state::words;
 use crate::state::work::Work;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/program.css"));
-
-/// The value of the menu's entry for the program that was typed last.
-const LAST: &str = "last";
 
 #[component]
 pub fn Editor() -> Html {
@@ -55,22 +54,43 @@ pub fn Editor() -> Html {
         let has_reference = has_reference.clone();
         Callback::from(move |_| has_reference.set(!*has_reference))
     };
+    let has_list = use_state_eq(|| false);
+    let toggle_list = {
+        let has_list = has_list.clone();
+        Callback::from(move |_| has_list.set(!*has_list))
+    };
+    let onopen = {
+        let has_list = has_list.setter();
+        draft.onopen.reform(move |kept| {
+            has_list.set(false);
+            dom::focus(".program-mine");
+            kept
+        })
+    };
+    let list = has_list.then(|| {
+        html! { <KeptList label="Your programs" prefix={stored::PROGRAMS} current={AttrValue::from(draft.text.clone())} title={Callback::from(stored::title)} {onopen} /> }
+});
+
     // A check's report needs the room of the task.
     let checks = use_state_eq(|| 0);
     let oncheck = {
         let checks = checks.clone();
         Callback::from(move |()| checks.set(*checks + 1))
     };
-    let has_task = problem.is_some() && !*has_reference;
+    let has_task = problem.is_some() && !*has_reference && !*has_list;
     let title = work.scenario.params.get("title").and_then(|title| title.as_str());
     let file = problem.as_ref().as_ref().map_or(title.unwrap_or("protocol"), |problem| &problem.name);
     html! {
         <section class="program" aria-label="Program editor">
             <div class="program-tools">
                 <span hidden={actions.offer.is_hosted}><NewProtocol /></span>
-                { saving(file, &draft.text) }
+                <span hidden={actions.offer.is_hosted || !actions.offer.has_storage}>
+                    { Button::new(Sign::Folder, "Your programs", toggle_list).worded().class("quiet program-mine").expanded(*has_list).html() }
+                </span>
+                { saving(file, &draft.text, (*problem).clone()) }
                 { Button::new(Sign::Book, "API", toggle).worded().hint("what a program can call").class("quiet").expanded(*has_reference).html() }
             </div>
+            <div hidden={!*has_list}>{ list }</div>
             <div class="program-reference" hidden={!*has_reference} tabindex="0" role="group" aria-label="API">{ has_reference.then(reference) }</div>
             <div class="program-task" hidden={!has_task}>{ problem.as_ref().as_ref().map(|problem| html! { <Task key={problem.name.clone()} problem={problem.clone()} checks={*checks} /> }) }</div>
             { conflict(&draft) }
@@ -101,12 +121,17 @@ fn line_in(sentence: &str) -> Option<usize> {
     sentence.split_once("line ")?.1.split_once(':')?.0.parse().ok()
 }
 
-/// Tells of the text's error, or else of the run's first violation. Also returns the line at fault.
+/// Tells of the text's error, of a runaway, or else of the run's first violation. Also returns the line at fault.
 fn status(actions: &Actions, work: &Work, draft: &Draft) -> (Html, Option<usize>) {
     if let Some(error) = &draft.error {
         let text = format!("Not run: {error}. The diagram shows the last program that ran.");
         return (html! { <p class="wrong">{ text }</p> }, line_in(error));
     }
+    if let Some(runaway) = work.run.runaway() {
+        let text = format!("Stopped at {}: {runaway}.", words::clock(work.run.reached()));
+        return (html! { <p class="wrong">{ text }</p> }, None);
+    }
+
     let session = work.run.session();
     let first = session.trace().violations().first().filter(|_| !work.hides());
     let Some((violation, event)) =
@@ -121,8 +146,7 @@ fn status(actions: &Actions, work: &Work, draft: &Draft) -> (Html, Option<usize>
 }
 
 fn conflict(draft: &Draft) -> Html {
-    let choice = draft.other.clone().map(|other| {
-        let open = draft.ontext.reform(move |_: MouseEvent| other.to_string());
+    let choice = draft.onother.clone().map(|open| {
         html! {
             <>
                 { "This browser keeps another text for this exercise, and a hand-in takes that one. " }
@@ -132,34 +156,41 @@ fn conflict(draft: &Draft) -> Html {
         }
     });
     let unsaved =
-        draft.is_unsaved.then(|| html! { { "This browser does not keep your program. Save it as a file." } });
-    let notice = choice.or(unsaved);
+        draft.is_unsaved.then(|| html! { { "This browser does not keep your program: its storage is full or switched off. Save it as a file." } });
+    let notice = unsaved.or(choice);
     html! { <p class="small program-notice" role="status" hidden={notice.is_none()}>{ notice }</p> }
 }
 
-fn saving(title: &str, text: &Rc<str>) -> Html {
+fn saving(title: &str, text: &Rc<str>, problem: Option<Rc<Problem>>) -> Html {
     let lower = title.to_lowercase();
     let name = lower
         .split(|letter: char| !letter.is_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()
         .join("-");
-    let save = |suffix: &str, content: fn(&str) -> String| {
+    let save = |suffix: &str, content: Callback<Rc<str>, String>| {
         let (file, text) =
             (format!("{}{suffix}", if name.is_empty() { "protocol" } else { &name }), text.clone());
         Callback::from(move |_| {
-            dom::hand_over(&file, Blob::new_with_options(content(&text).as_str(), Some("text/javascript")))
+            dom::hand_over(
+                &file,
+                Blob::new_with_options(content.emit(text.clone()).as_str(), Some("text/javascript")),
+            )
         })
     };
+    let plain = Callback::from(move |text: Rc<str>| {
+        problem.as_ref().map_or_else(|| text.to_string(), |problem| problem.file(&text))
+    });
+    let wrapped = Callback::from(|text: Rc<str>| for_maelstrom(&text));
     html! {
         <>
-            { Button::new(Sign::Save, "Save the program", save(".js", str::to_owned)).text("Save").hint("drop the file on the page to open it again").class("quiet").html() }
-            { Button::new(Sign::Save, "Save for Maelstrom", save("-node.js", for_maelstrom)).text("for Maelstrom").hint("with a wrapper for Node.js").class("quiet").html() }
+            { Button::new(Sign::Save, "Save the program", save(".js", plain)).text("Save").hint("drop the file on the page to open it again").class("quiet").html() }
+            { Button::new(Sign::Save, "Save for Maelstrom", save("-node.js", wrapped)).text("for Maelstrom").hint("with a wrapper for Node.js").class("quiet").html() }
         </>
     }
 }
 
-/// The menu of programs to start from: the examples, the program that was typed last, and the exercises.
+/// The menu of programs to start from: the examples and the exercises.
 #[component]
 fn NewProtocol() -> Html {
     let actions = use_actions();
@@ -172,9 +203,6 @@ fn NewProtocol() -> Html {
             .enumerate()
             .map(|(place, (title, _))| (place.to_string(), (*title).to_owned(), "Start from")),
     );
-    rows.extend(
-        last_program().map(|_| (LAST.to_owned(), "The program that you typed last".to_owned(), "Start from")),
-    );
     let problems = (1..).zip(NAMES.iter().filter_map(|name| Problem::named(name)));
     rows.extend(problems.map(|(number, problem): (usize, _)| {
         (problem.name, format!("{number}. {}", problem.title), "Exercises")
@@ -182,13 +210,7 @@ fn NewProtocol() -> Html {
     let onpick = Callback::from(move |value: String| {
         let example = || Some(examples.get(value.parse::<usize>().ok()?)?.1.clone());
         let exercise = || Problem::named(&value).map(|problem| problem.scenario(entry, &problem.start));
-        let last =
-            || last_program().filter(|_| value == LAST).map(|source| program::scenario(entry, &source));
-        example()
-            .or_else(exercise)
-            .or_else(last)
-            .into_iter()
-            .for_each(|scenario| actions.open_scenario(scenario));
+        example().or_else(exercise).into_iter().for_each(|scenario| actions.open_scenario(scenario));
     });
     let groups: Vec<AttrValue> = rows.iter().map(|row| row.2.into()).collect();
     let choices: Vec<(AttrValue, AttrValue)> =

@@ -6,20 +6,17 @@ mod draft;
 mod editor;
 mod exercise;
 mod reference;
+mod stored;
 
-use lightcone_formats::link::Document;
-use lightcone_sim::program::{NAME, SOURCE, USUAL};
-use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
-pub use self::draft::{forget_exercises, saved_exercise};
+pub use self::stored::{forget_exercises, opening, saved_exercise};
 use crate::base::icons::Sign;
 use crate::base::lazy::{self, Lazy};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction};
 use crate::state::offer::Offer;
-use crate::state::opening::Opening;
 use crate::state::run::is_program;
 use crate::state::work::Work;
 
@@ -48,13 +45,4 @@ pub fn button(actions: &Actions, is_shown: Option<bool>) -> Html {
         button.worded().hint("read and change the protocol").class("quiet").pressed(is_shown).html()
     };
     html! { <span hidden={is_shown.is_none()}>{ is_shown.map(button) }</span> }
-}
-
-/// Opens the text of a `.js` file.
-pub fn opening(source: String) -> Opening {
-    let mut scenario = Scenario::new(NAME, 1);
-    scenario.params.insert(SOURCE.to_owned(), source.into());
-    // The protocol's code completes such a scenario once it has loaded.
-    scenario.params.insert(USUAL.to_owned(), serde_json::json!({ "new": true }));
-    Opening::Document(Box::new(Document::from(scenario)))
 }

@@ -19,6 +19,7 @@ use crate::base::style;
 use crate::sandbox::sketch::pen::Pen;
 use crate::sandbox::sketch::text::{Text, select_label};
 use crate::state::actions::{Actions, use_actions};
+use crate::state::keep;
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::shown::Shown;
@@ -193,19 +194,29 @@ fn apply(actions: &Actions, work: &Work, text: &str) {
     }
 }
 
-/// The text in the field, and the callback for typing. While the text has an error, the last good picture stays.
+/// The text in the field, and the callback for typing. While the text has an error, the last good picture stays,
+/// and the tab keeps the text over a reload.
 #[hook]
 fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>) {
     let draft = use_state_eq(|| None::<String>);
     let applied = use_mut_ref(|| None::<String>);
     let saved = text_of(&work.scenario).to_owned();
+    let has_storage = actions.offer.has_storage;
+    let document = use_mut_ref(|| None::<u32>);
+
     // Discard the draft when a stroke, an undo or another document changes the saved text. Keep it if the change came
     // from the draft itself, since the user may have typed more by now.
     use_effect_with((work.number, saved.clone()), {
         let (draft, applied) = (draft.setter(), applied.clone());
-        move |(_, saved)| {
-            if applied.take().as_ref() != Some(saved) {
+        move |(number, saved)| {
+            let is_typed = applied.take().as_ref() == Some(saved);
+            if document.replace(Some(*number)) != Some(*number) {
+                draft.set(keep::draft(*number, saved).filter(|_| has_storage));
+            } else if !is_typed {
                 draft.set(None);
+                if has_storage {
+                    keep::keep_draft(*number, saved, saved);
+                }
             }
         }
     });
@@ -223,8 +234,16 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
             move || drop(timer)
         }
     });
-    let set = draft.setter();
-    ((*draft).clone().unwrap_or(saved), Callback::from(move |text| set.set(Some(text))))
+
+    let (set, actions) = (draft.setter(), actions.clone());
+    let ontext = Callback::from(move |text: String| {
+        if has_storage {
+            let work = actions.work.get();
+            keep::keep_draft(work.number, text_of(&work.scenario), &text);
+        }
+        set.set(Some(text));
+    });
+    ((*draft).clone().unwrap_or(saved), ontext)
 }
 
 /// Switches the diagram's timestamps whenever an edit changes the sketch's `clocks` setting.

@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use lightcone_sim::cone::Cone;
+use lightcone_sim::runaway::Runaway;
 
 use crate::base::dom;
 use crate::state::work::Work;
@@ -25,6 +26,7 @@ pub struct Computing {
     pub is_stopped: bool,
     /// Whether computation stopped for lack of memory.
     pub is_full: bool,
+    pub runaway: Option<Runaway>,
 }
 
 impl Work {
@@ -50,6 +52,7 @@ impl Work {
             is_edit: self.coming.is_some() || work.before.is_some(),
             is_stopped,
             is_full: run.is_full(),
+            runaway: run.runaway(),
         })
     }
 
@@ -59,7 +62,7 @@ impl Work {
         if self.run.hides(self.now.at) {
             self.run = self.run.drawn();
         }
-        if self.run.is_done() {
+        if self.run.is_done() || self.run.runaway().is_some() {
             self.before = None;
             return Rc::new(self);
         }
@@ -97,6 +100,9 @@ impl Work {
 
     /// If the run is complete, drops the previous document and computes the edit's final light cone.
     fn finished(mut self) -> Work {
+        if self.run.runaway().is_some() {
+            self.before = None;
+        }
         if self.run.is_done()
             && let Some(before) = self.before.take()
             && let Some(touch) = &mut self.touched
@@ -129,6 +135,14 @@ impl Work {
             playing: false,
             announcement: announce("Stopped. The part computed so far is kept."),
             ..self.clone()
+        }
+    }
+
+    /// Computes more for a step, unless a program has run away. Only *Go on* continues that.
+    pub(super) fn step_past_end(&mut self) {
+        match self.run.runaway() {
+            Some(runaway) => self.say(runaway.headline()),
+            None => self.resume(),
         }
     }
 

@@ -57,7 +57,7 @@ impl Work {
             return self.act(intervention);
         }
         if !self.run.is_done() {
-            return self.resume();
+            return self.step_past_end();
         }
         let far = self.now.at + FAR;
         while self.run.is_done() && self.run.wanted() < far {
@@ -87,7 +87,7 @@ impl Work {
                 self.reach(next.at);
                 self.arrive(next);
             }
-            None if !self.run.is_done() => self.resume(),
+            None if !self.run.is_done() => self.step_past_end(),
             None => self.complain(LAST_HIGHLIGHT),
         }
     }

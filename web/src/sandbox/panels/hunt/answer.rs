@@ -66,6 +66,9 @@ fn summary(hunted: &Hunted) -> (&'static str, String, Vec<String>) {
         Stage::Nothing { is_cancelled: true } => {
             ("nothing", format!("Cancelled. Nothing found in {runs}."), no_proof())
         }
+        Stage::Nothing { .. } if hunted.status.tally.is_inconclusive() => {
+            ("nothing", format!("No verdict after {runs}."), Vec::new())
+        }
         Stage::Nothing { is_cancelled: false } => {
             ("nothing", format!("Nothing found in {runs}."), no_proof())
         }
@@ -107,7 +110,7 @@ fn nothing(hunted: &Hunted, actions: Actions) -> Html {
             { progress(&hunted.status.tally, None) }
             <p hidden={!has_all_rules}>{ "A variant leaves out one rule of the protocol. Try one, and see what the rule is for." }</p>
             <div class="row" hidden={!has_all_rules}>{ to_setup.worded().hint("in Set-up").html() }</div>
-            <p hidden={has_all_rules || hunted.is_beyond}>{ "Go beyond the promises to see which assumptions the protocol needs." }</p>
+            <p hidden={has_all_rules || hunted.is_beyond || hunted.status.tally.is_inconclusive()}>{ "Go beyond the promises to see which assumptions the protocol needs." }</p>
         </>
     }
 }

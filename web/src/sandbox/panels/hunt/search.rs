@@ -115,6 +115,9 @@ impl Search {
             if let Some(finding) = self.step() {
                 return self.shrink(finding, pace).await;
             }
+            if self.block.tally().is_given_up {
+                return Some(Stage::Nothing { is_cancelled: false });
+            }
             pace.keep(|| self.status(Stage::Searching)).await?;
         }
         Some(Stage::Nothing { is_cancelled: self.runs() < limit })

@@ -1,0 +1,184 @@
+//! The texts that the reader has typed, in the storage that all tabs share.
+//!
+//! Texts of one kind form a family, such as the attempts at one exercise. The family's name is the key of its main text,
+//! and the others add `~` and a number. An editor overwrites only a text that it has shown. Any other text, such as one
+//! that a second tab has changed, stays beside the new one.
+
+use std::cell::Cell;
+use std::cmp::Reverse;
+
+use crate::base::dom;
+use crate::state::keep;
+
+/// The number of lost lines from which an undo or a replacement leaves a copy behind.
+const MANY_LINES: usize = 3;
+
+thread_local! {
+    static LAST_WRITE: Cell<u64> = const { Cell::new(0) };
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Kept {
+    key: String,
+    pub text: String,
+}
+
+impl Kept {
+    pub fn family(&self) -> &str {
+        self.key.split('~').next().unwrap_or_default()
+    }
+
+    pub fn is_main(&self) -> bool {
+        self.family() == self.key
+    }
+
+    /// The time of the last change in ms since 1970, if it is known.
+    pub fn changed(&self) -> Option<u64> {
+        get(&time_key(&self.key))?.parse().ok()
+    }
+
+    fn is_current(&self) -> bool {
+        get(&self.key).as_ref() == Some(&self.text)
+    }
+
+    /// Does nothing if another tab has changed the text.
+    pub fn remove(&self) {
+        if let Some(storage) = keep::browser().filter(|_| self.is_current()) {
+            let _ = storage.remove_item(&self.key);
+            let _ = storage.remove_item(&time_key(&self.key));
+        }
+    }
+}
+
+fn time_key(key: &str) -> String {
+    format!("{key}@")
+}
+
+fn new_key(family: &str) -> String {
+    format!("{family}~{}{}", dom::ms() as u64, dom::chance())
+}
+
+pub fn get(key: &str) -> Option<String> {
+    keep::browser()?.get_item(key).ok()?
+}
+
+fn write(key: String, text: &str) -> Option<Kept> {
+    let storage = keep::browser()?;
+    // Two texts that are written in the same millisecond must keep their order.
+    let now = (dom::ms() as u64).max(LAST_WRITE.get() + 1);
+    LAST_WRITE.set(now);
+
+    storage.set_item(&key, text).ok()?;
+    let _ = storage.set_item(&time_key(&key), &now.to_string());
+    Some(Kept { key, text: text.to_owned() })
+}
+
+/// The texts of all families that begin with `prefix`, the latest first.
+pub fn all(prefix: &str) -> Vec<Kept> {
+    let Some(storage) = keep::browser() else { return Vec::new() };
+    let mut texts: Vec<Kept> = (0..storage.length().unwrap_or(0))
+        .filter_map(|place| storage.key(place).ok()?)
+        .filter(|key| key.starts_with(prefix) && !key.ends_with('@'))
+        .filter_map(|key| Some(Kept { text: get(&key)?, key }))
+        .collect();
+    texts.sort_by_cached_key(|kept| Reverse(kept.changed()));
+    texts
+}
+
+fn lost_lines(old: &str, new: &str) -> usize {
+    let mut remaining: Vec<&str> = new.lines().map(str::trim).collect();
+    remaining.sort_unstable();
+    old.lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && remaining.binary_search(line).is_err())
+        .count()
+}
+
+/// Stores the changes of one text in one editor.
+pub struct Keeper {
+    family: String,
+    /// The stored text that this editor may overwrite.
+    own: Option<Kept>,
+    /// The text before the current series of undos and redos.
+    typed: String,
+    /// Whether the editor has left the stored text without storing that change. The next edit then replaces it.
+    pub is_apart: bool,
+    /// Whether the storage has refused the last change.
+    pub has_failed: bool,
+}
+
+impl Keeper {
+    /// Continues the stored text that equals `text`. If there is none, the first change adds one.
+    pub fn new(family: String, text: &str) -> Keeper {
+        let mut keeper =
+            Keeper { family, own: None, typed: text.to_owned(), is_apart: false, has_failed: false };
+        keeper.own = keeper.find(text);
+        keeper
+    }
+
+    fn find(&self, text: &str) -> Option<Kept> {
+        let equal =
+            all(&self.family).into_iter().filter(|kept| kept.family() == self.family && kept.text == text);
+        equal.max_by_key(Kept::is_main)
+    }
+
+    /// Stores a typed change. If it replaces most of the stored text, that stays too.
+    pub fn edit(&mut self, text: &str) {
+        let is_replaced = |old: &String| {
+            let lost = lost_lines(old, text);
+            self.is_apart && lost > 0 || lost >= MANY_LINES && lost * 2 > lost_lines(old, "")
+        };
+        let spare =
+            self.own.as_ref().filter(|own| own.is_current()).map(|own| own.text.clone()).filter(is_replaced);
+        self.has_failed = self.store(text, spare).is_none();
+        text.clone_into(&mut self.typed);
+    }
+
+    /// Stores the result of an undo or a redo. While much is undone, the typed text stays too.
+    pub fn follow(&mut self, text: &str) {
+        if self.own.as_ref().is_none_or(|own| own.text == text) {
+            return;
+        }
+
+        let copy = self.find(&self.typed).filter(|copy| Some(copy) != self.own.as_ref());
+        let is_much = lost_lines(&self.typed, text) >= MANY_LINES;
+        let spare = (is_much && copy.is_none()).then(|| self.typed.clone());
+        self.has_failed = self.store(text, spare).is_none();
+        if let Some(copy) = copy.filter(|copy| copy.text == text && !copy.is_main() && !self.has_failed) {
+            copy.remove();
+        }
+    }
+
+    /// Makes `text` the family's main text. The former one stays beside it.
+    pub fn make_main(&mut self, text: &str) {
+        self.has_failed = self.move_to(self.family.clone(), text, get(&self.family)).is_none();
+    }
+
+    fn store(&mut self, text: &str, spare: Option<String>) -> Option<()> {
+        let key = match &self.own {
+            _ if get(&self.family).is_none() => self.family.clone(),
+            Some(own) if own.is_current() => own.key.clone(),
+            _ => new_key(&self.family),
+        };
+        self.move_to(key, text, spare)
+    }
+
+    /// Writes both texts or neither.
+    fn move_to(&mut self, key: String, text: &str, spare: Option<String>) -> Option<()> {
+        let spare = match spare {
+            Some(spare) => Some(write(new_key(&self.family), &spare)?),
+            None => None,
+        };
+        let Some(written) = write(key, text) else {
+            spare?.remove();
+            return None;
+        };
+
+        if let Some(former) = self.own.take().filter(|former| former.key != written.key) {
+            former.remove();
+        }
+        self.own = Some(written);
+        self.is_apart = false;
+        Some(())
+    }
+}
