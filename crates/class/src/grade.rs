@@ -264,16 +264,12 @@ impl Grader {
             });
         }
         let judge = Judge::new(&*session, &given.script);
+        // Hand-ins may reach the goal by holding every message for ever, so the run also counts as it stands.
         if judge.holds(&task.when, end(&*session)) {
             return Ok(Mark::Right);
         }
         let why = judge.feedback(task, &self.registry).into_iter().next();
-        Ok(Mark::Wrong(
-            why.map_or_else(
-                || "The run misses the goal".to_owned(),
-                |why| why.replace(char::is_control, " "),
-            ),
-        ))
+        Ok(why.map_or(Mark::Right, |why| Mark::Wrong(why.replace(char::is_control, " "))))
     }
 }
 

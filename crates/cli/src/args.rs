@@ -306,6 +306,9 @@ pub(crate) enum LabCommand {
         /// Also fail if a picture is crowded or hard to read, an answer is visible too soon, or a challenge opens too late.
         #[arg(long)]
         strict: bool,
+        /// Also try every single crash and isolation on each task, and list those that solve it.
+        #[arg(long)]
+        single_faults: bool,
     },
     /// Replay students' hand-ins, and print who solved what. Exit code 1: a file was not graded.
     Grade {

@@ -107,6 +107,38 @@ impl Answers {
         };
         self.inputs.iter().position(|inputs| inputs.iter().any(matches))
     }
+
+    /// Finds a value that the reader has named as the diagram does, “get x → 2”, or with words of the question: “block
+    /// C2”, if it asks for a block.
+    fn find_in_phrase(&self, input: &str, question: &str) -> Option<usize> {
+        if self.kind != AnswerKind::Value {
+            return None;
+        }
+
+        let mut fillers = words(question);
+        fillers.extend(["a", "an", "the", "is"].map(String::from));
+        fillers.retain(|word| {
+            word.chars().all(char::is_alphabetic)
+                && self.find(word).is_none()
+                && !NEGATIONS.contains(&word.as_str())
+        });
+
+        let mut rest = words(input);
+        if let [first, second, ..] = &rest[..]
+            && (first == "put" || first == "get" || (second == "is" && self.find(first).is_none()))
+        {
+            rest.drain(..2);
+        }
+        rest.retain(|word| !fillers.contains(word) && word != "→" && word != "->");
+        self.find(&rest.join(" "))
+    }
+}
+
+const NEGATIONS: [&str; 7] = ["no", "not", "never", "neither", "nor", "without", "except"];
+
+fn words(text: &str) -> Vec<String> {
+    let bare = |word: &str| word.trim_matches(|sign| ".,:;?*`\"“”".contains(sign)).to_lowercase();
+    text.split_whitespace().map(bare).collect()
 }
 
 /// Removes case, spaces, quotes, a final full stop, and the name in `x = 1`.
@@ -156,6 +188,7 @@ impl Prediction {
         by_text
             .or_else(|| answers.former_texts.iter().position(|texts| texts.iter().any(|text| text == answer)))
             .or_else(|| answers.find(answer))
+            .or_else(|| answers.find_in_phrase(answer, &self.question))
     }
 }
 

@@ -5,6 +5,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::Cause;
 
+use crate::choosing::continued;
 use crate::evidence::Fact;
 use crate::judge::{Judge, end};
 use crate::lab::Task;
@@ -16,8 +17,18 @@ use crate::runs::Runs;
 const TOLD: usize = 2;
 
 impl Judge<'_> {
-    /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal.
+    /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal. A run that waits in the
+    /// reader's *Choose the next message* is judged as it goes on: see [`continued`].
     pub fn feedback(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
+        match continued(self.session.scenario(), self.given).map(|scenario| Runs::new(registry).of(&scenario))
+        {
+            None => self.feedback_on_whole_run(task, registry),
+            Some(Ok(run)) => Judge::new(&*run, self.given).feedback_on_whole_run(task, registry),
+            Some(Err(why)) => vec![sentence(&why)],
+        }
+    }
+
+    fn feedback_on_whole_run(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
         let now = end(self.session);
         if self.holds(&task.when, now) {
             return Vec::new();
@@ -47,7 +58,7 @@ impl Judge<'_> {
     /// Retries the reader's changes at the solution's times. If they then solve the task, returns whether the reader
     /// was too late (`true`) or too early (`false`). Otherwise returns `None`.
     fn is_late(&self, task: &Task, registry: &[ProtocolEntry]) -> Option<bool> {
-        let mut own: Vec<&Entry> = self.added().collect();
+        let mut own: Vec<&Entry> = self.added().filter(|entry| !self.is_step(entry)).collect();
         own.sort_by_key(|entry| entry.at);
         let mut solution: Vec<&Entry> = task.solution.iter().collect();
         solution.sort_by_key(|entry| entry.at);

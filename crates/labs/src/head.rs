@@ -8,6 +8,7 @@ use serde::Deserialize;
 use crate::answers::AnswerKind;
 use crate::blocks::maybe_written;
 use crate::lab::{Miss, Selection};
+use crate::means::Means;
 use crate::measure::Measure;
 use crate::predicate::Predicate;
 
@@ -154,6 +155,10 @@ pub(crate) struct TaskBlock {
     pub ask: Option<String>,
     pub goal: Option<String>,
     pub when: Predicate,
+    #[serde(default)]
+    pub by: Vec<Means>,
+    #[serde(default)]
+    pub without: Vec<Means>,
     pub hint: Option<String>,
     pub solution: Vec<toml::Table>,
     #[serde(default)]

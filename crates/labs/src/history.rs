@@ -1,5 +1,7 @@
 //! Detects lost writes in the clients' history.
 
+use lightcone_check::OpStatus;
+use lightcone_check::runs::outcome;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventRecord, OpRecord};
@@ -38,7 +40,7 @@ fn access(session: &dyn Session, op: &OpRecord, now: Key) -> Option<Access> {
     let invoked = at(op.invoked).filter(|&key| key <= now)?;
     let returned = op.returned.and_then(at).filter(|&key| key <= now);
     let (text, answer) = session.op(op.id)?;
-    let answer = answer.filter(|_| returned.is_some());
+    let answer = answer.filter(|answer| returned.is_some() && outcome(Some(answer)) == OpStatus::Ok);
     let mut words = text.split_whitespace().map(str::to_owned);
     let write = match words.next()?.as_str() {
         "put" | "append" => true,

@@ -123,17 +123,26 @@ impl<'a> Judge<'a> {
         })
     }
 
+    /// A view with the node's log. For a node that is down, it is the log on its disk.
+    fn view_of_log(&self, node: NodeId, now: Key) -> Option<View> {
+        self.view(node, now).or_else(|| {
+            let on_disk = self.session.log(node, now, 0, u32::MAX.into())?;
+            let log_before = on_disk.length.saturating_sub(on_disk.items.len() as u64);
+            Some(View { log: on_disk.items, log_before, ..View::default() })
+        })
+    }
+
     fn log(&self, log: &Log, now: Key) -> bool {
-        let Some(view) = self.view(log.node, now) else { return false };
+        let Some(view) = self.view_of_log(log.node, now) else { return false };
         let epochs = || view.log.iter().map(|item| item.epoch.unwrap_or(0));
         let says =
             |view: &View| view.log.iter().map(|item| (item.epoch, item.text.clone())).collect::<Vec<_>>();
         log.epochs.as_ref().is_none_or(|wanted| epochs().eq(wanted.iter().copied()))
             && log.contains.as_ref().is_none_or(|text| view.log.iter().any(|item| item.text == *text))
             && log.length.is_none_or(|length| view.log_before + view.log.len() as u64 == length)
-            && log
-                .same_as
-                .is_none_or(|other| self.view(other, now).is_some_and(|other| says(&other) == says(&view)))
+            && log.same_as.is_none_or(|other| {
+                self.view_of_log(other, now).is_some_and(|other| says(&other) == says(&view))
+            })
     }
 
     fn sent(&self, sent: &Sent, now: Key) -> bool {
@@ -209,7 +218,7 @@ impl<'a> Judge<'a> {
     }
 
     pub(crate) fn changes(&self) -> usize {
-        changes::count(self.added())
+        changes::count(self.added().filter(|entry| !self.is_step(entry))) + self.reorderings()
     }
 
     fn done(&self, done: &Done, now: Key) -> bool {

@@ -88,7 +88,10 @@ impl Judge<'_> {
 }
 
 fn is_change(part: Fact<'_>) -> bool {
-    !part.holds && matches!(part.predicate, Predicate::Done(_))
+    match part.predicate {
+        Predicate::Any(ways) => ways.iter().all(|predicate| is_change(Fact { predicate, ..part })),
+        predicate => !part.holds && matches!(predicate, Predicate::Done(_)),
+    }
 }
 
 /// Phrases a predicate as an English clause, negated if `holds` is false.

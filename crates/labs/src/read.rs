@@ -306,8 +306,21 @@ impl<'a> Reader<'a> {
     }
 
     fn task(&mut self, source: &str, kind: TaskKind) -> Result<(), TextError> {
-        let TaskBlock { ask, goal, when, hint, solution, miss: misses, late, focus, state, from, at } =
-            parse(source)?;
+        let TaskBlock {
+            ask,
+            goal,
+            when,
+            by,
+            without,
+            hint,
+            solution,
+            miss: misses,
+            late,
+            focus,
+            state,
+            from,
+            at,
+        } = parse(source)?;
         let goal = match (kind, ask, goal) {
             (TaskKind::Action, Some(words), None) | (TaskKind::Challenge, None, Some(words)) => words,
             (TaskKind::Action, ..) => return Err(TextError::new("an action has an `ask`, and no `goal`")),
@@ -326,7 +339,8 @@ impl<'a> Reader<'a> {
                 Err(TextError::new("a step has one action or challenge at most"))
             }
             Some(step) => {
-                step.task = Some(Task { kind, goal, when, hint, solution, misses, late, outcome });
+                let task = Task { kind, goal, when, hint, solution, misses, late, outcome };
+                step.task = Some(task.restricted(&by, &without));
                 Ok(())
             }
             None => Ok(()),

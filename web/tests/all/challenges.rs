@@ -212,3 +212,36 @@ fn a_delay_is_the_same_wherever_the_playhead_is() {
     }
     assert_eq!(arrival(&[hold("c1#1", 190), delay("c1#1", 20)]), late, "held, and delayed before it is sent");
 }
+
+fn choose(ms: u64, on: bool) -> Gesture {
+    now(ms, Action::HoldAll { on })
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_drop_in_choose_the_next_message_is_one_change_however_far_the_reader_steps() {
+    let fire = |timer: &str, ms| (Ns::ms(ms), Intervention::Fire(timer.parse().expect("a timer")));
+    let generals = lab("net/two-generals");
+    let way = [choose(20, true), lose("B#1", 20), fire("B@1", 20), fire("A@1", 30), choose(40, false)];
+    assert!(feedback(&generals, 4, &way[..1])[0].starts_with("Both still attack."));
+    for length in 2..=way.len() {
+        assert_eq!(feedback(&generals, 4, &way[..length]).join(" "), "", "{length} gestures");
+    }
+
+    let way = [choose(2_150, true), lose("B#45", 2_150), choose(2_150, false)];
+    assert_eq!(feedback(&lab("raft/election"), 6, &way).join(" "), "");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_step_out_of_turn_is_a_change() {
+    let lab = lab("raft/election");
+    let run = Run::whole(lab.scenario_of(5)).expect("it runs");
+    let session = run.session();
+    let mut to_e =
+        session.trace().messages().filter(|(_, it)| it.to == node("E") && it.sent.0 > Ns::ms(2_100));
+    let (request, _) = to_e.find(|(id, _)| id.node == node("D")).expect("D asks E");
+
+    let mut way = vec![choose(2_150, true), (Ns::ms(2_150), Intervention::Deliver(request))];
+    assert_eq!(feedback(&lab, 6, &way).join(" "), "");
+    way.push(now(2_160, Action::Crash { node: node("B") }));
+    assert_eq!(feedback(&lab, 6, &way), ["Make at most 1 change. You made 2."]);
+}

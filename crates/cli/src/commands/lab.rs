@@ -31,11 +31,15 @@ pub(super) fn run(
             streams.out.write_all(labs::TEMPLATE.as_bytes())?;
             Ok(Code::Fine)
         }
-        LabCommand::Check { labs, quiet, strict } => {
+        LabCommand::Check { labs, quiet, strict, single_faults } => {
             let mut code = Code::Fine;
-            for lab in labs {
-                if !check(registry, lab, (*quiet, *strict), streams)? {
+            for source in labs {
+                let lab = open(registry, source, streams)?;
+                if !check(registry, source, &lab, (*quiet, *strict), streams)? {
                     code = Code::Violated;
+                }
+                if *single_faults {
+                    list_solving_faults(registry, source, &lab, streams.out)?;
                 }
             }
             Ok(code)
@@ -82,11 +86,11 @@ pub(super) fn open(
 fn check(
     registry: &[ProtocolEntry],
     source: &str,
+    lab: &labs::Lab,
     (quiet, is_strict): (bool, bool),
     streams: &mut Streams<'_>,
 ) -> Result<bool, Failure> {
-    let lab = open(registry, source, streams)?;
-    let checked = if is_strict { labs::check_strictly(&lab, registry) } else { labs::check(&lab, registry) };
+    let checked = if is_strict { labs::check_strictly(lab, registry) } else { labs::check(lab, registry) };
     let mut step = "";
     for claim in checked.claims.iter().filter(|claim| !quiet || !claim.holds) {
         if claim.step != step {
@@ -99,6 +103,25 @@ fn check(
     let (hold, all) = (checked.claims.iter().filter(|claim| claim.holds).count(), checked.claims.len());
     writeln!(streams.out, "{source}: {hold} of {all} claims hold")?;
     Ok(checked.holds())
+}
+
+fn list_solving_faults(
+    registry: &[ProtocolEntry],
+    source: &str,
+    lab: &labs::Lab,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let scenes = labs::Scenes::new(lab, registry);
+    for (place, step) in lab.steps.iter().enumerate() {
+        let Some(task) = &step.task else { continue };
+        writeln!(out, "{source}:{}: step {}: {}", step.line, place + 1, task.goal)?;
+        match scenes.solving_faults(place) {
+            Ok(faults) if faults.is_empty() => writeln!(out, "    no single crash or isolation solves it")?,
+            Ok(faults) => writeln!(out, "    {}", faults.join("\n    "))?,
+            Err(why) => writeln!(out, "    not tried: {why}")?,
+        }
+    }
+    Ok(())
 }
 
 fn put(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failure> {

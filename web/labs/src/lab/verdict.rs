@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_class::MAX_EVENTS;
-use lightcone_labs::{Judge, Lab, Task};
+use lightcone_labs::{Judge, Lab, Task, continued};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::state::code;
@@ -36,7 +36,13 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)
     }
     let session = run.session();
     let judge = Judge::new(&*session, &given.script);
-    if judge.holds(&task.when, Key::end_of(made.until)) {
+    if made.script == given.script {
+        let is_done = judge.holds(&task.when, Key::end_of(made.until));
+        return if is_done { Verdict::Done } else { Verdict::NotYet([].into()) };
+    }
+
+    let mut feedback = judge.feedback(task, &code::loaded());
+    if feedback.is_empty() {
         return Verdict::Done;
     }
     // The entries that an answer has added are not the reader's changes.
@@ -44,8 +50,11 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)
     if choices.into_iter().flatten().flat_map(|choice| &choice.given).any(|it| made.script.contains(it)) {
         return Verdict::Elsewhere;
     }
-    let is_changed = made.script != given.script;
-    Verdict::NotYet(if is_changed { judge.feedback(task, &code::loaded()).into() } else { [].into() })
+
+    if continued(made, &given.script).is_some() {
+        feedback.push("This assumes that the run goes on by itself after your last choice.".to_owned());
+    }
+    Verdict::NotYet(feedback.into())
 }
 
 #[cfg(test)]

@@ -63,7 +63,11 @@ pub fn solution(lab: &Lab, step: usize) -> Document {
 
 /// Builds a document that plays the reader's solution up to the goal.
 pub fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
-    let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
+    let given = &lab.scenario_of(step).script;
+    let scenario = lightcone_labs::continued(&made.scenario, given).unwrap_or_else(|| made.scenario.clone());
+    let made = &Document { scenario, ..made.clone() };
+    let script = &made.scenario.script;
+
     // A scene can only add script entries, so there is none if the reader changed or removed one of the step's.
     if !given.iter().all(|entry| script.contains(entry)) {
         return mended(lab, step, made);
