@@ -17,3 +17,4 @@ mod order;
 mod outline;
 mod scenes;
 mod short_course;
+mod tasks;

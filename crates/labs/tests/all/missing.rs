@@ -53,7 +53,9 @@ fn a_missing_change_is_named_without_a_time() {
     let task = lab.steps[3].task.as_ref().expect("it is a challenge");
     let given = lab.scenario_of(3);
     let mut crashed = given.clone();
-    crashed.push(Ns::ms(515), Action::Crash { node: NodeId::server(0) });
+    crashed
+        .push(Ns::ms(515), Action::Cut { from: NodeId::server(0), to: "c1".parse().unwrap(), until: None });
+    crashed.push(Ns::ms(600), Action::Crash { node: NodeId::server(0) });
     let session = run(&crashed, &[]);
     let missing = Judge::new(&*session, &given.script).missing(&task.when, end(&*session));
     assert_eq!(missing, ["one of your changes is “crash inside an event”"]);
