@@ -67,6 +67,6 @@ impl Task {
     fn require(&mut self, rule: Predicate, words: &str) {
         let when = Predicate::All(vec![self.when.clone(), not(rule.clone())]);
         self.misses.insert(0, Miss { when, say: format!("This task {words}. Find another way.") });
-        self.when = Predicate::All(vec![self.when.clone(), rule]);
+        self.when = Predicate::All(vec![rule, self.when.clone()]);
     }
 }
