@@ -25,6 +25,8 @@ pub(crate) struct Flight {
     pub to: NodeId,
     /// The fraction of the path travelled. For a message that is cut off, the path ends at the cut.
     pub part: f64,
+    /// The fraction of the path that no cut blocks.
+    pub reach: f64,
     /// Whether a cut link blocks the message. False if the future is hidden and the message has not been blocked yet.
     pub is_cut: bool,
     pub state: State,
@@ -67,6 +69,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
             id,
             to: record.to,
             part: part(session, (id.node, record), state, view.hide_future, now),
+            reach: 1.0,
             is_cut: is_known && record.fate.kind == FateKind::Cut,
             state,
         })

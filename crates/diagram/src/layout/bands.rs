@@ -6,7 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
+use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::base::palette::hue;
 use crate::base::place::{Place, at};
@@ -227,19 +227,23 @@ pub(crate) fn stop_at_bands(
 ) {
     let nodes = trace.nodes();
     let mut arrows = std::mem::take(&mut event_layout.arrows);
-    for arrow in arrows.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut && !arrow.hidden) {
-        let (sender, receiver) = (nodes.at(arrow.from), nodes.at(arrow.to));
-        let cuts = |cut: &&CutSpan| {
-            cut.sender == sender && cut.receiver == receiver && cut.from <= arrow.over && arrow.over < cut.to
-        };
-        let Some(band) =
-            trace.cuts().iter().find(cuts).and_then(|cut| bands.iter().find(|band| band.entry == cut.entry))
-        else {
-            continue;
-        };
-        let (Some(y0), Some(y1)) = (lanes.across_at(arrow.from), lanes.across_at(arrow.to)) else { continue };
-        if let Some(part) = crossing(band, event_layout, (arrow.x0, y0), (arrow.x1, y1)) {
-            arrow.part = part;
+    let is_stopped = |arrow: &Arrow| arrow.held || matches!(arrow.fate, FateKind::Cut | FateKind::Dropped);
+    for arrow in arrows.iter_mut().filter(|arrow| is_stopped(arrow) && !arrow.hidden) {
+        let link = (nodes.at(arrow.from), nodes.at(arrow.to));
+        let mut cuts = trace.cuts().iter().filter(|cut| (cut.sender, cut.receiver) == link);
+        let cut = cuts.find(|cut| match arrow.fate {
+            FateKind::Cut => cut.from <= arrow.over && arrow.over < cut.to,
+            _ => arrow.sent < cut.to && event_layout.axis.x_on(arrow.to, cut.from) < arrow.x1,
+        });
+        let wall = cut.and_then(|cut| {
+            let band = bands.iter().find(|band| band.entry == cut.entry)?;
+            let (y0, y1) = (lanes.across_at(arrow.from)?, lanes.across_at(arrow.to)?);
+            crossing(band, event_layout, (arrow.x0, y0), (arrow.x1, y1))
+        });
+
+        arrow.wall = wall;
+        if arrow.fate == FateKind::Cut {
+            arrow.part = *arrow.wall.get_or_insert(arrow.part);
         }
     }
     event_layout.arrows = arrows;

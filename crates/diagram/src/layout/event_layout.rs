@@ -37,6 +37,8 @@ pub(crate) struct Arrow {
     pub x1: f64,
     /// The fraction of the path travelled: 1 unless the message is lost.
     pub part: f64,
+    /// The fraction of the path at which a cut link blocks a lost or held message.
+    pub wall: Option<f64>,
     pub fate: FateKind,
     pub held: bool,
     pub by_hand: bool,
@@ -308,6 +310,7 @@ impl EventLayout {
             part,
             fate: fate.kind,
             held,
+            wall: None,
             by_hand: message.by_hand,
             landed: fate.event,
             event: message.event,

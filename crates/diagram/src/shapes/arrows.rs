@@ -90,7 +90,13 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
         .title(title);
     if arrow.held {
         if !moment.hides_future {
-            pen.line(format!("{key}g"), format!("ghost{}", style.more), end, shaft.to).hue(arrow.epoch);
+            pen.line(
+                format!("{key}g"),
+                format!("ghost{}", style.more),
+                end,
+                shaft.after(reach(arrow).max(0.3)),
+            )
+            .hue(arrow.epoch);
         }
         return pause_mark(pen, &key, arrow, shaft, style);
     }
@@ -151,17 +157,23 @@ pub(crate) fn under_way(
     ));
     if arrow.held {
         if !moment.hides_future {
-            pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.to).hue(arrow.epoch);
+            pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.after(reach(arrow).max(part)))
+                .hue(arrow.epoch);
         }
         return pause_mark(pen, &key, arrow, shaft, Style { more, unit });
     }
     if !moment.hides_future {
-        let tip = 1.0 - shaft.part(4.0 * unit);
+        let tip = arrow.wall.unwrap_or(1.0 - shaft.part(4.0 * unit));
+        let outlook = if arrow.wall.is_some() {
+            "gets no further: its link is cut"
+        } else {
+            "lands here unless a fault stops it"
+        };
         pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.after(tip)).hue(arrow.epoch);
         head(pen, &format!("{key}h"), &format!("head ghost-head{more}"), shaft, tip, unit)
             .hue(arrow.epoch)
             .target(Target::Head(arrow.id))
-            .title(format!("{} lands here unless a fault stops it", arrow.id));
+            .title(format!("{} {outlook}", arrow.id));
     }
     pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch);
 }
@@ -176,7 +188,12 @@ fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaf
     // The playhead's line runs from `here` on the sender's lane to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
-    part.clamp(0.04, 0.97)
+    part.min(if moment.hides_future { 1.0 } else { reach(arrow) }).clamp(0.04, 0.97)
+}
+
+/// The fraction of an arrow's path that no cut blocks.
+fn reach(arrow: &Arrow) -> f64 {
+    arrow.wall.unwrap_or(1.0)
 }
 
 fn classes(arrow: &Arrow) -> String {

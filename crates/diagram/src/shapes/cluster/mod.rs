@@ -61,9 +61,18 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     });
     let cuts = cuts(session, &places, frame.now);
     let routes = Routes { places: &places, unit: view.text_px / 12.0 };
-    for flight in flights.iter_mut().filter(|flight| flight.is_cut) {
-        if let Some(Shaft { from, to }) = routes.of(flight) {
-            flight.part = flight.part.min(meets(&cuts, from, to));
+    for flight in &mut flights {
+        let mut spans = session.trace().cuts().iter();
+        let is_blocked = flight.is_cut
+            || spans.any(|cut| {
+                (cut.sender, cut.receiver) == (flight.id.node, flight.to)
+                    && (cut.from..cut.to).contains(&frame.now.instant())
+            });
+        if is_blocked && let Some(Shaft { from, to }) = routes.of(flight) {
+            flight.reach = meets(&cuts, from, to);
+        }
+        if flight.is_cut {
+            flight.part = flight.part.min(flight.reach);
         }
     }
     let occupancy = Occupancy::new((2.0, 2.0, room.0 - 2.0, room.1 - 2.0));
@@ -167,7 +176,14 @@ impl Painter<'_> {
         if is_both && to < from {
             return;
         }
-        let flight = Flight { id: MsgId::new(from, 0), to, part: 0.5, is_cut: true, state: State::UnderWay };
+        let flight = Flight {
+            id: MsgId::new(from, 0),
+            to,
+            part: 0.5,
+            reach: 1.0,
+            is_cut: true,
+            state: State::UnderWay,
+        };
         let Some(Track { mut shaft, .. }) = self.track(&flight) else { return };
         if is_both {
             let middle = |end: f64| shaft.beside(end, 0.0, -SIDE * self.unit());
@@ -213,7 +229,14 @@ impl Painter<'_> {
             .target(target)
             .title(self.tooltip(flight));
         if matches!(flight.state, State::UnderWay | State::Held) {
-            pen.line(format!("{key}g"), format!("ghost{more}"), here, shaft.to).hue(epoch).target(target);
+            pen.line(
+                format!("{key}g"),
+                format!("ghost{more}"),
+                here,
+                shaft.after(flight.reach.max(flight.part)),
+            )
+            .hue(epoch)
+            .target(target);
         }
         // A larger hit area for touch.
         pen.circle(format!("{key}t"), "reach", here, 13.0 * unit).target(target).title(self.tooltip(flight));
