@@ -1,9 +1,9 @@
 //! Applies command-line overrides to a scenario.
 
-use lightcone_sim::given::START;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::named::NamedEntries;
 use lightcone_sim::scenario::{Scenario, spelling};
+use lightcone_sim::validate::is_common_param;
 use serde_json::{Map, Value};
 
 use crate::args::{SourceArgs, Transport};
@@ -57,7 +57,7 @@ pub(crate) fn apply(
             continue;
         };
         let is_choice = name == TRANSPORT && entry.connected.is_some();
-        if !is_choice && name != START && !usual.contains_key(name) {
+        if !is_choice && !is_common_param(name) && !usual.contains_key(name) {
             let hint = spelling::hint(name, &usual.keys().map(String::as_str).collect::<Vec<_>>());
             return Failure::bad(format!(
                 "--set {setting}: unknown parameter; {} {}{hint}",
@@ -98,7 +98,7 @@ fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -
         Transport::Connections => "connections",
         // Datagrams need no transport layer, so drop that layer's parameters.
         Transport::Datagrams if !own.contains_key(TRANSPORT) => {
-            scenario.params.retain(|key, _| key == START || own.contains_key(key));
+            scenario.params.retain(|key, _| is_common_param(key) || own.contains_key(key));
             return Ok(());
         }
         Transport::Datagrams => "datagrams",

@@ -148,6 +148,7 @@ impl<P: Protocol> Protocol for Switched<P> {
     const LEGEND: Legend = P::LEGEND;
     const OPS: &'static [&'static str] = P::OPS;
     const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
+    const PLAIN_CLIENTS: bool = P::PLAIN_CLIENTS;
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let options = params.layer;

@@ -74,7 +74,9 @@ pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
 pub use causality::{cone, stamp, vectors};
 pub use exploration::{current, explored, single_step};
 pub use network::latency;
-pub use protocol::{given, illustration, layer, monitor, numbers, pictures, program, promise, registry};
+pub use protocol::{
+    given, illustration, layer, monitor, numbers, pictures, program, promise, registry, stretch,
+};
 pub use run::Cursor;
 pub use scenario::{faults, validate};
 pub use trace::{compare, landmarks, order};

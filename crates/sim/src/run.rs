@@ -217,6 +217,10 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.timer(id)
     }
 
+    fn timer_name(&self, id: TimerId) -> Option<String> {
+        self.engine.timer_name(id)
+    }
+
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         self.engine.op(id)
     }

@@ -146,6 +146,11 @@ pub trait Session {
 
     fn timer(&self, id: TimerId) -> Option<String>;
 
+    /// A timer's name in the parameter [`stretch`](crate::stretch); `None` in a recording.
+    fn timer_name(&self, _id: TimerId) -> Option<String> {
+        None
+    }
+
     /// The text of an operation, and of its result if it has returned.
     fn op(&self, id: OpId) -> Option<(String, Option<String>)>;
 

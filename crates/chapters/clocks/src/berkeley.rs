@@ -109,6 +109,7 @@ impl Protocol for Berkeley {
     const SUMMARY: &'static str = "A master averages the clocks that roughly agree, and corrects every clock";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["time"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {
         let hour = Ns::s(3_600);

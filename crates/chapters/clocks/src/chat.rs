@@ -58,6 +58,7 @@ impl Protocol for Chat {
     const SUMMARY: &'static str = "Friends write to all others, and answer what they read";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["lunch?", "it rains"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, _: Nodes) -> Result<Chat, String> {
         match params.think_min <= params.think_max && params.think_max <= Ns::s(3_600) {

@@ -117,6 +117,7 @@ impl Protocol for Cristian {
         "Clocks are set by a time server, and are wrong by half the round trip at most";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["time"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Cristian, String> {
         if params.period < Ns::ms(1) || params.period > Ns::s(3_600) {

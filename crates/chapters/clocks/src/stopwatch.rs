@@ -105,6 +105,7 @@ impl Protocol for Stopwatch {
     const SUMMARY: &'static str = "A node measures how long others take to answer, by one clock or another";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["resolve example.org"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Stopwatch, String> {
         match nodes.servers {

@@ -205,6 +205,7 @@ impl Protocol for BenOr {
     const SUMMARY: &'static str =
         "Processes report and propose in rounds until one value wins. Without a proposal, they flip a coin";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<BenOr, String> {
         if let Some(wrong) = params.inputs.chars().find(|digit| !matches!(digit, '0' | '1')) {

@@ -161,6 +161,7 @@ impl Protocol for Oral {
     const SUMMARY: &'static str =
         "Loyal generals agree on an order though some are traitors, if there are enough of them";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {
         match (nodes.servers, params.m) {

@@ -20,8 +20,9 @@ use crate::pictures::{Legend, Picture};
 use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
-use crate::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use crate::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
 use crate::scenario::params;
+use crate::stretch::STRETCH;
 use crate::time::Ns;
 
 pub(crate) struct Factory {
@@ -66,6 +67,7 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
 }
 
 pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> Result<P, BadParams> {
+    remove_stretch(&mut params);
     let given = Given::take(&mut params, default_params::<P::Params>, nodes).map_err(BadParams::Refused)?;
     let params = match params {
         Some(params) => params::read(params),
@@ -79,6 +81,13 @@ pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> 
         protocol.start_from(given, nodes).map_err(BadParams::Refused)?;
     }
     Ok(protocol)
+}
+
+/// The engine applies this parameter, not the protocol.
+fn remove_stretch(params: &mut Option<Json>) {
+    if let Some(Json::Object(params)) = params {
+        params.remove(STRETCH);
+    }
 }
 
 fn make<P: Protocol>(params: Option<Json>, nodes: Nodes) -> Result<Box<dyn AnyProtocol>, BadParams> {
@@ -96,6 +105,13 @@ fn parse_op<T: Text + std::str::FromStr<Err: std::fmt::Display>>(
 
 fn in_words(error: &dyn std::fmt::Display) -> String {
     error.to_string()
+}
+
+fn shown_status(node: NodeId, status: Status, has_plain_clients: bool) -> Status {
+    if node.is_client() && (has_plain_clients || status.role == "node") {
+        return Status { role: "client", weight: Weight::Thin, epoch: None };
+    }
+    status
 }
 
 /// An [`Event`] without its types.
@@ -139,7 +155,7 @@ pub(crate) trait AnyProtocol: Any {
     /// that.
     fn with_fact(&self, msg: &dyn Any, name: &str, value: i64, into: &mut dyn Any);
 
-    fn status(&self, state: &dyn Any, stable: &dyn Any) -> Status;
+    fn status(&self, node: NodeId, state: &dyn Any, stable: &dyn Any) -> Status;
     fn view(&self, state: &dyn Any, stable: &dyn Any) -> View;
     fn log(&self, state: Option<&dyn Any>, stable: &dyn Any, before: u64, count: u64) -> Option<LogView>;
     fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture>;
@@ -229,7 +245,10 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
             rest = others;
         }
         let state = state?;
-        Some((protocol.status(state, stable), protocol.correction(state)))
+        Some((
+            shown_status(event.node, protocol.status(state, stable), P::PLAIN_CLIENTS),
+            protocol.correction(state),
+        ))
     }
 
     fn size(&self, msg: &dyn Any) -> u32 {
@@ -246,8 +265,8 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
         }
     }
 
-    fn status(&self, state: &dyn Any, stable: &dyn Any) -> Status {
-        self.0.status(cast(state), cast(stable))
+    fn status(&self, node: NodeId, state: &dyn Any, stable: &dyn Any) -> Status {
+        shown_status(node, self.0.status(cast(state), cast(stable)), P::PLAIN_CLIENTS)
     }
 
     fn view(&self, state: &dyn Any, stable: &dyn Any) -> View {

@@ -17,6 +17,7 @@ use crate::protocol::any::Text;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
 use crate::protocol::{Effect, Status};
 use crate::scenario::Scenario;
+use crate::stretch;
 use crate::time::Ns;
 use crate::trace::{Cause, Instant};
 use crate::validate::BadScenario;
@@ -55,6 +56,8 @@ pub(crate) struct Machine {
     pub lines: Vec<Line>,
     /// The context of the latest activation, including its effects.
     pub(super) ctx: AnyCtx,
+    /// The factors of the parameter [`stretch`].
+    stretch: Vec<(String, u64)>,
 }
 
 impl Machine {
@@ -70,7 +73,18 @@ impl Machine {
         let setting =
             Setting { chance: Chance::new(scenario.seed), ..Setting::alone(nodes.at(0), nodes, Ns::ZERO) };
         let ctx = AnyCtx::new(setting, (factory.messages)(), (factory.timers)());
-        Ok(Machine { factory, protocol, nodes, memories, lines, ctx })
+        let stretch = stretch::factors(scenario).map_err(BadScenario)?;
+        Ok(Machine { factory, protocol, nodes, memories, lines, ctx, stretch })
+    }
+
+    /// The duration of the timer `ctx.timers[place]`, which its handler has set for `after`.
+    pub(super) fn stretched(&self, ctx: &AnyCtx, place: usize, after: Ns) -> Ns {
+        if self.stretch.is_empty() {
+            return after;
+        }
+        let name = stretch::name(&self.protocol.describe_timer(ctx.timers.at(place)));
+        let found = self.stretch.iter().find(|(other, _)| *other == name);
+        found.map_or(after, |&(_, factor)| Ns(after.0.saturating_mul(factor)))
     }
 
     /// The protocol's effort so far. If it had none `before`, it never has, and the event loop saves the call.
@@ -202,7 +216,9 @@ impl Machine {
             Effect::Send { to, msg } => {
                 Effect::Send { to, msg: self.protocol.describe(ctx.messages.at(msg)).label }
             }
-            Effect::SetTimer { timer: place, after } => Effect::SetTimer { timer: timer(place), after },
+            Effect::SetTimer { timer: place, after } => {
+                Effect::SetTimer { timer: timer(place), after: self.stretched(ctx, place, after) }
+            }
             Effect::Cancel(place) => Effect::Cancel(timer(place)),
             Effect::Reply { op, ref ret } => Effect::Reply { op, ret: ret.to_string() },
             Effect::Note(ref note) => Effect::Note(note.clone()),

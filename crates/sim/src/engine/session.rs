@@ -60,7 +60,7 @@ impl Session for Engine {
         let (protocol, state) = (&self.machine.protocol, past.memory.state());
         Some(NodeView {
             condition,
-            status: state.map(|state| protocol.status(state, past.memory.stable())),
+            status: state.map(|state| protocol.status(node, state, past.memory.stable())),
             view: state.map(|state| protocol.view(state, past.memory.written())),
             local: clock.wall(now.at, now.rank),
             drift_ppm: clock.drift_ppm(now.at, now.rank),
@@ -188,6 +188,10 @@ impl Session for Engine {
 
     fn timer(&self, id: TimerId) -> Option<String> {
         Some(self.scenario.named(self.set_for(id)?))
+    }
+
+    fn timer_name(&self, id: TimerId) -> Option<String> {
+        Some(crate::stretch::name(&self.set_for(id)?))
     }
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {

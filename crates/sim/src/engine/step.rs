@@ -315,6 +315,7 @@ impl Engine {
             match self.machine.ctx.effects[place] {
                 Effect::Send { to, .. } => self.send(key, me, index, event, to),
                 Effect::SetTimer { timer, after } => {
+                    let after = self.machine.stretched(&self.machine.ctx, timer, after);
                     self.unset(index, event, timer);
                     self.machine.lines[index].timers.push_copy(self.machine.ctx.timers.at(timer));
                     self.set_timer(key, me, index, event, after);

@@ -15,6 +15,7 @@ pub mod pictures;
 pub mod program;
 pub mod promise;
 pub mod registry;
+pub mod stretch;
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
@@ -68,6 +69,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const OPS: &'static [&'static str] = &[];
     /// The verbs of administrative operations, such as `rollout`. Measurements do not count these as user calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
+    /// Whether [`Protocol::status`] describes only servers. Clients then have the role `client`.
+    const PLAIN_CLIENTS: bool = false;
 
     /// Builds the protocol, or returns a one-sentence error if the parameters or node counts are invalid.
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String>;
@@ -104,6 +107,7 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     fn on(&self, state: &mut Self::State, event: Event<'_, Self>, ctx: &mut Ctx<'_, Self>);
 
     /// The node's role and epoch, for its lane's weight and colour. Asked after every activation: keep it cheap.
+    /// A client with the default role `node` is shown as `client`.
     fn status(&self, _state: &Self::State, _stable: &Self::Stable) -> Status {
         Status { role: "node", weight: Weight::Thin, epoch: None }
     }

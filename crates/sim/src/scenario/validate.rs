@@ -16,6 +16,7 @@ use crate::scenario::{
     spelling,
 };
 use crate::sorted::Set;
+use crate::stretch::STRETCH;
 use crate::time::Ns;
 
 pub const MAX_SERVERS: u16 = 1_000;
@@ -195,10 +196,15 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
     Ok(())
 }
 
+/// Whether a scenario may have this parameter, although its protocol does not list it.
+pub fn is_common_param(name: &str) -> bool {
+    name == START || name == STRETCH
+}
+
 /// The scenario's parameters merged over the defaults; `None` if the protocol's parameter type is not a JSON object.
 fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, BadScenario> {
     let Value::Object(mut all) = (factory.default_params)() else { return Ok(None) };
-    if scenario.params.keys().any(|name| !all.contains_key(name) && name != START) {
+    if scenario.params.keys().any(|name| !all.contains_key(name) && !is_common_param(name)) {
         check_each_param(factory, scenario)?;
     }
     all.extend(scenario.params.clone());
@@ -214,7 +220,7 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
         if let Err(BadParams::Unreadable(error)) = made { Some(error) } else { None }
     };
     for (name, value) in &scenario.params {
-        if !all.contains_key(name) && name != START {
+        if !all.contains_key(name) && !is_common_param(name) {
             let known: Vec<&str> = all.keys().map(String::as_str).collect();
             let hint = spelling::hint(name, &known);
             let known = if known.is_empty() {

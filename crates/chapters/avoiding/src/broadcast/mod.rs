@@ -55,6 +55,7 @@ impl Protocol for Broadcast {
         "One server sends to all others. If it crashes midway, some never get the message";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["hello"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {
         if nodes.servers == 0 {

@@ -135,6 +135,7 @@ impl Protocol for Epidemic {
     const SUMMARY: &'static str = "Sites pass news to random others, and stop when most seem to know it";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["write x 1", "delete x"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Epidemic, String> {
         match () {

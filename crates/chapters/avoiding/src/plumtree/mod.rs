@@ -237,6 +237,7 @@ impl Protocol for Plumtree {
     const SUMMARY: &'static str = "Messages follow a tree and reach each server once. The other links only announce them and repair the tree";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["hello"];
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Plumtree, String> {
         match () {

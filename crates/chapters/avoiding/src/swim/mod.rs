@@ -328,6 +328,7 @@ impl Protocol for Swim {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Members ping one another and pass on news of failures. Each member's load stays the same as the group grows";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
+    const PLAIN_CLIENTS: bool = true;
 
     fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
         match () {

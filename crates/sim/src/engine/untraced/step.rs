@@ -240,6 +240,7 @@ impl Untraced {
             match self.machine.ctx.effects[place] {
                 Effect::Send { to, msg } => self.send(key, me, index, to, msg),
                 Effect::SetTimer { timer, after } => {
+                    let after = self.machine.stretched(&self.machine.ctx, timer, after);
                     self.unset(index, timer);
                     self.set_timer(key, me, index, timer, after);
                 }

@@ -1,0 +1,58 @@
+//! The parameter `stretch`, which every protocol takes: `{"clients-patience": 4}` makes that timer last four times as
+//! long. It reaches the time-outs that have no parameter of their own. The nodes' clocks are not affected.
+
+use serde_json::Value;
+
+use crate::ids::{TimerId, excerpt};
+use crate::scenario::Scenario;
+use crate::session::Session;
+use crate::sorted::Map;
+use crate::time::Ns;
+
+pub const STRETCH: &str = "stretch";
+
+const MAX_FACTOR: u64 = 10_000;
+
+/// A scenario's factors, by the timer's name.
+pub fn factors(scenario: &Scenario) -> Result<Vec<(String, u64)>, String> {
+    let Some(table) = scenario.params.get(STRETCH) else { return Ok(Vec::new()) };
+    let table = table.as_object().ok_or("`stretch` must be a table such as {\"clients-patience\": 2}")?;
+    let read = |(name, factor): (&String, &Value)| match factor.as_u64() {
+        Some(factor @ 1..=MAX_FACTOR) => Ok((name.clone(), factor)),
+        _ => Err(format!("`stretch.{}` must be a whole factor from 1 to {MAX_FACTOR}", excerpt(name))),
+    };
+    table.iter().map(read).collect()
+}
+
+/// The names of a run's timers, each with the duration of one such timer.
+pub fn timers(session: &dyn Session) -> Map<String, Ns> {
+    let mut found = Map::new();
+    for (node, lane) in session.trace().lanes() {
+        for (timer, seq) in lane.timers.iter().zip(1..) {
+            if let Some(name) = session.timer_name(TimerId { node, seq })
+                && !found.contains_key(&name)
+                && let Some(set) = lane.events.get(timer.event as usize - 1)
+            {
+                found.insert(name, timer.natural.0.since(set.at()));
+            }
+        }
+    }
+    found
+}
+
+/// A timer's description without nodes and numbers: `ask B again` has the name `ask-again`.
+pub(crate) fn name(description: &str) -> String {
+    let mut name = String::new();
+    for word in description.split(' ') {
+        let is_id = word.bytes().any(|byte| byte.is_ascii_digit())
+            || !word.bytes().any(|byte| byte.is_ascii_lowercase());
+        if is_id || word == "the" {
+            continue;
+        }
+        if !name.is_empty() {
+            name.push('-');
+        }
+        name.extend(word.chars().filter(char::is_ascii_alphabetic).map(|c| c.to_ascii_lowercase()));
+    }
+    if name.is_empty() { "timer".to_owned() } else { name }
+}
