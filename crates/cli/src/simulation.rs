@@ -9,6 +9,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Entry, Target};
 use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::stretch;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
@@ -140,6 +141,7 @@ impl<'a> Simulation<'a> {
         }
         if self.is_finished() {
             self.warn_of_idle_entries(err)?;
+            self.warn_of_timers(err)?;
         } else {
             let (most, at) = (self.budget.max_events, self.session.trace().reached());
             writeln!(
@@ -153,6 +155,32 @@ impl<'a> Simulation<'a> {
             return Ok(Code::Violated);
         }
         Ok(if self.is_finished() { Code::Fine } else { Code::Unfinished })
+    }
+
+    /// Names the stretched timers that the run lacks, and the time-outs that keep all calls from succeeding.
+    fn warn_of_timers(&self, err: &mut dyn Write) -> io::Result<()> {
+        let session = self.session.as_ref();
+        // The beginning of a run tells nothing about the rest.
+        if self.until() < session.scenario().until {
+            return Ok(());
+        }
+
+        for (name, _) in stretch::factors(session.scenario()).unwrap_or_default() {
+            let timers: Vec<String> = stretch::timers(session).keys().cloned().collect();
+            if !timers.contains(&name) {
+                let known = if timers.is_empty() { "none".to_owned() } else { timers.join(", ") };
+                writeln!(
+                    err,
+                    "lightcone: warning: `stretch.{name}` has no effect. The run's timers: {known}"
+                )?;
+            }
+        }
+
+        if let Some(found) = lightcone_hunt::unserved(session, self.until(), self.entry) {
+            let flags = found.settings.join(" --set ");
+            writeln!(err, "lightcone: warning: no call succeeds: {}. Try --set {flags}", found.reason)?;
+        }
+        Ok(())
     }
 
     /// Names the script entries that had no effect: most are typing errors.

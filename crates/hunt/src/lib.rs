@@ -9,6 +9,7 @@
 //! | check invariants, clients' history, convergence, and service during and after faults | [`judge`] |
 //! | minimize the failing scenario | [`Shrinker`] |
 //! | describe the failure | `story` |
+//! | explain a run that serves nobody | [`unserved()`] |
 //!
 //! [`Block`] and [`Shrinker`] work one run at a time, so that a page stays responsive. [`Hunt::search`] spreads blocks
 //! over threads. The hunter has no protocol-specific code: it reads roles, epochs and message kinds from the run.
@@ -30,6 +31,7 @@ mod service;
 mod shrink;
 mod story;
 mod trial;
+mod unserved;
 
 pub use block::{BLOCK, Block, Tally};
 pub use draw::setting_value;
@@ -38,7 +40,8 @@ pub use script::count_faults;
 pub use search::HuntResult;
 pub use shrink::Shrinker;
 pub use story::{Line, story, system};
-pub use trial::{Failure, Finding, Judgement, judge};
+pub use trial::{Failure, Finding, Judgement, judge, judge_history};
+pub use unserved::{Unserved, unserved};
 
 #[doc(hidden)]
 pub use self::compat::{Fixed, Outcome};

@@ -1,5 +1,6 @@
 //! Plays one run, and judges it on the protocol's promises.
 
+use lightcone_check::Model;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::program;
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
@@ -91,6 +92,23 @@ pub fn judge(session: &dyn Session) -> Judgement {
     let within = case.judge(Scope { is_beyond: false, only: None });
     let failure = within.failure.or_else(|| case.judge(Scope { is_beyond: true, only: None }).failure);
     Judgement { failure, ..within }
+}
+
+/// Finds the earliest failure up to `until` that is not an invariant's, whether the protocol promises its absence or
+/// not. Checks `models` besides the protocol's own.
+pub fn judge_history(session: &dyn Session, until: Ns, models: &[Model]) -> Judgement {
+    let Some(promises) = session.promises() else { return Judgement::default() };
+    let promises = models.iter().fold(promises, |promises, model| promises.model(model.name(), None));
+    let scenario = &Scenario { until, ..session.scenario().clone() };
+    let case = Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) };
+
+    let mut all = Judgement::default();
+    for promise in promises.list.iter().filter(|one| !matches!(one.guarantee, Guarantee::Invariant(_))) {
+        let one = case.judge(Scope { is_beyond: true, only: Some(promise.guarantee) });
+        all.failure = all.failure.into_iter().chain(one.failure).min_by_key(|failure| failure.at);
+        all.unjudged = all.unjudged.or(one.unjudged);
+    }
+    all
 }
 
 struct Case<'a> {

@@ -143,3 +143,23 @@ fn a_run_is_exported_to_stdout_or_to_a_file() {
     let said = lightcone(&["export", "2pc", "--format", "visio"]);
     assert!(said.code == 2 && said.err.contains("plantuml"), "{}", said.err);
 }
+
+#[test]
+fn a_run_that_serves_nobody_names_flags_that_help() {
+    for protocol in ["abd", "raft", "services", "saga"] {
+        let mut words = vec!["history", protocol, "--set", "network.latency.constant=200ms"];
+        let said = lightcone(&words);
+        assert_eq!(said.code, 0);
+        assert!(!said.out.contains(r#""type":"ok""#), "{protocol}");
+
+        let (_, flags) = said.err.split_once("take 200 ms on average. Try ").expect("a warning");
+        words.extend(flags.split_whitespace());
+        assert!(printed(&words).contains(r#""type":"ok""#), "{words:?}");
+    }
+}
+
+#[test]
+fn a_misspelt_timer_is_reported_with_the_right_names() {
+    let said = lightcone(&["hash", "abd", "--set", "stretch.patience=2"]).err;
+    assert!(said.contains("`stretch.patience` has no effect") && said.contains("clients-patience"), "{said}");
+}

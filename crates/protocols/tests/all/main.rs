@@ -14,6 +14,7 @@ mod paths;
 mod reference;
 mod rules;
 mod slow_disk;
+mod status;
 mod transactions;
 mod transport;
 mod variants;
