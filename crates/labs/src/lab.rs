@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use lightcone_check::Model;
 use lightcone_sim::ids::{BadId, EventId, MsgId};
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::time::Ns;
@@ -82,6 +83,13 @@ pub struct Step {
 }
 
 impl Step {
+    /// The consistency models whose violation the step's text, question or task is about.
+    pub fn claimed_models(&self) -> Vec<Model> {
+        let choices = self.prediction.iter().flat_map(|it| &it.choices).map(|choice| &choice.when);
+        let claims = self.shows.iter().chain(choices).chain(self.task.iter().map(|task| &task.when));
+        claims.flat_map(|claim| claim.violated_models(true)).collect()
+    }
+
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &AnswerView> {
         let answer = self.prediction.iter().map(|prediction| &prediction.outcome);
         answer.chain(self.task.iter().map(|task| &task.outcome))

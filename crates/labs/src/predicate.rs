@@ -303,6 +303,22 @@ pub(crate) enum Name<'a> {
 }
 
 impl Predicate {
+    /// The consistency models whose violation helps to give this predicate the value `holds`.
+    pub(crate) fn violated_models(&self, holds: bool) -> Vec<Model> {
+        match self {
+            Predicate::All(parts) | Predicate::Any(parts) => {
+                parts.iter().flat_map(|part| part.violated_models(holds)).collect()
+            }
+            Predicate::Not(that) => that.violated_models(!holds),
+            Predicate::At(Moment { that, .. }) | Predicate::Ever(that) | Predicate::Always(that) => {
+                that.violated_models(holds)
+            }
+            Predicate::Judged(judged) if judged.is != holds => vec![judged.model],
+            Predicate::AcknowledgedWriteLost(lost) if *lost == holds => vec![Model::Linearizable],
+            _ => Vec::new(),
+        }
+    }
+
     pub(crate) fn names(&self) -> Vec<Name<'_>> {
         let of = |places: &[Place]| -> Vec<Name<'_>> {
             places.iter().map(|place| Name::Node(place.node())).collect()

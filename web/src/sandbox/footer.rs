@@ -11,9 +11,11 @@ use crate::sandbox::popped::Overlay;
 use crate::sandbox::top::bar::slim_buttons;
 use crate::sandbox::top::chrome::Chrome;
 use crate::sandbox::top::teach::use_scenes;
+use crate::sandbox::transport::audit::use_audit;
 use crate::sandbox::transport::caption::use_caption;
+use crate::sandbox::transport::health::Health;
 use crate::sandbox::transport::verbs::verbs;
-use crate::sandbox::transport::{HealthData, Transport, keys, speeds, transport};
+use crate::sandbox::transport::{Transport, keys, speeds, transport};
 use crate::state::actions::use_actions;
 use crate::state::offer::StageProps;
 use crate::state::words;
@@ -57,6 +59,7 @@ pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Ht
                 </>
             }
         });
+    let audit = use_audit(&actions, &work, own_transport.is_none());
     if let Some(transport) = own_transport {
         return html! { <>{ transport.clone() }<Overlay /></> };
     }
@@ -72,7 +75,8 @@ pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Ht
         keys,
         quiz: work.hides(),
         speeds,
-        health: HealthData::at(&*work.run.session(), work.now),
+        health: Health::of(&work, &audit, actions.offer.arranges_views || lesson.is_some()),
+        advice: if work.hides() { Html::default() } else { audit.advice },
         buttons,
     };
     html! {

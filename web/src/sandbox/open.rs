@@ -101,6 +101,7 @@ impl Actions {
             lecture: Store::default(),
             pop: Store::default(),
             chosen: Store::default(),
+            claimed_models: Store::default(),
             phrases: Store::default(),
             onpoint: Store::default(),
             scenes: Store::default(),

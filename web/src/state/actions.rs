@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_check::Model;
 use lightcone_formats::link::Document;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -35,6 +36,8 @@ pub struct Actions {
     pub pop: Store<Option<Pop>>,
     /// The consistency verdict that is drawn on the diagram.
     pub chosen: Store<Option<Chosen>>,
+    /// The consistency models whose violation a lab's step is about.
+    pub claimed_models: Store<Vec<Model>>,
     pub phrases: Store<Phrases>,
     /// Takes the clicks on the diagram while a lab asks the reader to point at a mark.
     pub onpoint: Store<Option<Callback<Click>>>,

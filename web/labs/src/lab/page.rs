@@ -73,6 +73,9 @@ pub fn Page(props: &Props) -> Html {
     let save = use_remembering(sandbox, known, made.as_ref().map(|_| (step, *helped)));
     let obey = use_orders(&player, known, &build_up, save);
     let now = use_playhead(sandbox, !of.charts.is_empty());
+    use_effect_with((sandbox.claimed_models.clone(), of.claimed_models()), |(store, models)| {
+        store.set(models.clone())
+    });
     let phrases = use_phrases(sandbox, known, step);
     let (title, heading) = use_headings(step, props.has_navigated);
 

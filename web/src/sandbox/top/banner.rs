@@ -36,7 +36,7 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
 }
 
 /// Renders a message, formatting text between backticks as code.
-fn with_code(text: &str) -> Html {
+pub fn with_code(text: &str) -> Html {
     if text.matches('`').count() % 2 == 1 {
         return text.into();
     }

@@ -1,28 +1,24 @@
 //! The transport: step, play, speed, the scrubber, and where in the run the playhead is.
 
+pub mod audit;
 pub mod caption;
+pub mod health;
 pub mod progress;
 pub mod verbs;
 
 use lightcone_sim::decimal;
-use lightcone_sim::ids::EventId;
-use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::base::icons::{Sign, icon};
+use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
-use crate::sandbox::panels::checks;
+use crate::sandbox::transport::health::Health;
 use crate::state::actions::Actions;
 use crate::state::lecture::{Caption, Order};
-use crate::state::pick::Pick;
 use crate::state::preferences::{PreferencesAction, SPEEDS};
-use crate::state::run::is_program;
-use crate::state::words;
 use crate::state::work::WorkAction;
 use crate::state::work::computing::Computing;
 
@@ -44,7 +40,9 @@ pub struct Transport {
     /// Whether the future is hidden.
     pub quiz: bool,
     pub speeds: Html,
-    pub health: HealthData,
+    pub health: Health,
+    /// A banner that says why nobody is served.
+    pub advice: Html,
     /// Extra buttons at the end of the row.
     pub buttons: Html,
 }
@@ -52,10 +50,11 @@ pub struct Transport {
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     html! {
         <section class="transport" aria-label="Transport">
-            <div class={classes!("transport-words", shown.health.first.is_some().then_some("has-violation"))}>
+            { shown.advice.clone() }
+            <div class={classes!("transport-words", shown.health.is_violated().then_some("has-violation"))}>
                 <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
                 <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span>
-                { health(actions, &shown.health, shown.quiz) }
+                { shown.health.html(actions) }
             </div>
             <div class="transport-row">
                 { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
@@ -127,81 +126,5 @@ fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html 
     html! {
         <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput} {onchange}
             ~style={format!("--share: {share:.2}%")} aria-label="Moment of the run" aria-valuetext={value_text} />
-    }
-}
-
-/// The status of the invariants at the playhead.
-#[derive(Clone, Debug, PartialEq)]
-pub struct HealthData {
-    pub watched: usize,
-    /// Whether the run is of a program without properties, so that only its exceptions are watched.
-    is_bare_program: bool,
-    pub broken: usize,
-    /// The first violation: (description, event, key).
-    pub first: Option<(String, EventId, Key)>,
-    /// The first violation if it lies after the playhead: (event, key, formatted time).
-    pub ahead: Option<(EventId, Key, String)>,
-}
-
-impl HealthData {
-    pub fn at(session: &dyn Session, now: Key) -> HealthData {
-        let trace = session.trace();
-        let first = trace.violations().iter().find_map(|broken: &Violation| {
-            let key = trace.event(broken.event).map(|event| event.key).filter(|&key| key <= now)?;
-            Some((words::violation(broken), broken.event, key))
-        });
-        let broken = if first.is_some() { checks::broken(session, now) } else { 0 };
-        let ahead = trace.violations().first().filter(|_| first.is_none()).and_then(|broken| {
-            let key = trace.event(broken.event)?.key;
-            Some((broken.event, key, words::moment(trace, key.at)))
-        });
-        let watched = session.monitors().len();
-        let is_bare_program = watched == 1 && is_program(session.scenario());
-        HealthData { watched, is_bare_program, broken, first, ahead }
-    }
-}
-
-/// Renders the invariants' status. A violation is a button that goes to its event. Future violations are included, as
-/// in the diagram, unless the future `is_hidden`.
-fn health(actions: &Actions, health: &HealthData, is_hidden: bool) -> Html {
-    let leading = |class: &'static str, word: String, title: String, event: EventId, key: Key| {
-        let actions = actions.clone();
-        let onclick = Callback::from(move |_| {
-            actions.go(key);
-            actions.pick.set(Some(Pick::Event(event)));
-        });
-        html! { <button type="button" {class} {title} {onclick}>{ icon(Sign::Alert) }<span>{ word }</span></button> }
-    };
-    match (&health.first, &health.ahead) {
-        (Some((text, event, key)), _) => {
-            let word = match health.watched {
-                _ if health.is_bare_program => "an exception".to_owned(),
-                0 | 1 => "the invariant is violated".to_owned(),
-                watched => format!("{} of {watched} invariants violated", health.broken.max(1)),
-            };
-            leading("health violated", word, text.clone(), *event, *key)
-        }
-        (None, Some((event, key, when))) if !is_hidden => leading(
-            "health ahead",
-            format!("violation ahead, at {when}"),
-            "Go there".to_owned(),
-            *event,
-            *key,
-        ),
-        // Without invariants, do not suggest that the run is correct.
-        _ if health.watched == 0 || health.is_bare_program => {
-            html! { <span class="health small">{ "no invariants to check" }</span> }
-        }
-        _ => {
-            let word = holding(health.watched) + if is_hidden { " so far" } else { "" };
-            html! { <span class="health holds" title={word.clone()}>{ icon(Sign::Check) }<span>{ word }</span></span> }
-        }
-    }
-}
-
-fn holding(watched: usize) -> String {
-    match watched {
-        1 => "the invariant holds".to_owned(),
-        _ => format!("{watched} invariants hold"),
     }
 }

@@ -71,6 +71,7 @@ pub fn Setup(props: &SetupProps) -> Html {
             <h3 hidden={params.is_empty() && own.as_ref().is_none_or(Vec::is_empty)}>{ "Parameters" }</h3>
             <>{ for own.into_iter().flatten() }</>
             { for entry.into_iter().flat_map(|entry| params::params(&form, entry, &params)) }
+            { params::stretched_timers(&form) }
             <h3>{ "Network" }</h3>
             { for entry.into_iter().flat_map(|entry| transport::transport(&form, entry)) }
             { network::timing(&form) }

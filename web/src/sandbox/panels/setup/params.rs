@@ -6,6 +6,7 @@ use lightcone_sim::layer::Meaning;
 use lightcone_sim::program::{USUAL, VALUES};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::stretch::{self, STRETCH};
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 use yew::prelude::*;
@@ -21,6 +22,25 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
         html! { <key={name}>{ param(form, entry, name, means) }</> }
     };
     params.iter().map(one).collect()
+}
+
+/// A field for each factor in the parameter `stretch`.
+pub fn stretched_timers(form: &Form<'_>) -> Html {
+    let field = |(name, factor): (String, u64)| {
+        let label = format!("stretch {name}");
+        let scenario = form.scenario.clone();
+        let put = Rc::new(move |text: &str| {
+            let factor: u64 = text.trim().parse().map_err(|_| no_number(text, "a whole number"))?;
+            let mut changed = (*scenario).clone();
+            changed.params[STRETCH][&name] = factor.into();
+            Ok(changed)
+        });
+        let hint = "the factor by which this timer lasts longer";
+        let row =
+            Row { name: label.clone().into(), label: label.clone(), hint, text: factor.to_string(), put };
+        html! { <key={label}>{ row.html(form) }</> }
+    };
+    stretch::factors(form.scenario).unwrap_or_default().into_iter().map(field).collect()
 }
 
 /// The fields for a program's calls of `param`; `None` for a compiled protocol.

@@ -1,9 +1,9 @@
 //! Transport settings: datagrams, or connections and their options.
 
 use lightcone_protocols::chunk;
-use lightcone_sim::given::START;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::validate::is_common_param;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -31,7 +31,8 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
         if chosen == CONNECTIONS {
             new.params.insert(TRANSPORT.to_owned(), chosen.into());
         } else {
-            new.params.retain(|name, _| name == START || usual.iter().any(|(known, _)| known == name));
+            new.params
+                .retain(|name, _| is_common_param(name) || usual.iter().any(|(known, _)| known == name));
         }
         apply(&actions, new);
     });

@@ -1,0 +1,154 @@
+//! Looks for the failures that no invariant shows: a history that breaks a consistency model, servers that never
+//! converge, and clients that are not served. The checkers are in a chunk.
+
+use std::rc::Rc;
+
+use gloo::timers::future::TimeoutFuture;
+use lightcone_check::Model;
+use lightcone_hunt::{Failure, Unserved, judge_history, unserved};
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::promise::Guarantee;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::base::hooks::store::use_store;
+use crate::base::icons::{Sign, icon};
+use crate::base::lazy;
+use crate::base::parts::button::Button;
+use crate::sandbox::top::banner::with_code;
+use crate::state::actions::Actions;
+use crate::state::run::{Run, is_same_run, protocol};
+use crate::state::work::Work;
+
+/// A run is audited once it has stayed the same for this long, so that edits stay quick.
+const PAUSE_MS: u32 = 150;
+/// Checking a longer history would block the page.
+const MAX_CALLS: usize = 2_000;
+
+/// The default stands for a run that has not been checked.
+#[derive(Clone, Default)]
+pub struct Audit {
+    /// Whether all checks came to a verdict.
+    pub is_complete: bool,
+    pub flaw: Option<Flaw>,
+    /// A banner that says why nobody is served.
+    pub advice: Html,
+}
+
+#[derive(Clone)]
+pub struct Flaw {
+    /// A few words: `not linearizable`.
+    pub label: String,
+    pub text: String,
+    pub key: Key,
+    pub event: Option<EventId>,
+}
+
+struct Subject {
+    actions: Actions,
+    run: Run,
+    until: Ns,
+    /// Models to check besides the protocol's own.
+    models: Vec<Model>,
+}
+
+lazy::chunk! {
+    static AUDIT: audit(Subject) -> Audit = examine;
+}
+
+#[hook]
+pub fn use_audit(actions: &Actions, work: &Work, is_wanted: bool) -> Audit {
+    let mut models = (*use_store(&actions.claimed_models)).clone();
+    let chosen = use_store(&actions.chosen);
+    models.extend((*chosen).as_ref().filter(|it| it.verdict.holds() == Some(false)).map(|it| it.model));
+
+    let update = use_force_update();
+    let result = use_memo((work.run.clone(), work.scenario.until, models), |(run, until, models)| {
+        let result = Rc::new(std::cell::OnceCell::new());
+        if !is_wanted || !run.is_done() {
+            return result;
+        }
+        if run.session().trace().ops().next().is_none() || is_first_view(&work.scenario) {
+            result.get_or_init(|| Audit { is_complete: true, ..Audit::default() });
+            return result;
+        }
+
+        let subject =
+            Subject { actions: actions.clone(), run: run.clone(), until: *until, models: models.clone() };
+        let awaited = Rc::downgrade(&result);
+        spawn_local(async move {
+            TimeoutFuture::new(PAUSE_MS).await;
+            if let Ok(examine) = AUDIT.fetch().await
+                && let Some(result) = awaited.upgrade()
+            {
+                result.get_or_init(|| examine(&subject));
+                update.force_update();
+            }
+        });
+        result
+    });
+    result.get().cloned().unwrap_or_default()
+}
+
+/// The first view must not load the checkers. A test of the catalogue audits its run instead.
+fn is_first_view(scenario: &Scenario) -> bool {
+    lightcone_protocols::all().first().is_some_and(|entry| is_same_run(scenario, &(entry.scenario)(None)))
+}
+
+fn examine(Subject { actions, run, until, models }: &Subject) -> Audit {
+    let session = &*run.session();
+    let entry = protocol(&session.scenario().protocol);
+    if let Some(found) = entry.and_then(|entry| unserved(session, *until, entry)) {
+        let text = format!("No call succeeds: {}.", found.reason);
+        // A lab chooses its own parameters, and explains them.
+        let advice =
+            if actions.offer.arranges_views { Html::default() } else { advice(actions, &text, found) };
+        let flaw = Flaw {
+            label: "no call succeeds".to_owned(),
+            text: text.replace('`', ""),
+            key: Key::START,
+            event: None,
+        };
+        return Audit { is_complete: true, flaw: Some(flaw), advice };
+    }
+    if session.trace().ops().nth(MAX_CALLS).is_some() {
+        return Audit::default();
+    }
+
+    let judgement = judge_history(session, *until, models);
+    let flaw = judgement.failure.map(|failure| {
+        let event = failure.event.and_then(|event| session.trace().event(event));
+        // A failure without an event is judged at the end, where the playhead stops at the last event.
+        let last = || session.trace().event(session.trace().last_event(Key::end_of(failure.at))?);
+        Flaw {
+            label: label(&failure),
+            key: event.or_else(last).map_or(Key::START, |event| event.key),
+            event: failure.event,
+            text: failure.text,
+        }
+    });
+    Audit { is_complete: judgement.unjudged.is_none(), flaw, advice: Html::default() }
+}
+
+fn label(failure: &Failure) -> String {
+    match failure.guarantee {
+        Guarantee::Model(model) if failure.is_of_clients() => format!("history: not {model}"),
+        guarantee => format!("no {guarantee}"),
+    }
+}
+
+fn advice(actions: &Actions, text: &str, found: Unserved) -> Html {
+    let text = format!("{text} Try `{}`.", found.settings.join("`, `"));
+    let actions = actions.clone();
+    let apply = Callback::from(move |_: MouseEvent| actions.apply(found.remedy.clone()));
+    html! {
+        <div class="banner unserved" role="status">
+            { icon(Sign::Alert) }
+            <span class="banner-text">{ with_code(&text) }</span>
+            { Button::new(Sign::Check, "Set it", apply).worded().html() }
+        </div>
+    }
+}

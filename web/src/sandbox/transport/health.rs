@@ -1,0 +1,99 @@
+//! The status below the diagram.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use yew::prelude::*;
+
+use crate::base::icons::{Sign, icon};
+use crate::sandbox::panels::checks;
+use crate::sandbox::transport::audit::{Audit, Flaw};
+use crate::state::actions::Actions;
+use crate::state::pick::Pick;
+use crate::state::run::is_program;
+use crate::state::words;
+use crate::state::work::Work;
+
+pub enum Health {
+    Violated(Flaw),
+    /// A failure after the playhead, in a future that the diagram shows.
+    Ahead(Flaw),
+    /// No failure is known, but the run may have one. The label is grey.
+    Unsure(String),
+    Holds(String),
+}
+
+impl Health {
+    /// `has_claims` is whether a text stands beside the run. It may be about a failure that no check knows.
+    pub fn of(work: &Work, audit: &Audit, has_claims: bool) -> Health {
+        let session = &*work.run.session();
+        let is_hidden = work.hides();
+        let broken = broken_invariant(session, work.now);
+        // A failure without an event is a statement about the whole run, and would give the future away.
+        let audited = audit.flaw.as_ref().filter(|flaw| !is_hidden || flaw.event.is_some());
+        let flaws = || broken.iter().chain(audited);
+        if let Some(flaw) = flaws().find(|flaw| flaw.key <= work.now) {
+            return Health::Violated(flaw.clone());
+        }
+        if let Some(flaw) = flaws().next().filter(|_| !is_hidden) {
+            let label = format!("violation ahead, at {}", words::moment(session.trace(), flaw.key.at));
+            return Health::Ahead(Flaw { label, text: "Go there".to_owned(), ..*flaw });
+        }
+
+        let label = match invariants(session) {
+            0 => return Health::Unsure("no invariants to check".to_owned()),
+            1 => "the invariant holds".to_owned(),
+            count => format!("{count} invariants hold"),
+        };
+        let label = label + if is_hidden { " so far" } else { "" };
+        if audit.is_complete && !has_claims && !is_hidden {
+            Health::Holds(label)
+        } else {
+            Health::Unsure(label)
+        }
+    }
+
+    pub fn is_violated(&self) -> bool {
+        matches!(self, Health::Violated(_))
+    }
+
+    pub fn html(&self, actions: &Actions) -> Html {
+        match self {
+            Health::Violated(flaw) => button(actions, "health violated", flaw),
+            Health::Ahead(flaw) => button(actions, "health ahead", flaw),
+            Health::Unsure(label) => html! { <span class="health small">{ label }</span> },
+            Health::Holds(label) => html! {
+                <span class="health holds" title={label.clone()}>{ icon(Sign::Check) }<span>{ label }</span></span>
+            },
+        }
+    }
+}
+
+/// A program without properties has none: only its exceptions are watched.
+fn invariants(session: &dyn Session) -> usize {
+    match session.monitors().len() {
+        1 if is_program(session.scenario()) => 0,
+        count => count,
+    }
+}
+
+fn broken_invariant(session: &dyn Session, now: Key) -> Option<Flaw> {
+    let first = session.trace().violations().first()?;
+    let key = session.trace().event(first.event)?.key;
+    let label = match invariants(session) {
+        0 if is_program(session.scenario()) => "an exception".to_owned(),
+        0 | 1 => "the invariant is violated".to_owned(),
+        count => format!("{} of {count} invariants violated", checks::broken(session, now).max(1)),
+    };
+    Some(Flaw { label, text: words::violation(first), key, event: Some(first.event) })
+}
+
+/// A button that goes to a failure.
+fn button(actions: &Actions, class: &'static str, flaw: &Flaw) -> Html {
+    let Flaw { label, text, key, event } = flaw.clone();
+    let actions = actions.clone();
+    let onclick = Callback::from(move |_| {
+        actions.go(key);
+        actions.pick.set(event.map(Pick::Event));
+    });
+    html! { <button type="button" {class} title={text} {onclick}>{ icon(Sign::Alert) }<span>{ label }</span></button> }
+}
