@@ -1,5 +1,5 @@
 use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
-use lightcone_diagram::{Flow, Frame, Layout, Selected, Target, TimeScale, View};
+use lightcone_diagram::{Flow, Frame, Geometry, Layout, Selected, Target, TimeScale, View};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -52,6 +52,31 @@ fn a_message_under_way_is_solid_up_to_now_and_then_a_ghost() {
     let classes = classes_of(&*session, id, sent + Ns::ms(1));
     assert!(classes.iter().any(|class| class.starts_with("arrow in-flight")), "{classes:?}");
     assert!(classes.iter().any(|class| class.starts_with("head ghost-head")), "{classes:?}");
+}
+
+#[test]
+fn a_ghost_ends_at_the_partition_that_stops_its_message() {
+    let whole = run(raft(1));
+    let id = message_after(&*whole, Ns::ms(100));
+    let message = whole.trace().message(id).expect("it exists");
+    let mut scenario = raft(1);
+    let groups = [[id.node.to_string()], [message.to.to_string()]];
+    let at = message.sent.0 + Ns::ms(2);
+    let partition = serde_json::json!({ "id": 99, "at": at.0, "do": "partition", "groups": groups });
+    scenario.script.push(serde_json::from_value(partition).expect("an entry"));
+
+    let ghost_end = |session: &dyn Session| {
+        let scene = scene(session, &View::default(), message.sent.0 + Ns::ms(1));
+        let line = |key: String| {
+            let shape = lightcone_diagram::shapes(&scene).find(|shape| shape.key == key).expect(&key);
+            let Geometry::Line { y1, y2, .. } = shape.geometry else { panic!("{key} is no line") };
+            (y1, y2)
+        };
+        (line(format!("{id}g")).1 - line(id.to_string()).0).abs()
+    };
+    let free = ghost_end(&*whole);
+    let stopped = ghost_end(&*run(scenario));
+    assert!(stopped < free - 10.0, "{stopped} px of {free} px");
 }
 
 #[test]
