@@ -29,4 +29,4 @@ jobs:
           node-version: 20
       # The checkout belongs to another user, and the tests install from it with git.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ inputs.all && '--all' || '' }}
+      - run: .ci/run ${{ inputs.all && '--all install' || '' }}

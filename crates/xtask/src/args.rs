@@ -182,7 +182,7 @@ fn test_command() -> Command {
             "firefox",
             "Runs all browser tests in Firefox; the stage firefox runs only the golden runs and main stories",
         ),
-        flag("all", "Runs every check").conflicts_with("stages"),
+        flag("all", "Runs every check once, and also the stages named"),
         flag("lean", "Saves disk space by removing build output that no later stage needs"),
         flag("quick", quick).conflicts_with_all(["stages", "all", "firefox", "lean"]),
     ])
@@ -268,6 +268,7 @@ mod tests {
         let all =
             "test sample draft stories fmt eslint types clippy seeds wasm page packages browser firefox";
         assert_eq!(words("test --all").unwrap(), words(all).unwrap());
+        assert_eq!(words("test --all install").unwrap(), words(&format!("{all} install")).unwrap());
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);
         let stages = vec![Stage::WholeFirefox];
         assert_eq!(words("test --firefox").unwrap(), Task::Test { stages, lean: false });

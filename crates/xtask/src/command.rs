@@ -55,6 +55,20 @@ pub fn run_watched(command: &mut Command, mut watch: impl FnMut(&str)) -> Result
     succeeded(command, status)
 }
 
+/// The line without terminal colours, which some environments force on.
+pub fn without_colour(line: &str) -> String {
+    let mut plain = String::with_capacity(line.len());
+    let mut rest = line.chars();
+    while let Some(next) = rest.next() {
+        if next == '\u{1b}' {
+            rest.by_ref().find(|c| c.is_ascii_alphabetic());
+        } else {
+            plain.push(next);
+        }
+    }
+    plain
+}
+
 /// Like `run`, but passes each line of stderr to `read`, with its ending. A progress bar ends its lines with `\r`.
 pub fn run_reading_stderr(command: &mut Command, mut read: impl FnMut(&str)) -> Result<(), Failure> {
     let mut child = command.stderr(Stdio::piped()).spawn().map_err(|source| not_started(command, source))?;

@@ -139,7 +139,7 @@ fn modules(file: &Path) -> Option<Vec<String>> {
     (!names.is_empty()).then_some(names)
 }
 
-/// Whether the package belongs to the page, which is compiled only for WebAssembly.
+/// Whether the package belongs to the page, which the quick check only lints.
 fn is_of_page(package: &str) -> bool {
     package.starts_with("lightcone-web")
 }

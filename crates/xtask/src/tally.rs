@@ -3,6 +3,8 @@
 use std::fmt;
 use std::ops::AddAssign;
 
+use crate::command::without_colour;
+
 /// The prefix with which `lightcone-test-data` reports a skipped test.
 const SKIPPED: &str = "SKIPPED ";
 
@@ -76,20 +78,6 @@ fn before(summary: &str, word: &str) -> u64 {
 
 fn number(text: &str) -> u64 {
     text.trim().parse().unwrap_or(0)
-}
-
-/// The line without terminal colours, which some environments force on.
-pub fn without_colour(line: &str) -> String {
-    let mut plain = String::with_capacity(line.len());
-    let mut rest = line.chars();
-    while let Some(next) = rest.next() {
-        if next == '\u{1b}' {
-            rest.by_ref().find(|c| c.is_ascii_alphabetic());
-        } else {
-            plain.push(next);
-        }
-    }
-    plain
 }
 
 #[cfg(test)]

@@ -12,13 +12,16 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use self::browsers::{
-    browser_stage, firefox_stage, packages, packages_stage, stories_stage, tests_for_wasm, wasm_stage,
+    browser_stage, firefox_stage, packages_stage, stories_stage, tests_for_wasm, wasm_stage,
 };
-use self::native::{native_stage, native_tests, sample_stage, seeds_stage, write_golden_cases};
+use self::native::{
+    native_stage, native_tests, sample_stage, seeds_stage, tested_program, write_golden_cases,
+};
 use crate::command;
 use crate::disk;
 use crate::failure::Failure;
 use crate::hosts::FigureTool;
+use crate::installed;
 use crate::page::{self, Quality};
 use crate::project::Project;
 use crate::quick::Changes;
@@ -42,11 +45,13 @@ pub enum Stage {
     Native,
     /// The seeds and the heavy tests that `Sample` leaves out.
     Seeds,
-    /// The tests compiled to WebAssembly, in Chromium.
+    /// The lints for WebAssembly, and the tests compiled to it, in Chromium.
     Wasm,
     Page,
     /// Installs and tests each release package in an empty folder.
     Packages,
+    /// Like `Packages`, with a program that cargo compiles from a git URL.
+    Install,
     /// The browser tests, in Chromium.
     Browser,
     /// The golden runs and the main stories in Firefox, if it is available.
@@ -57,9 +62,6 @@ pub enum Stage {
 
 /// The package that checks runs against their golden hashes.
 const DETERMINISM: &str = "lightcone-determinism";
-
-const NO_PAGE: [&str; 6] =
-    ["--exclude", "lightcone-web", "--exclude", "lightcone-web-labs", "--exclude", "lightcone-web-page"];
 
 /// The browser tests that run in Firefox by default: keyboard input, stepping and editing a run, and frames in slides.
 /// Other protocols would exercise no further browser features.
@@ -80,7 +82,7 @@ impl Stage {
     pub const USUAL: [Stage; 3] = [Stage::Sample, Stage::Draft, Stage::Stories];
 
     /// All stages, in the order in which they run.
-    pub const ALL: [Stage; 15] = [
+    pub const ALL: [Stage; 16] = [
         Stage::Sample,
         Stage::Draft,
         Stage::Stories,
@@ -93,6 +95,7 @@ impl Stage {
         Stage::Wasm,
         Stage::Page,
         Stage::Packages,
+        Stage::Install,
         Stage::Browser,
         Stage::Firefox,
         Stage::WholeFirefox,
@@ -104,7 +107,7 @@ impl Stage {
 
     /// Whether this stage duplicates tests of other stages. `--all` skips such stages.
     pub fn repeats_others(self) -> bool {
-        matches!(self, Stage::Native | Stage::WholeFirefox)
+        matches!(self, Stage::Native | Stage::Install | Stage::WholeFirefox)
     }
 
     fn name(self) -> &'static str {
@@ -121,6 +124,7 @@ impl Stage {
             Stage::Wasm => "wasm",
             Stage::Page => "page",
             Stage::Packages => "packages",
+            Stage::Install => "install",
             Stage::Browser => "browser",
             Stage::Firefox => "firefox",
             Stage::WholeFirefox => "--firefox",
@@ -131,7 +135,9 @@ impl Stage {
     fn page_builder(self) -> Option<Stage> {
         match self {
             Stage::Stories => Some(Stage::Draft),
-            Stage::Packages | Stage::Browser | Stage::Firefox | Stage::WholeFirefox => Some(Stage::Page),
+            Stage::Packages | Stage::Install | Stage::Browser | Stage::Firefox | Stage::WholeFirefox => {
+                Some(Stage::Page)
+            }
             _ => None,
         }
     }
@@ -158,15 +164,13 @@ impl Stage {
             Stage::Fmt => fmt_stage(project),
             Stage::Eslint => eslint_stage(project, &[PathBuf::from(".")]),
             Stage::Types => types_stage(project),
-            Stage::Clippy => clippy_stage(project),
+            Stage::Clippy => clippy(project, &["--workspace"]),
             Stage::Native => native_stage(project),
             Stage::Seeds => seeds_stage(project),
-            Stage::Wasm => wasm_stage(project),
+            Stage::Wasm => clippy_for_wasm(project).and(wasm_stage(project)),
             Stage::Page => StageResult::of_step(page::build(project, figure_tool)),
-            Stage::Packages => match packages(project) {
-                Ok(repository) => packages_stage(project, &repository),
-                Err(failure) => StageResult::of_step(Err(failure)),
-            },
+            Stage::Packages => packages_stage(project, |_| tested_program(project)),
+            Stage::Install => packages_stage(project, |repository| installed::program(project, repository)),
             Stage::Browser => browser_stage(project, BrowserTools::get(project), |name| {
                 name != GOLDEN && !(has_run(Stage::Stories) && DRAFT_STORIES.contains(&name))
             }),
@@ -340,9 +344,9 @@ fn tidy(project: &Project, stage: Stage) {
     let native = project.target().join("debug");
     match stage {
         Stage::Draft => disk::remove([project.target().join(tools::WASM).join("draft")]),
-        // Remove only the test binaries: the page stage still needs the native build to draw figures.
+        // Remove only the test binaries: the figures and the packages still need the native build.
         Stage::Native | Stage::Seeds => disk::remove_programs(&native.join("deps")),
-        Stage::Page => {
+        Stage::Packages => {
             disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
         }
         Stage::Firefox | Stage::WholeFirefox => {
@@ -396,17 +400,16 @@ fn types_stage(project: &Project) -> StageResult {
     StageResult::of_step(check(".").and_then(|()| check("crates/own/programs")))
 }
 
-fn clippy_stage(project: &Project) -> StageResult {
-    let native = clippy(project, &[&["--workspace"][..], &NO_PAGE].concat());
-    // Lint for WebAssembly too: the page and some other code compile only for that target.
+/// Lints the code that compiles only for WebAssembly, or only for a page in chunks.
+fn clippy_for_wasm(project: &Project) -> StageResult {
     let packages =
         ["lightcone-web", "lightcone-web-labs", "lightcone-web-page", "lightcone-bench", DETERMINISM];
     let packages: Vec<&str> = packages.into_iter().flat_map(|package| ["-p", package]).collect();
     let page = ["--features", "lightcone-web-page/split", "--target", tools::WASM];
-    native.and(match tools::wasm_target() {
+    match tools::wasm_target() {
         Ok(()) => clippy(project, &[&packages[..], &page].concat()),
         Err(missing) => StageResult::of_step(Err(missing)),
-    })
+    }
 }
 
 fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> StageResult {

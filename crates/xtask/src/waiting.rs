@@ -1,5 +1,6 @@
 //! The page that `cargo xtask serve` shows until its first draft is ready: a picture, the progress, and compile errors.
 
+use std::env;
 use std::fs;
 use std::io::{self, IsTerminal, Write};
 use std::process::Command;
@@ -8,10 +9,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use lightcone_site::Site;
 
-use crate::command;
+use crate::command::{self, without_colour};
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::tally::without_colour;
 
 /// The README's picture.
 const PICTURE: &str = "docs/pictures/scene.png";
@@ -43,6 +43,9 @@ impl WaitingPage {
         // Only cargo's progress bar tells the total, and cargo leaves it out when it writes to a pipe.
         cargo.env("CARGO_TERM_PROGRESS_WHEN", "always").env("CARGO_TERM_PROGRESS_WIDTH", "79");
         let is_terminal = io::stderr().is_terminal();
+        if is_terminal && ["NO_COLOR", "CARGO_TERM_COLOR"].iter().all(|name| env::var_os(name).is_none()) {
+            cargo.env("CARGO_TERM_COLOR", "always");
+        }
 
         self.errors.clear();
         command::run_reading_stderr(cargo, |line| {

@@ -25,12 +25,3 @@ fn no_unit_test_stands_in_a_library_that_runs_none() {
     let skipped: Vec<_> = sources.iter().filter(|file| has_line(file, "#[test]")).collect();
     assert!(skipped.is_empty(), "remove `test = false` from the manifest of {skipped:?}");
 }
-
-/// The page's tests run only as WebAssembly, where `#[test]` does nothing.
-#[test]
-fn no_test_of_the_page_is_marked_for_this_machine_only() {
-    let web = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web");
-    let sources = ["src", "tests", "labs/src"].into_iter().flat_map(|folder| files(&web.join(folder)));
-    let skipped: Vec<_> = sources.filter(|file| has_line(file, "#[test]")).collect();
-    assert!(skipped.is_empty(), "write `#[wasm_bindgen_test(unsupported = test)]` in {skipped:?}");
-}

@@ -77,15 +77,20 @@ pub(super) fn firefox_stage(
     hashes.and(browser_stage(project, Ok(tools), wanted))
 }
 
-/// Builds all packages, and returns the URL of the git repository from which the tests install.
-pub(super) fn packages(project: &Project) -> Result<String, Failure> {
-    let repository = installed::repository(project)?;
-    package::write(project, &installed::program(project, &repository)?)?;
-    Ok(repository)
+/// Builds all packages and tests them. `program` builds the binary to ship, given the URL of a git repository of this checkout.
+pub(super) fn packages_stage(
+    project: &Project,
+    program: impl Fn(&str) -> Result<PathBuf, Failure>,
+) -> StageResult {
+    let tested = installed::repository(project).and_then(|repository| {
+        package::write(project, &program(&repository)?)?;
+        Ok(package_tests(project, &repository))
+    });
+    tested.unwrap_or_else(|failure| StageResult::of_step(Err(failure)))
 }
 
 /// Installs each package in an empty folder and tests it in a browser.
-pub(super) fn packages_stage(project: &Project, repository: &str) -> StageResult {
+fn package_tests(project: &Project, repository: &str) -> StageResult {
     let folder = project.browser_tests().join("packages");
     let ready = BrowserTools::get(project).and_then(|tools| Ok((tools, test_files(&folder, |_| true)?)));
     let quarto = quarto::called(project);

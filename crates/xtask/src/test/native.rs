@@ -1,9 +1,13 @@
 //! The native tests, run either all at once or in two stages that share their test binaries.
 
+use std::path::PathBuf;
 use std::process::Command;
 
-use super::{NO_PAGE, StageResult, counted};
+use super::{StageResult, counted};
 use crate::command;
+use crate::failure::Failure;
+use crate::hosts::FigureTool;
+use crate::package;
 use crate::program::BUNDLER;
 use crate::project::Project;
 use crate::system::{self, Program};
@@ -34,6 +38,15 @@ pub(super) fn write_golden_cases(project: &Project) -> StageResult {
     counted(workspace_tests(project).args(["--test", "hashes", "--", "golden::the_scenarios_are_written"]))
 }
 
+/// Builds the tests' `lightcone` with the page inside, and returns its path. Only the command line's crate is compiled again.
+pub(super) fn tested_program(project: &Project) -> Result<PathBuf, Failure> {
+    let mut build = workspace_tests(project);
+    // Cargo builds a package's binary along with any of its integration tests.
+    build.args(["--no-run", "--test", "readers"]).env("LIGHTCONE_PAGE", package::packed_page(project)?);
+    command::run(&mut build)?;
+    Ok(FigureTool::tested(project))
+}
+
 pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
     counted(&mut cargo_test(project, scope))
 }
@@ -51,7 +64,7 @@ fn workspace_tests(project: &Project) -> Command {
         println!("{missing}");
     }
     let scope = ["--locked", "--workspace", "--exclude", "xtask", "--exclude", "lightcone-bundle"];
-    cargo_test(project, &[scope, NO_PAGE].concat())
+    cargo_test(project, &scope)
 }
 
 fn cargo_test(project: &Project, scope: &[&str]) -> Command {
