@@ -1,7 +1,7 @@
 //! Finds the document that an argument names, and its protocol.
 
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use lightcone_class::program::Problem;
@@ -113,9 +113,15 @@ fn find(
     Ok((document, content.into_owned()))
 }
 
-/// Whether a file's name says that it is a protocol in JavaScript.
+/// Whether a file is a protocol in JavaScript.
 pub(crate) fn is_program(file: &str) -> bool {
-    file.to_lowercase().ends_with(".js") && Path::new(file).is_file()
+    // A pipe can be read only once.
+    if !Path::new(file).is_file() {
+        return false;
+    }
+    let mut head = [0; 128];
+    let len = File::open(file).and_then(|mut file| file.read(&mut head)).unwrap_or(0);
+    lightcone_protocols::own::is_program_file(file, &String::from_utf8_lossy(&head[..len]))
 }
 
 /// The scenario of a `.js` file: that of its exercise, if it names one.

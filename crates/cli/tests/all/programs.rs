@@ -37,6 +37,28 @@ fn the_explorer_finds_a_paxos_that_ignores_accepted_values() {
 }
 
 #[test]
+fn the_explorer_counts_each_way_of_sharing_once() {
+    let source = r#"protocol({ servers: 1, clients: 0 });
+        let a = {}, b = {}, c = {}, d = {};
+        every("join", 10, () => { a = b; });
+        every("part", 10, () => { b = {}; });
+        every("swap", 10, () => { [a, b] = [b, a]; });
+        every("turn", 10, () => { [a, b, c, d] = [b, c, d, a]; });"#;
+    let file = TempFile::new("partitions.js", source);
+    let said = printed(&["explore", file.path(), "--set", "timeouts=0", "--set", "servers=1"]);
+    // A set of four has 15 partitions.
+    assert!(said.contains("\n15 distinct states"), "{said}");
+}
+
+#[test]
+fn a_program_is_known_by_its_ending_or_its_first_line() {
+    for (name, first_line) in [("abd.mjs", ""), ("abd.cjs", ""), ("abd-script", "#!/usr/bin/env node")] {
+        let file = TempFile::new(name, &format!("{first_line}\n{ABD}"));
+        assert!(printed(&["run", file.path()]).contains("got Query"), "{name}");
+    }
+}
+
+#[test]
 fn an_exercise_starts_with_a_program_that_fails() {
     assert_eq!(printed(&["program", "list"]).lines().count(), 10);
     let file = TempFile::new("counter.js", &printed(&["program", "start", "counter"]));
