@@ -20,6 +20,6 @@ test("in Figure 8, entry 2 must not count as committed, because E can still be e
   await sheet.getByText("committed entries survive").waitFor();
   await commit.fill("1");
   await sheet.getByRole("button", { name: "Who can be elected?" }).click();
-  await page.locator(".elected-row").nth(3).getByText("No,").waitFor();
+  await page.locator(".elected-row").nth(3).getByText(/No,.* A, B, C and E refuse/).waitFor();
   await page.getByRole("button", { name: "Show how E wins" }).waitFor();
 });

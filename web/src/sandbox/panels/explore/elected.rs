@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Limits, supports};
-use lightcone_models::{ask_election, election_question};
+use lightcone_models::{ask_election, election_question, refusers};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -16,7 +16,7 @@ use crate::sandbox::panels::explore::job::{self, JobStatus, Over, Story};
 use crate::sandbox::panels::job::use_job;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::requests::{Request, use_request};
-use crate::state::words::grouped;
+use crate::state::words::{grouped, list};
 
 /// The memory that all searches share.
 const BYTES: u64 = 600_000_000;
@@ -77,6 +77,7 @@ fn Candidate(props: &CandidateProps) -> Html {
             ask_election(scenario, server, limits)
         });
     });
+    let refusal = use_memo(props.scenario.clone(), |scenario| refusal(scenario, server));
     let name = props.scenario.named_of_all(server.to_string());
     let (answer, button) = match &*status {
         JobStatus::Idle | JobStatus::Running(_) => ("Searching…".to_owned(), None),
@@ -92,7 +93,17 @@ fn Candidate(props: &CandidateProps) -> Html {
             (None, Over::Full | Over::Stopped) => ("Unknown: out of memory.".to_owned(), None),
         },
     };
-    html! { <div class="elected-row"><b>{ name }</b><span>{ answer }</span>{ for button }</div> }
+    html! { <div class="elected-row"><b>{ name }</b><span>{ answer + refusal.as_str() }</span>{ for button }</div> }
+}
+
+fn refusal(scenario: &Scenario, candidate: NodeId) -> String {
+    let refusers = refusers(scenario, candidate);
+    let names = list(&refusers, scenario);
+    match refusers.len() {
+        0 => String::new(),
+        1 => format!(" {names} refuses: its log is more up to date."),
+        _ => format!(" {names} refuse: their logs are more up to date."),
+    }
 }
 
 fn show(actions: &Actions, name: &str, story: &Story) -> Option<Html> {

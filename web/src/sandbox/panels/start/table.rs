@@ -43,10 +43,10 @@ pub fn help(protocol: &str) -> &'static str {
             "Type a log as its terms, “1 1 2”, or with commands, “1:x=3 2:y=5”. A vote is a server or “none”. Values in dashed boxes follow from the rest."
         }
         "paxos" => {
-            "Type a ballot as round and proposer, “2.A”, and an accepted value with its ballot, “tea 2.A”. A promise may be “none”. Values in dashed boxes follow from the rest."
+            "Type a ballot as a number, “2”, or with its proposer, “2.A”. An accepted value comes with its ballot: “tea 2”. A promise may be “none”. Values in dashed boxes follow from the rest."
         }
         _ => {
-            "The coordinator A logs start-2pc, then commit or abort, then end. A participant logs yes, then commit or abort. Type records with their transaction: “yes t1, commit t1”."
+            "The coordinator A logs start-2pc (optional), then commit or abort, then end. A participant logs yes (or prepare), then commit or abort. Type records with their transaction: “yes t1, commit t1”."
         }
     }
 }
@@ -100,7 +100,7 @@ impl Table<'_> {
             let onchange = self.editing(move |draft, event: Event| {
                 draft.given.set(server, field, if dom::ticked(&event) { "leader" } else { "" });
             });
-            return html! { <input type="checkbox" aria-label={label} checked={value == "leader"} {onchange} /> };
+            return html! { <input type="checkbox" aria-label={label} checked={value.eq_ignore_ascii_case("leader")} {onchange} /> };
         }
         let is_wrong = self.error.is_some_and(|error| error.starts_with(&place(server, field)));
         let oninput = self
