@@ -189,7 +189,12 @@ impl Script {
         let mut machine = Machine::new(&self.program, &mut api, heap, server.values.to_vec());
         let problem = dispatch(&mut machine, server, &event).err().map(|stop| machine.problem(&stop));
         let (mut heap, values) = (machine.heap, machine.globals);
+        let has_changed_shared = server.shared.as_ref().is_some_and(|graph| heap.has_changed_shared(graph));
         let after = self.finish(world, &mut api, (&mut heap, values), server.clone(), problem);
+        if has_changed_shared {
+            // Release c14cffc changed only one copy of such an object.
+            ctx.mark_revised();
+        }
         *server = self.with_role(world, after, &ctx.stable().stored);
     }
 

@@ -50,7 +50,8 @@ fn a_link_from_a_run_that_differs_says_from_where() {
     assert_eq!((changed.code, changed.err.as_str()), (0, ""));
 }
 
-/// Release c14cffc saved these links. In the run of `hat` only an answer differs, which the run's hash does not cover.
+/// Release c14cffc saved these links. In the run of `hat` only an answer differs, and in the program's only a shared
+/// object. A run's hash covers neither.
 #[test]
 fn a_released_link_of_a_corrected_run_says_that_it_differs_until_it_is_saved_again() {
     for link in include_str!("corrected_links.txt").lines() {

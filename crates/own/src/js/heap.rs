@@ -118,6 +118,13 @@ impl Heap {
         }
     }
 
+    /// Whether the step has changed one of the shared objects of `graph`, with which it began.
+    pub fn has_changed_shared(&self, graph: &Graph) -> bool {
+        let has_changed = |slot: &Slot| matches!(slot.content, Content::Own(_)) && slot.original.is_none();
+        let shared = &self.table[graph.disks..graph.objects.len()];
+        shared.iter().any(|value| matches!(value, Value::Live(object) if has_changed(&self.slots[*object])))
+    }
+
     pub fn has_read_disk(&self) -> bool {
         self.slots.iter().any(|slot| slot.is_on_disk)
     }
