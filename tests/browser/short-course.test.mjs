@@ -119,6 +119,18 @@ test("with reduced motion, a solved task shows its result at once", async (t) =>
   await until(async () => (await now()) > before + 500e6, "the attack");
 });
 
+test("one drop in Choose the next message solves a task, and the run goes on", async (t) => {
+  const { page, shot } = await lab(t, "net/two-generals/4", OPTIONS);
+  await page.getByRole("switch", { name: "Choose the next message" }).click();
+  await page.getByText("Both still attack.").waitFor();
+  await shot("choosing");
+  await page.locator('[data-pending="B#1"]').getByRole("button", { name: "Drop" }).click();
+  await verdict(page, "done");
+  await page.getByRole("switch", { name: "Choose the next message", checked: false }).waitFor();
+  await verdict(page, "done");
+  await shot("chosen");
+});
+
 test("the cue does not announce a task that is in sight", async (t) => {
   const { page } = await lab(t, "net/two-generals/2", { ...OPTIONS, viewport: { width: 390, height: 844 } });
   await page.locator(".task").waitFor();
