@@ -3,13 +3,12 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { join } from "node:path";
-import test from "node:test";
 import { promisify } from "node:util";
 
 import { address, inFirefox, root } from "./browser.mjs";
-import "./harness.mjs";
+import { sweep } from "./harness.mjs";
 
-test("the benchmark of the page prints every figure", { skip: inFirefox && "it measures Chromium" }, async () => {
+sweep("the benchmark of the page prints every figure", { skip: inFirefox && "it measures Chromium" }, async () => {
   const env = { ...process.env, LIGHTCONE_URL: await address(), BENCH_REPEATS: "2" };
   const { stdout } = await promisify(execFile)("node", [join(root, "tests/browser/bench-web.mjs"), "20000"], { env });
   for (const row of [
@@ -31,7 +30,7 @@ test("the benchmark of the page prints every figure", { skip: inFirefox && "it m
   }
 });
 
-test("the comparison of two pages prints every ratio", { skip: inFirefox && "it measures Chromium" }, async () => {
+sweep("the comparison of two pages prints every ratio", { skip: inFirefox && "it measures Chromium" }, async () => {
   const env = { ...process.env, LIGHTCONE_URL: await address(), BENCH_REPEATS: "1", BENCH_EVENTS: "2000" };
   const { stdout } = await promisify(execFile)("node", [join(root, "tests/browser/bench-against.mjs"), await address()], { env });
   for (const row of ["step", "drag", "playing", "pan", "edit", "lab answers", "lab's memory"]) {

@@ -6,7 +6,7 @@ import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
 import { firstScreen, openProtocol, playhead, press, ready } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, sweep } from "./harness.mjs";
 
 /** A page that notes which chunks it asks for, and that can be kept from getting one. */
 async function watched(t, expect = []) {
@@ -45,7 +45,7 @@ test("a chunk is fetched when it is first wanted, and once", async (t) => {
 });
 
 // Native tests run and draw every example: see tests/determinism and crates/diagram.
-test("every protocol loads, draws and steps", async (t) => {
+sweep("every protocol loads, draws and steps", async (t) => {
   // The first run stands still, so the others do not play either.
   const { page } = await open(t, { url: "#raft?t=0s" });
   await ready(page);

@@ -6,7 +6,7 @@ import test from "node:test";
 
 import { address } from "./browser.mjs";
 import { ready, script, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 import { COURSE } from "./in-labs.mjs";
 
 const LAB = "lab/raft/election";
@@ -130,7 +130,7 @@ test("a frame plays, pauses, and loads something else", async (t) => {
   assert.equal(await frame.evaluate(() => location.hash), "#raft", "its address is not written");
 });
 
-test("every lab of the course opens in a frame, from its first step to its last", async (t) => {
+sweep("every lab of the course opens in a frame, from its first step to its last", async (t) => {
   const { ask, told, inside } = await around(t, [{ src: "?embed#raft" }]);
   await told(0, "ready");
   const frame = await inside(0);

@@ -16,11 +16,14 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { after } from "node:test";
+import test, { after } from "node:test";
 
 import { address, inFirefox, newContext, root, stop } from "./browser.mjs";
 
 export { address };
+
+/** Like `test`, for a slow test that goes through all labs, protocols, panels or benchmarks. `.ci/run` leaves these to a release. */
+export const sweep = process.env.LIGHTCONE_SWEEPS === "none" ? () => {} : test;
 
 /** Where screenshots go; git ignores it. They are a good part of what a test costs, so they are taken only on request. */
 const screens = join(root, "target", "screens");

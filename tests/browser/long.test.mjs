@@ -6,7 +6,7 @@ import test from "node:test";
 
 import { undrivable } from "./browser.mjs";
 import { card, cards, drawing, assertSameDrawing, laneMenu, pause, playhead, press, ready, script, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -156,7 +156,7 @@ test("another run shows the one before, dimmed, until it has come to the playhea
   assert.equal(await seed.inputValue(), "1");
 });
 
-test("sixty steps forth and back, with panels that come and go, end where they began", async (t) => {
+sweep("sixty steps forth and back, with panels that come and go, end where they began", async (t) => {
   const { page } = await open(t, { url: "#raft", viewport: SIZE });
   await ready(page);
   await pause(page);

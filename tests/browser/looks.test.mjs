@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { fromMore, laneMenu, painted, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const DESK = { width: 1440, height: 900 };
@@ -82,7 +82,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   // Some panels are shown only at a desk, so it has both schemes. The second needs only the rules about colours.
   for (const colorScheme of place === "desk" ? ["light", "dark"] : schemes(place)) {
     const rules = schemes(place).includes(colorScheme) ? undefined : ["color-contrast", "link-in-text-block"];
-    test(`${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
+    sweep(`${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await open(t, { url: "#raft?t=950ms", viewport, colorScheme, context });
       await ready(page);
       const found = [];

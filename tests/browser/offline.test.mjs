@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { pause, playing, ready, stepUntil, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
 import { names, sandboxOf } from "./in-labs.mjs";
 
@@ -72,7 +72,7 @@ test("a page that is never idle is kept all the same", async (t) => {
   await kept(page, site.url);
 });
 
-test("after one visit of the labs' home every lab opens without a network", async (t) => {
+sweep("after one visit of the labs' home every lab opens without a network", async (t) => {
   const site = await host(t);
   const { page, context, shot } = await open(t, { url: `${site.url}labs/`, expect: OFFLINE, context: WORKERS });
   await title(page).first().waitFor();

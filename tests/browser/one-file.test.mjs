@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 import { download, inFirefox } from "./browser.mjs";
 import { loosened } from "./firefox.mjs";
 import { openProtocol, pause, playhead, press, ready, script, sharing, telling, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -89,7 +89,7 @@ async function dragHead(page) {
   assert.fail("no arrowhead in sight");
 }
 
-test("such a file has every protocol, view and part in it, and saves itself", async (t) => {
+sweep("such a file has every protocol, view and part in it, and saves itself", async (t) => {
   const { page: before } = await open(t, { url: "#raft?t=1s", viewport: SIZE });
   await ready(before);
   const { text } = await saved(before);
