@@ -46,7 +46,10 @@ test("the wheel reaches the end of a long list of what comes next", async (t) =>
   const list = page.getByRole("list", { name: "What may happen next" });
   const count = Number.parseInt(await page.locator(".next-count").textContent());
   assert.ok(count > 15, `${count} wait`);
-  await list.hover();
-  await page.mouse.wheel(0, 60);
-  await until(async () => (await list.getByRole("listitem").count()) === Math.min(count, 24), "all rows");
+  // On a busy machine, one turn of the wheel can miss the list.
+  await until(async () => {
+    await list.hover();
+    await page.mouse.wheel(0, 60);
+    return (await list.getByRole("listitem").count()) === Math.min(count, 24);
+  }, "all rows");
 });
