@@ -88,7 +88,7 @@ impl Run {
     fn stretch(&mut self, ms: f64, least: u64) {
         let (begin, memory, mut count) = (dom::ms(), Watch::begin(), 0);
         let mut session = self.session.borrow_mut();
-        while !self.is_full && !(self.is_guarded && session.runaway().is_some()) {
+        while !(self.is_full || (self.is_guarded && session.runaway().is_some())) {
             self.progress = session.run_until(self.wanted, PORTION);
             count += PORTION;
             if self.progress == Progress::Done {
