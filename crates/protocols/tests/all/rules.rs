@@ -161,7 +161,7 @@ fn duel() -> Script {
 fn a_refusal_shows_its_values_and_the_promise_behind_it() {
     let story = duel().play(100);
     let card = Card::at(story.session(), Some(event(&story, B, 0, "accept 1.A"))).unwrap();
-    assert_eq!(lit(&card), ["on accept(b, value):", "if b ≥ promised:", "else: send nack(promised)"]);
+    assert_eq!(lit(&card), ["on accept(b, value):", "if b ≥ promised:", "else: send nack(b, promised)"]);
     assert_eq!(lines(&card).find_map(|line| line.verdict.as_ref()).unwrap().text, "1.A ≥ 1.C is false");
     assert_eq!(card.why.unwrap().event, event(&story, B, 0, "prepare 1.C"));
 }
