@@ -108,7 +108,8 @@ fn runs_that_a_checker_cannot_judge_are_counted_and_named() {
     let said = lightcone_reading(&same_values, &["hunt", "-", "--runs", "5"]);
     assert_eq!(said.code, 3);
     assert!(
-        said.out.contains("Not judged in 5 runs") && said.out.contains("snapshot-isolation: "),
+        said.out.contains("No verdict after 5 runs.\nNot judged in")
+            && said.out.contains("snapshot-isolation: "),
         "{}",
         said.out
     );

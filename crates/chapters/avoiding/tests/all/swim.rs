@@ -46,7 +46,7 @@ fn a_slow_member_refutes_and_is_dead_without_suspicion() {
 #[test]
 fn a_refutation_needs_a_higher_number() {
     let story = play::<Swim>(slow("same-incarnation"));
-    assert!(story.noted(B, "B learns that it is suspected, and refutes that with incarnation 0."));
+    assert!(story.noted(B, "B learns that it is suspected, but keeps incarnation 0: that refutes nothing."));
     assert_eq!(story.broken(), [ACCURACY]);
 }
 

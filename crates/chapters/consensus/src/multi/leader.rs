@@ -192,7 +192,7 @@ impl Step<'_, '_> {
             let open = self.first_open();
             if is_chosen && slot > open && !self.multi.is(Variant::SkipGaps) {
                 self.ctx.note(|| {
-                    format!("A quorum has accepted slot {slot}: it is chosen. Its execution waits for slot {open}.")
+                    format!("There is a quorum for slot {slot}: it is chosen. Its execution waits for slot {open}.")
                 });
             }
             self.choose();
@@ -219,7 +219,7 @@ impl Step<'_, '_> {
                 if first == open {
                     format!("Every slot up to {} has been accepted by a quorum: these commands are chosen.", slot.prev())
                 } else {
-                    format!("A quorum has accepted slot {first}. Its command is executed out of order, in place of slot {open}.")
+                    format!("Slot {first} has a quorum. Its command is executed out of order, in place of slot {open}.")
                 }
             });
             self.ctx.rule("chosen");

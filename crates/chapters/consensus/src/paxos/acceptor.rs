@@ -59,7 +59,7 @@ impl Paxos {
             ),
         });
         if self.params.variant == Variant::PromiseNotPersisted {
-            ctx.note(|| "A restart will lose this promise.".to_owned());
+            ctx.note(|| "Any restart will lose this promise.".to_owned());
         }
         ctx.rule("send-promise");
         self.send(server, from, Msg::Promise { ballot, accepted }, ctx);

@@ -145,7 +145,7 @@ impl Step<'_, '_> {
                 false => ("less up to date than", ", but this variant does not check"),
             };
             let (free, kept) = match self.raft.params.variant {
-                Variant::VoteNotPersisted => ("remembers no other vote", "A restart will lose this vote"),
+                Variant::VoteNotPersisted => ("remembers no other vote", "Any restart will lose this vote"),
                 _ => ("has given it to no other", "Persisted before answering"),
             };
             format!(

@@ -205,7 +205,7 @@ impl Step<'_, '_> {
             if counts_itself {
                 format!("{me} is no voter, but counts its own copy: it commits the log up to {n}.")
             } else if !is_current {
-                format!("A majority stores entry {n}. {me} commits it, although it is of the older term {of_term}.")
+                format!("Entry {n} is on a majority. {me} commits it, although it is of the older term {of_term}.")
             } else if self.server.last_applied >= n {
                 format!("By now a majority stores the log up to {n}: it is committed (§5.3).")
             } else {

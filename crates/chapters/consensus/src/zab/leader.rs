@@ -238,7 +238,7 @@ impl Step<'_, '_> {
         if is_new {
             self.ctx.note(|| {
                 if self.zab.is(Variant::BroadcastEarly) {
-                    format!("A quorum has the history of epoch {epoch}. {me} did not wait for that to take requests.")
+                    format!("The history of epoch {epoch} has reached a quorum. {me} did not wait for that to take requests.")
                 } else {
                     format!("{me} begins to broadcast (phase 3): a quorum has the history of epoch {epoch}.")
                 }

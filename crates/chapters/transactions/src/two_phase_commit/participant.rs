@@ -114,7 +114,7 @@ impl TwoPhaseCommit {
         ctx.note(|| {
             let then = match self.params.variant {
                 Variant::DecideAlone => "It is uncertain, but will abort on its own after a timeout",
-                Variant::VoteNotPersisted => "A restart will lose this vote",
+                Variant::VoteNotPersisted => "Any restart will lose this vote",
                 _ => "It is uncertain: it may neither commit nor abort on its own",
             };
             format!("{me} votes yes on {txn}. {then}.")

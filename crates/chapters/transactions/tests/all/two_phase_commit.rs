@@ -100,7 +100,7 @@ fn a_participant_that_has_not_voted_aborts_for_one_that_asks() {
     let freed = play::<TwoPhaseCommit>(with(scenario, "cooperative", true));
     assert_eq!(log(&freed, B, Ns::s(1)), ["yes t1", "abort t1"]);
     assert_eq!(log(&freed, C, Ns::s(1)), ["abort t1"]);
-    assert!(freed.noted(C, "C has not voted yes on t1"));
+    assert!(freed.noted(C, "C has no record of a yes vote on t1"));
 }
 
 #[test]
