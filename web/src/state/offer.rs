@@ -7,7 +7,7 @@ use crate::state::actions::Actions;
 use crate::state::lecture::{Caption, Lecture, Order};
 use crate::state::work::Work;
 
-/// All that the sandbox knows about the route around it. The default offers nothing.
+/// The features that a route offers to its sandbox. The default offers nothing.
 #[derive(Clone, Default, PartialEq)]
 pub struct Offer {
     /// Whether a lab or another site chooses the run, and has its own text beside it.

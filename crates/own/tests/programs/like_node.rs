@@ -369,7 +369,7 @@ fn under_node(programs: &[String], lives: u64) -> Vec<Vec<String>> {
     serde_json::from_str(&node(UNDER_NODE, &json!([programs, lives]).to_string())).unwrap()
 }
 
-/// What server A logs in some lives of 450 ms, and the error that has stopped it.
+/// Returns the lines that server A logs, and the error that stopped it. A runs for 450 ms after each start.
 fn under_lightcone(source: &str, lives: u64) -> (Vec<String>, Option<String>) {
     let mut scenario = Scenario { nodes: 1, until: Ns::ms(500 * lives - 50), ..scenario(source) };
     scenario.network.latency = Latency::Constant(Ns::ms(1));
