@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import test from "node:test";
 
+import { cleanUp } from "./clean-up.mjs";
 import { address } from "./browser.mjs";
 import { ready, script, until } from "./hands.mjs";
 import { open, sweep } from "./harness.mjs";
@@ -24,7 +25,7 @@ const AROUND = `<!DOCTYPE html><html><head><title>Around</title><style>
 async function around(t, frames, { host = "localhost", ...options } = {}) {
   const server = createServer((_, response) => response.writeHead(200, { "Content-Type": "text/html" }).end(AROUND));
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  t.after(() => server.close());
+  cleanUp(t, () => server.close());
   const url = `http://${host}:${server.address().port}/`;
   const opened = await open(t, { url, ...options });
   const { page } = opened;

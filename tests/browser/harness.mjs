@@ -19,6 +19,7 @@ import { join } from "node:path";
 import test, { after } from "node:test";
 
 import { address, inFirefox, newContext, root, stop } from "./browser.mjs";
+import { cleanUp } from "./clean-up.mjs";
 
 export { address };
 
@@ -59,7 +60,7 @@ export async function open(
   const problems = [];
   const frameFailures = [];
   context.on("page", (page) => watch(page, problems, frameFailures));
-  t.after(async () => {
+  cleanUp(t, async () => {
     for (const { frame, problem } of frameFailures) {
       if (!frame.isDetached() && !frame.page().isClosed()) problems.push(problem);
     }

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 
+import { cleanUp } from "./clean-up.mjs";
 import { inFirefox, root } from "./browser.mjs";
 import { loosened } from "./firefox.mjs";
 
@@ -52,7 +53,7 @@ export async function host(t, headers = {}) {
   }
 
   await start();
-  t.after(async () => {
+  cleanUp(t, async () => {
     await stop();
     rmSync(folder, { recursive: true });
   });

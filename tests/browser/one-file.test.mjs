@@ -7,6 +7,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { pathToFileURL } from "node:url";
 
+import { cleanUp } from "./clean-up.mjs";
 import { download, inFirefox } from "./browser.mjs";
 import { loosened } from "./firefox.mjs";
 import { openProtocol, pause, playhead, press, ready, script, sharing, telling, toNode, until } from "./hands.mjs";
@@ -25,7 +26,7 @@ async function saved(page) {
 /** Opens a file's text from the disk in a profile of its own that has no network. */
 async function fromDisk(t, text, name = "run.html") {
   const folder = mkdtempSync(join(tmpdir(), "lightcone-file-"));
-  t.after(() => rmSync(folder, { recursive: true }));
+  cleanUp(t, () => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, name), inFirefox ? loosened(text) : text);
   const opened = await open(t, { url: "about:blank", viewport: SIZE });
   const asked = [];
