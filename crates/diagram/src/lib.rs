@@ -21,13 +21,14 @@
 //! assert!(svg(&scene, Theme::Light).contains("<svg"));
 //! ```
 //!
-//! The folders are the stages: `content` (what to show), `layout` (where), `shapes` and `svg`. Each uses only `base`
-//! and the stages before it.
+//! The folders are the stages: `content` (what to show), `layout` (where), `shapes`, `svg` and `audit`. Each uses only
+//! `base` and the stages before it.
 //!
 //! Throughout, *along* means along the time axis and *across* means across the lanes, whichever way time runs on the
 //! screen. A length in *em* is a multiple of the font size. A *mark* is anything drawn, and a *log* is a run recorded
 //! from a real system.
 
+pub mod audit;
 mod base;
 pub mod chart;
 mod compat;

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The folders of `crates/diagram/src`, in order. Each may use itself and those before it.
-const STAGES: [&str; 5] = ["base", "content", "layout", "shapes", "svg"];
+const STAGES: [&str; 6] = ["base", "content", "layout", "shapes", "svg", "audit"];
 /// The folders of `web/src`, likewise.
 const LAYERS: [&str; 6] = ["base", "state", "render", "sandbox", "player", "routes"];
 

@@ -39,6 +39,30 @@ fn char_width(c: char) -> u16 {
     }
 }
 
+/// A text and its shorter wordings, from long to short. Each drops whole words, and keeps the value.
+///
+/// A call, such as `put x 1 → ok` or `get x → 3`, has its value at the end, so it drops its first words. Any other text
+/// drops its last words for an ellipsis, but not the first word with a digit.
+pub(crate) fn wordings(text: &str) -> Vec<String> {
+    let mut all = vec![text.to_owned()];
+    let request = text.strip_suffix(" → ok").or(text.strip_suffix(" …"));
+
+    if let Some(value) = request.map(str::len).or(text.rfind(" → ")) {
+        let call = request.unwrap_or(text);
+        let spaces = call.match_indices(' ').filter(|&(space, _)| space <= value);
+        all.extend(request.into_iter().chain(spaces.map(|(space, _)| &call[space + 1..])).map(str::to_owned));
+    } else {
+        let value = text.find(|c: char| c.is_ascii_digit()).unwrap_or(0);
+        let spaces = text.rmatch_indices(' ').filter(|&(space, _)| space > value);
+        all.extend(spaces.map(|(space, _)| elided(&text[..space])));
+    }
+    all
+}
+
+fn elided(start: &str) -> String {
+    format!("{}…", start.trim_end_matches([' ', ':', ',', ';']))
+}
+
 /// Truncates `text` with an ellipsis if it is wider than `room` px. Returns `None` if that leaves fewer than three
 /// characters.
 pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {

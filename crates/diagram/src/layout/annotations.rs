@@ -23,6 +23,8 @@ pub(crate) struct PlacedAnnotation {
     pub begins: Ns,
     /// Two opposite corners of its box.
     pub corners: (Place, Place),
+    /// A frame's name, and its lines. Empty for other annotations.
+    pub name: String,
     pub words: Vec<PlacedText>,
 }
 
@@ -33,7 +35,7 @@ impl Layout {
         for annotation in session.annotations() {
             match annotation {
                 Annotation::Span { node, from, to, label } => {
-                    placed.extend(self.lane_span(*node, (*from, *to), label))
+                    placed.extend(self.named_span(*node, (*from, *to), label))
                 }
                 Annotation::Clock { node, start, rate } => {
                     placed.extend(self.readings(*node, (*start, *rate), window))
@@ -78,7 +80,7 @@ impl Layout {
             };
             let words = lines.into_iter().enumerate().map(line).collect();
             let corners = (at(left, top), at(right, self.lanes.to - inset));
-            placed.push(PlacedAnnotation { class: "sketch-frame", begins: from, corners, words });
+            placed.push(PlacedAnnotation { class: "sketch-frame", begins: from, corners, name, words });
             around.push((to, name_end));
             room = room.max(name_end - self.lanes.from);
         }
@@ -95,7 +97,15 @@ impl Layout {
         PlacedText { x, y, anchor, rotate, ..PlacedText::unplaced(content, self.view.text_px, true) }
     }
 
-    fn lane_span(&self, node: NodeId, (from, to): (Ns, Ns), label: &str) -> Option<PlacedAnnotation> {
+    pub(crate) fn lane_span(&self, node: NodeId, times: (Ns, Ns)) -> Option<PlacedAnnotation> {
+        self.named_span(node, times, "")
+    }
+
+    pub(crate) fn clock_ticks(&self, node: NodeId, window: (f64, f64)) -> Vec<PlacedAnnotation> {
+        self.readings(node, (0, 10), window)
+    }
+
+    fn named_span(&self, node: NodeId, (from, to): (Ns, Ns), label: &str) -> Option<PlacedAnnotation> {
         let (text, across) = (self.view.text_px, self.lanes.across(node)?);
         let (left, right) =
             (self.x_on(node, (from, 0)) - text * 0.6, self.x_on(node, (to, u32::MAX)) + text * 0.6);
@@ -110,7 +120,7 @@ impl Layout {
             .map(line)
             .collect();
         let corners = (at(left, across - text * 0.6), at(right, across + text * 0.6));
-        Some(PlacedAnnotation { class: "sketch-span", begins: from, corners, words })
+        Some(PlacedAnnotation { class: "sketch-span", begins: from, corners, name: String::new(), words })
     }
 
     /// A clock's readings at whole times, as many as fit. The logical scale has no place for them.
@@ -132,7 +142,7 @@ impl Layout {
                 taken = along + half + text * 0.4;
                 let words = vec![PlacedText { x, y, anchor, ..PlacedText::unplaced(content, text, false) }];
                 let corners = (at(along - 0.5, across), at(along + 0.5, across + text * 0.6));
-                PlacedAnnotation { class: "sketch-tick", begins, corners, words }
+                PlacedAnnotation { class: "sketch-tick", begins, corners, name: String::new(), words }
             })
         };
         (0..=self.time_at(window.1.min(self.event_layout.end - text)).0 / STEP.0)

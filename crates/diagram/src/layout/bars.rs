@@ -12,6 +12,7 @@ use crate::content::fold::Folds;
 use crate::layout::Layout;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
+use crate::layout::measures::CHUNK;
 use crate::layout::room::LONGEST_LINE;
 
 /// The bounds of an operation's bar in the body, in px. `from` and `to` run along the time axis.
@@ -161,6 +162,18 @@ impl Bars {
 
     pub fn all(&self) -> &[Bar] {
         &self.list
+    }
+
+    /// The bars that start in a chunk.
+    pub fn of_chunk(&self, chunk: usize) -> &[Bar] {
+        let [first, last] =
+            [chunk, chunk + 1].map(|edge| self.list.partition_point(|bar| bar.from < edge as f64 * CHUNK));
+        &self.list[first..last]
+    }
+
+    /// Whether a chunk has so many bars that they are drawn as one shape, without labels.
+    pub fn are_crowded(&self, chunk: usize) -> bool {
+        self.of_chunk(chunk).len() > 160
     }
 
     pub fn filter_map(&self, pick: impl FnMut(&Bar) -> Option<Bar>) -> Bars {

@@ -208,17 +208,17 @@ impl EventLayout {
     }
 
     pub fn arrow(&self, trace: &Trace, id: MsgId) -> Option<&Arrow> {
-        let place = if id.is_copy() {
-            *self.copies.get(&id)?
-        } else {
-            let lane = trace.nodes().index(id.node)?;
-            let place = self.first.get(lane)? + id.seq.checked_sub(1)?;
-            if place >= *self.first.get(lane + 1)? {
-                return None;
-            }
-            place
-        };
-        self.arrows.get(place as usize)
+        self.arrows.get(self.place_of(trace, id)? as usize)
+    }
+
+    /// A message's index in `arrows`.
+    pub fn place_of(&self, trace: &Trace, id: MsgId) -> Option<u32> {
+        if id.is_copy() {
+            return self.copies.get(&id).copied();
+        }
+        let lane = trace.nodes().index(id.node)?;
+        let place = self.first.get(lane)? + id.seq.checked_sub(1)?;
+        (place < *self.first.get(lane + 1)?).then_some(place)
     }
 
     fn add_arrows(&mut self, trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds, gaps: Gaps) {

@@ -1,7 +1,8 @@
 //! Rectangles and lines on the screen: their overlaps and distances.
 
-use crate::base::place::PlacedText;
+use crate::base::place::{Place, PlacedText};
 use crate::base::scene::Anchor;
+use crate::base::view::Flow;
 
 /// The sine and cosine of an angle of up to 90 degrees. Uses a Taylor series, which is precise enough for text and
 /// identical on all platforms.
@@ -30,6 +31,28 @@ impl Area {
         Area { x, y, half: (half_width, half_height), turn: (1.0, 0.0) }
     }
 
+    pub fn point((x, y): (f64, f64)) -> Area {
+        Area::upright(x, y, 0.0, 0.0)
+    }
+
+    /// The rectangle between two opposite corners.
+    pub fn between(flow: Flow, one: Place, other: Place) -> Area {
+        Area::enclosing([one, other].into_iter().map(|corner| Area::point(flow.xy(corner))))
+    }
+
+    /// The bounding box's earliest corner on the first lane's side, and the opposite one.
+    pub fn corners(&self, flow: Flow) -> (Place, Place) {
+        let (dx, dy) = self.reach();
+        (flow.place(self.x - dx, self.y - dy), flow.place(self.x + dx, self.y + dy))
+    }
+
+    /// Whether `other` lies wholly within this upright area.
+    pub fn holds(&self, other: &Area) -> bool {
+        let (dx, dy) = other.reach();
+        (other.x - self.x).abs() + dx <= self.half.0 + 1e-6
+            && (other.y - self.y).abs() + dy <= self.half.1 + 1e-6
+    }
+
     pub fn of(words: &PlacedText) -> Area {
         let (half_width, half_height) = (words.width() / 2.0, words.size * 0.52);
         let (sin, cos) = turn(words.rotate);
@@ -50,8 +73,13 @@ impl Area {
 
     /// The axis-aligned bounding box of several lines of text.
     pub fn around(lines: &[PlacedText]) -> Area {
+        Area::enclosing(lines.iter().map(Area::of))
+    }
+
+    /// The axis-aligned bounding box of several areas.
+    pub fn enclosing(areas: impl Iterator<Item = Area>) -> Area {
         let (mut from, mut to) = ((f64::INFINITY, f64::INFINITY), (f64::NEG_INFINITY, f64::NEG_INFINITY));
-        for area in lines.iter().map(Area::of) {
+        for area in areas {
             let (dx, dy) = area.reach();
             from = (from.0.min(area.x - dx), from.1.min(area.y - dy));
             to = (to.0.max(area.x + dx), to.1.max(area.y + dy));
@@ -144,6 +172,15 @@ pub(crate) struct Line {
 }
 
 impl Line {
+    /// Straight pieces that follow the quadratic curve between the line's ends.
+    pub fn bent(self, control: (f64, f64)) -> [Line; 4] {
+        let point = |part: f64| {
+            let from = Line { to: control, ..self }.point(part);
+            Line { from, to: Line { from: control, ..self }.point(part) }.point(part)
+        };
+        [0.0, 0.25, 0.5, 0.75].map(|part| Line { from: point(part), to: point(part + 0.25) })
+    }
+
     /// The point at the fraction `part` of the line.
     pub fn point(self, part: f64) -> (f64, f64) {
         (self.from.0 + (self.to.0 - self.from.0) * part, self.from.1 + (self.to.1 - self.from.1) * part)

@@ -1,8 +1,12 @@
 //! Spacing and label positions of a live view, in which a reader follows the run message by message.
 
+use lightcone_sim::ids::EventId;
+use lightcone_sim::session::Session;
+
 use crate::base::place::PlacedText;
 use crate::base::scene::Anchor;
-use crate::base::view::{Flow, View};
+use crate::base::view::{Flow, Frame, View};
+use crate::layout::Layout;
 use crate::layout::scale::Gaps;
 
 /// The steepest arrow, in degrees, whose label still lies along it.
@@ -42,4 +46,14 @@ pub(crate) fn along_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) 
         })
     };
     PARTS.into_iter().filter(fits).flat_map(on_both_sides).collect()
+}
+
+impl Layout {
+    /// The event that a live view draws strongest. A sketch has none, and a selection takes the emphasis for itself.
+    pub(crate) fn last_event(&self, session: &dyn Session, frame: &Frame) -> Option<EventId> {
+        let trace = session.trace();
+        let applies =
+            self.view.is_live() && !trace.is_sketch() && self.related(session, frame.selected).is_none();
+        trace.last_event(frame.now).filter(|&id| applies && self.event_at(id).is_some())
+    }
 }

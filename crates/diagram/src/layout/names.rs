@@ -1,9 +1,11 @@
 //! Arranges the lanes' names so that they are whole in a sketch and in a focus.
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
 use crate::base::text::{BOLD, bold_width, widest, wrap, wrap_into};
 use crate::base::view::{Flow, View};
+use crate::content::groups::name_of_group;
 use crate::content::names::name_of;
 use crate::layout::gutter::APART;
 use crate::layout::lanes::Lanes;
@@ -12,6 +14,14 @@ use crate::layout::lanes::Lanes;
 pub(crate) const LARGE: f64 = 1.25;
 /// A wider name beside a sketch's lane takes two lines, in em.
 const WIDE: f64 = 10.0;
+
+/// The name of a node's lane, which it may share with a group.
+pub(crate) fn name_at(session: &dyn Session, lanes: &Lanes, node: NodeId) -> String {
+    match lanes.together(node).as_slice() {
+        [_] | [] => name_of(session.scenario(), node),
+        group => name_of_group(session.scenario(), group),
+    }
+}
 
 pub(crate) fn are_whole(session: &dyn Session, view: &View) -> bool {
     session.trace().is_sketch() || view.focus.is_some()

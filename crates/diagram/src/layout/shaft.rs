@@ -1,6 +1,7 @@
 //! The straight line of an arrow, from its sender's lane to its receiver's.
 
 use crate::base::place::{Place, at};
+use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::lanes::Lanes;
 
@@ -43,5 +44,14 @@ impl Shaft {
             ((self.to.along - self.from.along) / length, (self.to.across - self.from.across) / length);
         let there = self.after(part);
         at(there.along - along * back - across * side, there.across - across * back + along * side)
+    }
+}
+
+impl Layout {
+    /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
+    pub(crate) fn seen_part(&self, arrow: &Arrow) -> f64 {
+        let end = self.horizon().min(self.window().map_or(f64::INFINITY, |window| window.1));
+        let seen = ((end - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
+        if arrow.held { 0.3 } else { arrow.part.min(seen) }
     }
 }

@@ -28,6 +28,8 @@ pub(crate) struct PlacedStay<'a> {
 pub(crate) struct Label {
     pub text: String,
     pub start: f64,
+    /// The part of the bar that it describes, along the axis.
+    pub range: (f64, f64),
     /// Whether the label lies on the solid part of the bar, which shows service time.
     pub is_on_work: bool,
     /// The time from which the label may be shown.
@@ -88,7 +90,13 @@ impl Layout {
             }
             let start = xs[part].max(first) + air;
             if start + bold_width(&words, text) + air <= xs[part + 1].min(last) {
-                labels.push(Label { text: words, start, is_on_work: part == 1, known: since });
+                labels.push(Label {
+                    text: words,
+                    start,
+                    range: (xs[part], xs[part + 1]),
+                    is_on_work: part == 1,
+                    known: since,
+                });
             } else {
                 rest.push(words);
                 known = since;
@@ -100,7 +108,13 @@ impl Layout {
         let edge = self.window().map_or(self.length(), |window| window.1);
         let fits = |&start: &f64| !words.is_empty() && start >= first && start + wide <= edge;
         let start = [behind.min(last) + air, xs[0] - air - wide].into_iter().find(fits);
-        labels.extend(start.map(|start| Label { text: words, start, is_on_work: false, known }));
+        labels.extend(start.map(|start| Label {
+            text: words,
+            start,
+            range: (xs[0], behind),
+            is_on_work: false,
+            known,
+        }));
         labels
     }
 

@@ -208,5 +208,5 @@ fn tag(pen: &mut Pen, caption: &Caption, class: String) {
     let area = Area::of(&caption.words).padded(size * 0.3, size * 0.12);
     let (dx, dy) = area.reach();
     let (one, other) = (pen.flow.place(area.x - dx, area.y - dy), pen.flow.place(area.x + dx, area.y + dy));
-    pen.rect(format!("{}-tag", caption.key), class, one, other, size * 0.3).hue(caption.hue);
+    pen.rect(format!("{}~tag", caption.key), class, one, other, size * 0.3).hue(caption.hue);
 }

@@ -24,7 +24,11 @@ pub(crate) fn annotations(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, w
     for (number, annotation) in all.iter().enumerate().filter(|(_, it)| moment.shows((it.begins, 0))) {
         pen.rect(number.to_string(), annotation.class, annotation.corners.0, annotation.corners.1, 3.0);
         for (row, words) in annotation.words.iter().enumerate() {
-            pen.words(format!("{number}-{row}"), if words.bold { "role-word" } else { "tick-number" }, words);
+            pen.words(
+                format!("{number}-name~{row}"),
+                if words.bold { "role-word" } else { "tick-number" },
+                words,
+            );
         }
     }
 }

@@ -21,7 +21,7 @@ use crate::shapes::last_event::LastEvent;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, cut_lines, describe, flaws, heads, intervals, lengths, marks, ops, state,
+    arrows, axis, bands, cones, cut_lines, describe, edges, heads, intervals, lengths, marks, ops, state,
     through, worldlines,
 };
 
@@ -43,7 +43,7 @@ impl Layout {
         painter.body();
         let mut layers = painter.layers;
         for window in frame.window.into_iter().chain(self.window()) {
-            flaws::drop_cut_words(&mut layers, self.view.flow, window);
+            edges::drop_cut_words(&mut layers, self.view.flow, window);
         }
         let mut painter =
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };

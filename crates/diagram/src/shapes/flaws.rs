@@ -1,13 +1,12 @@
 //! Detects readability problems in a diagram, and removes labels that the window's edge would cut.
 
 use std::fmt;
-use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::session::Session;
 
 use crate::base::place::PlacedText;
-use crate::base::scene::{Geometry, Layer, Shape, Target};
+use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::view::{Flow, Frame, Labels};
 use crate::content::focus::{Marks, Phase};
 use crate::layout::captions::writer::Writer;
@@ -175,24 +174,4 @@ fn reach(flow: Flow, words: &PlacedText) -> (f64, f64) {
 fn is_cut(flow: Flow, words: &PlacedText, window: (f64, f64)) -> bool {
     let (from, to) = reach(flow, words);
     [window.0, window.1].into_iter().any(|edge| from + 0.5 < edge && edge < to - 0.5)
-}
-
-/// Removes the labels that the window's edges would cut. Unaffected layers keep their `Rc`.
-pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
-    let is_cut = |shape: &Shape| words(shape).is_some_and(|words| is_cut(flow, &words, window));
-    let has_words =
-        |layer: &&mut Layer| WORDS.contains(&layer.name) || matches!(layer.name, "axis" | "breaks");
-    for layer in layers.iter_mut().filter(has_words) {
-        let cut: Vec<&str> = layer.shapes.iter().filter(|shape| is_cut(shape)).map(text_key).collect();
-        if !cut.is_empty() {
-            layer.shapes = Rc::new(
-                layer.shapes.iter().filter(|shape| !cut.contains(&text_key(shape))).cloned().collect(),
-            );
-        }
-    }
-}
-
-/// The part of a key that all lines of a text and its leader line share.
-fn text_key(shape: &Shape) -> &str {
-    shape.key.split('~').next().unwrap_or_default()
 }

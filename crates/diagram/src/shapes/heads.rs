@@ -11,7 +11,6 @@ use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, abbreviate, bold_width, shorten, shorten_middle, width};
 use crate::base::view::{Flow, Stamps};
-use crate::content::groups::name_of_group;
 use crate::content::names::name_of;
 use crate::content::stale::Stale;
 use crate::content::status::{clock_words, tells_clocks};
@@ -81,13 +80,6 @@ struct Summary {
     clock: String,
 }
 
-fn name_at(layout: &Layout, session: &dyn Session, node: NodeId) -> String {
-    match layout.lanes.together(node).as_slice() {
-        [_] | [] => name_of(session.scenario(), node),
-        group => name_of_group(session.scenario(), group),
-    }
-}
-
 /// Shortens a host's name in the middle if cutting off its end would make it read like another host's.
 fn distinct(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
     if !is_recorded(session.scenario()) || bold_width(&name, size) <= room {
@@ -127,7 +119,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let Some(y) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
     let summary = summary(layout, session, node, now);
-    let name = name_at(layout, session, node);
+    let name = names::name_at(session, &layout.lanes, node);
     let title = title(&name, &summary);
     let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
     let mut upper = names::lines(session, &layout.lanes, &layout.view, &name);
@@ -151,7 +143,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let size = text * 1.25;
     if lines >= 3.0 {
         if let Some(upper) = upper.first() {
-            put(pen, "upper-name", "head-name", x, y - text * 1.5, size, room, upper);
+            put(pen, "name~upper", "head-name", x, y - text * 1.5, size, room, upper);
         }
         put(pen, "name", "head-name", x, y - text * 0.1, size, room, &name);
         let fitting = below.len().min(lines as usize - 1);
@@ -190,7 +182,7 @@ fn above(
     let Some(x) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
     let summary = summary(layout, session, node, now);
-    let name = name_at(layout, session, node);
+    let name = names::name_at(session, &layout.lanes, node);
     let title = title(&name, &summary);
     let room = layout.lanes.gap - text * APART;
     for (line, words) in name_above(layout, session, name, (x, place), rows).iter().enumerate() {

@@ -57,7 +57,9 @@ impl LastEvent {
         let Some(Message { arrow, shaft, classes, .. }) = &self.message else { return };
         let tip = 1.0 - shaft.part(4.0 * unit);
         let end = shaft.after(tip - shaft.part(10.0 * unit));
-        pen.line("last-arrow", format!("last-arrow{classes}"), shaft.from, end).hue(arrow.epoch);
+        pen.line("last-arrow", format!("last-arrow{classes}"), shaft.from, end)
+            .hue(arrow.epoch)
+            .target(Target::Message(arrow.id));
         head(pen, "last-head", &format!("last-head{classes}"), *shaft, tip, 1.6 * unit).hue(arrow.epoch);
     }
 

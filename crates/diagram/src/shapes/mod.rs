@@ -10,6 +10,7 @@ mod cones;
 mod cut_lines;
 mod describe;
 mod draw;
+pub(crate) mod edges;
 pub(crate) mod flaws;
 mod heads;
 pub(crate) mod illustration;

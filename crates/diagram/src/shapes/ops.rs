@@ -133,7 +133,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
         };
         let words =
             PlacedText { x, y, anchor: Anchor::Start, rotate, size: text, bold: false, content: fits };
-        pen.words(format!("{}t{count}", bar.id), "op-text", &words);
+        pen.words(format!("{}t{count}", bar.id), "op-text", &words).target(Target::Op(bar.id));
     }
 }
 

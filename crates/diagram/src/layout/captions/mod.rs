@@ -16,7 +16,6 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 
 use crate::base::view::Stamps;
 use crate::layout::captions::writer::Writer;
@@ -26,16 +25,6 @@ use crate::layout::measures::CHUNK;
 use crate::layout::{Layout, late};
 
 impl Layout {
-    /// The end of the focus, if the future is hidden. Later events must not influence the captions.
-    pub(crate) fn hidden_after(&self) -> Option<Ns> {
-        self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
-    }
-
-    /// The position of `hidden_after` along the axis, or infinity.
-    pub(crate) fn horizon(&self) -> f64 {
-        self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
-    }
-
     /// The range whose captions are placed together: the focus window, or a whole sketch.
     fn placed_together(&self, session: &dyn Session) -> Option<(f64, f64)> {
         self.window().or(session.trace().is_sketch().then_some((0.0, self.length())))

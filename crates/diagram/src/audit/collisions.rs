@@ -1,0 +1,69 @@
+//! The findings that need only the shapes: text that is too small, cut, or on top of something else.
+
+use crate::audit::reading::{Mark, Written, marks};
+use crate::audit::{Finding, Kind};
+use crate::base::scene::{Layer, Shape};
+use crate::layout::geometry::Area;
+
+/// The classes of events' marks.
+pub(super) const DOTS: [&str; 6] = ["event", "timer", "crash", "recover", "byzantine", "pause-edge"];
+/// The classes of the other marks that no text may cover.
+const MARKS: [&str; 8] = ["head", "cross", "held-ground", "violation", "note", "pulse", "clock-set", "op"];
+
+/// A text's box is this much larger than its letters, in px.
+const SLACK: f64 = 1.0;
+
+/// The arrows that a reader follows. Routine messages and dense bundles are drawn faintly, as a background.
+pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<Mark<'_>> {
+    let mut arrows = marks(layers, &["arrow", "last-arrow"]);
+    arrows
+        .retain(|arrow| arrow.shape.is("in-focus") || !arrow.shape.is("routine") && !arrow.shape.is("dense"));
+    arrows
+}
+
+/// `shares` says whether a text also stands for an arrow other than its target.
+pub(super) fn collisions(
+    written: &[Written<'_>],
+    layers: &[Layer],
+    bounds: Area,
+    least_px: f64,
+    shares: &dyn Fn(&Written<'_>, &Shape) -> bool,
+) -> Vec<Finding> {
+    let arrows = strong_arrows(layers);
+    let marks = marks(layers, &[&DOTS[..], &MARKS].concat());
+
+    let mut findings = Vec::new();
+    for (place, text) in written.iter().enumerate() {
+        let mut find = |kind, other: &str| {
+            findings.push(Finding {
+                other: other.to_owned(),
+                ..Finding::new(kind, text.shape.kind(), &text.content)
+            });
+        };
+        let letters: Vec<Area> = text.lines.iter().map(|line| line.padded(-SLACK, -SLACK)).collect();
+        let is_under = |mark: &&Mark<'_>| letters.iter().any(|line| mark.touches(line));
+        let is_own = |mark: &Mark<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;
+
+        if text.size < least_px - 0.01 {
+            find(Kind::TooSmall, "");
+        }
+        if !letters.iter().all(|line| bounds.holds(line)) {
+            find(Kind::Cut, "");
+        }
+        for other in &written[..place] {
+            if other.lines.iter().any(|other| letters.iter().any(|line| line.overlaps(other))) {
+                find(Kind::OverText, &other.content);
+            }
+        }
+        if let Some(mark) = marks.iter().filter(is_under).find(|mark| !(is_own(mark) && mark.shape.is("op")))
+        {
+            find(Kind::OverMark, mark.shape.kind());
+        }
+        if let Some(arrow) =
+            arrows.iter().filter(is_under).find(|arrow| !is_own(arrow) && !shares(text, arrow.shape))
+        {
+            find(Kind::AcrossArrow, &arrow.shape.class);
+        }
+    }
+    findings
+}

@@ -1,0 +1,151 @@
+//! The texts of marks that last: partitions and cuts, calls, spans of state, and a call's stays at servers.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::Form;
+
+use crate::base::palette::hue;
+use crate::base::place::{Place, at};
+use crate::base::scene::Target;
+use crate::base::text::{width, wordings};
+use crate::layout::bands::Band;
+use crate::layout::bars::{AGAIN, Bar, words};
+use crate::layout::room::LONGEST_LINE;
+use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
+
+/// The corners of a rectangle, from its ranges along and across.
+fn corners((from, to): (f64, f64), (near, far): (f64, f64)) -> (Place, Place) {
+    (at(from, near), at(to, far))
+}
+
+impl Collector<'_> {
+    /// The part of a range that lies on this page, and before a hidden future.
+    fn clipped(&self, (from, to): (f64, f64)) -> Option<(f64, f64)> {
+        let to = to.min(self.layout.horizon()).max(from + 1.0);
+        (from < self.span.1 && to > self.span.0).then(|| (from.max(self.span.0), to.min(self.span.1)))
+    }
+
+    /// Cuts a range into pieces that get a label each, so that one is in sight wherever the reader scrolls.
+    fn pieces(&self, range: (f64, f64)) -> Vec<(f64, f64)> {
+        let Some((from, to)) = self.clipped(range) else { return Vec::new() };
+        let count = if self.layout.window().is_some() { 1.0 } else { ((to - from) / AGAIN).round().max(1.0) };
+        let edge = |piece: u32| from + (to - from) * f64::from(piece) / count;
+        (0..count as u32).map(|piece| (edge(piece), edge(piece + 1))).collect()
+    }
+
+    pub fn bands(&mut self) {
+        let layout = self.layout;
+        for band in layout.bands.iter().filter(|band| layout.is_known(band.from)) {
+            let Some(strip) = band.strips.first() else { continue };
+            let [near, far] = band.span(strip, &layout.event_layout);
+            let begin = near.0.max(far.0);
+
+            for piece in self.pieces((begin, near.1.min(far.1))) {
+                let is_first = piece.0 == begin || layout.window() == Some(self.span);
+                let key = format!("band-{}-{}", band.entry, piece.0 as u64);
+                let class = if band.is_partition { "band-name" } else { "cut-name" };
+                let topic = if is_first { Topic::Band } else { Topic::Repeat };
+                let strips =
+                    band.strips.iter().map(|strip| corners(piece, (strip.near, strip.far))).collect();
+                self.texts.push(Text {
+                    need: Need::required_if(is_first),
+                    is_bold: true,
+                    target: Some(Target::Entry(band.entry)),
+                    from: band.from,
+                    ..Text::new(key, class, topic, self.name_of(band).to_owned(), Owner::Bars(strips))
+                });
+            }
+        }
+    }
+
+    /// A band's name. The tints show a partition's sides, so a wall in focus or among many nodes does not list them.
+    fn name_of<'b>(&self, band: &'b Band) -> &'b str {
+        let is_wall =
+            band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1) && !band.name.contains('→');
+        let is_long = band.is_partition && width(&band.name, 1.0) > LONGEST_LINE;
+        if is_long || is_wall && self.layout.window().is_some() { "partition" } else { &band.name }
+    }
+
+    pub fn calls(&mut self) {
+        let layout = self.layout;
+        if layout.bars.are_crowded(self.chunk()) {
+            return;
+        }
+        let bars = layout.bars.within(self.span.0 - layout.view.text_px, self.span.1);
+        for bar in bars.iter().filter(|bar| !bar.is_aside && !bar.is_thin() && layout.is_known(bar.called)) {
+            self.call(bar);
+        }
+    }
+
+    fn call(&mut self, bar: &Bar) {
+        let layout = self.layout;
+        let returned = bar.returned.filter(|&returned| layout.is_known(returned));
+        let least = (bar.from + layout.view.text_px).min(self.span.1);
+
+        for (from, to) in self.pieces((bar.from, bar.to.max(least))) {
+            // The leading ellipsis keeps a repeat from looking like a second operation.
+            let is_first = from == bar.from || layout.window() == Some(self.span);
+            let (topic, before) = if is_first { (Topic::Call, "") } else { (Topic::Repeat, "… ") };
+            let texts = self.session.op(bar.id);
+            let [whole, pending] =
+                [returned.is_none(), true].map(|open| [before, &words(texts.as_ref(), open)].concat());
+
+            let key = format!("{}t{}", bar.id, (from - bar.from) as u64);
+            let owner = Owner::Bars(vec![corners((from, to.max(least)), (bar.near, bar.far))]);
+            self.texts.push(Text {
+                wordings: if is_first { wordings(&whole) } else { vec![whole] },
+                need: Need::required_if(is_first && self.is_figure),
+                target: Some(Target::Op(bar.id)),
+                from: bar.called,
+                about: About::Call { pending, returned },
+                ..Text::new(key, "op-text", topic, String::new(), owner)
+            });
+        }
+    }
+
+    /// The spans that a protocol describes, such as a commit wait.
+    pub fn state_spans(&mut self) {
+        let layout = self.layout;
+        let half = layout.view.text_px * 0.7;
+        for span in layout.spans(self.session, self.span, layout.hidden_after().map(Key::end_of)) {
+            let Form::Span(name) = &span.picture.form else { continue };
+            let Some(range) = self.clipped((span.from, span.to)) else { continue };
+            let Some(begin) = self.session.trace().event(span.begin) else { continue };
+
+            let key = format!("{}-{}-text-{}", span.begin, span.level, range.0 as u64);
+            let name = self.session.scenario().named_of_all(name.clone());
+            let owner = Owner::Bars(vec![corners(range, (span.middle - half, span.middle + half))]);
+            self.texts.push(Text {
+                need: if self.is_figure { Need::Wanted } else { Need::Optional },
+                is_bold: true,
+                hue: span.picture.epoch.map(hue),
+                from: begin.key.instant(),
+                ..Text::new(key, "state-text", Topic::Duration, name, owner)
+            });
+        }
+    }
+
+    pub fn stays(&mut self) {
+        for placed in self.layout.stays() {
+            let stay = placed.stay;
+            for (number, label) in placed.labels.into_iter().enumerate() {
+                let Some(range) = self.clipped(label.range) else { continue };
+                let key = format!("{}-{}-t{number}-{}", stay.begin, stay.end.index, range.0 as u64);
+                let class = if label.is_on_work { "stay-text on-work" } else { "stay-text" };
+                let across = (placed.middle - placed.half, placed.middle + placed.half);
+                self.texts.push(Text {
+                    need: Need::Wanted,
+                    is_bold: true,
+                    target: Some(Target::Op(stay.call)),
+                    from: (label.known, 0),
+                    ..Text::new(
+                        key,
+                        class,
+                        Topic::Duration,
+                        label.text,
+                        Owner::Bars(vec![corners(range, across)]),
+                    )
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,355 @@
+//! The texts at events and along lanes: violations, notes, faults, roles, timestamps, counts and clocks' readings.
+
+use lightcone_sim::clock::Segment;
+use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::monitor::Violation;
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{Cause, EventKind};
+
+use crate::base::palette::hue;
+use crate::base::place::at;
+use crate::base::scene::Target;
+use crate::base::text::shorten;
+use crate::base::view::{Flow, Labels, Stamps};
+use crate::content::names::name_of;
+use crate::content::stamps::stamp;
+use crate::content::state::after;
+use crate::content::state::cells::{Sign, cell};
+use crate::content::status::tells_clocks;
+use crate::content::titles::lost_its_disk;
+use crate::layout::event_layout::events_between;
+use crate::layout::measures::CHUNK;
+use crate::layout::numbers::{digits_of, seconds_text};
+use crate::layout::tail::cells::{BOX, flow, length};
+use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
+use crate::layout::ticks::ticks_of;
+
+impl Text {
+    /// Makes an event's text belong to its lane, from the event up to the position `until`.
+    fn lasting(self, until: f64) -> Text {
+        let Owner::Dot(from) = self.owner else { return self };
+        Text { owner: Owner::Lane { from, until: until.max(from.along) }, ..self }
+    }
+}
+
+impl Collector<'_> {
+    /// The page's events on visible lanes, each with its lane's index.
+    fn events(&self) -> Vec<(usize, EventId)> {
+        let layout = self.layout;
+        let lanes =
+            layout.nodes.iter().enumerate().filter(|&(lane, _)| layout.lanes.across_at(lane).is_some());
+        let events = lanes.flat_map(|(lane, node)| {
+            events_between(&layout.event_layout, lane, self.span)
+                .map(move |index| (lane, EventId { node, index }))
+        });
+        events.collect()
+    }
+
+    /// A text at an event. `None` if the event is hidden, outside the focus, or on another page.
+    pub(super) fn at_event(
+        &self,
+        id: EventId,
+        class: &'static str,
+        topic: Topic,
+        wording: &str,
+    ) -> Option<Text> {
+        let layout = self.layout;
+        let event = self.session.trace().event(id).filter(|event| layout.is_known(event.key.instant()))?;
+        if event.kind.is_activation() && layout.folds.is_aside(Target::Event(id)) {
+            return None;
+        }
+
+        let lane = layout.nodes.index(id.node)?;
+        let along = layout.event_layout.event(lane, id.index).filter(|&along| self.holds(along))?;
+        let owner = Owner::Dot(at(along, layout.lanes.across_at(lane)?));
+        Some(Text {
+            target: Some(Target::Event(id)),
+            from: event.key.instant(),
+            about: About::Event(lane, id),
+            ..Text::new(format!("{class}-{id}"), class, topic, wording.to_owned(), owner)
+        })
+    }
+
+    fn sentence(&self, key: String, id: EventId, class: &'static str, wording: &str) -> Option<Text> {
+        Some(Text { key, need: Need::Required, ..self.at_event(id, class, Topic::Sentence, wording)? })
+    }
+
+    /// A page has one sentence for each invariant and event. The rings' tooltips have the rest.
+    pub fn violations(&mut self) {
+        let named = self.layout.folds.focus.as_ref().map(|focus| &focus.violations);
+        let all = self.session.trace().violations().iter().enumerate();
+        let (first, rest): (Vec<_>, Vec<_>) =
+            all.partition(|(number, _)| named.is_some_and(|named| named.contains(number)));
+
+        let mut told: Vec<&Violation> = Vec::new();
+        for (number, violation) in first.into_iter().chain(rest) {
+            if told.iter().any(|told| told.event == violation.event || told.monitor == violation.monitor) {
+                continue;
+            }
+            let key = format!("violation-{number}");
+            if let Some(text) = self.sentence(key, violation.event, "violation-text", &violation.text) {
+                told.push(violation);
+                self.texts.push(Text { is_bold: true, ..text });
+            }
+        }
+    }
+
+    /// The pinned notes, and the remarks of a focus.
+    pub fn notes(&mut self) {
+        for entry in &self.session.scenario().script {
+            let Action::Note { event, text } = &entry.action else { continue };
+            let note = self.sentence(format!("note-{}", entry.id), *event, "note-text", text);
+            self.texts.extend(note.map(|note| Text { target: Some(Target::Entry(entry.id)), ..note }));
+        }
+
+        let remarks = self.layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
+        for (number, (event, text)) in remarks.enumerate() {
+            self.texts.extend(self.sentence(format!("remark-{number}"), *event, "remark", text));
+        }
+    }
+
+    /// The faults on lanes, and the timers that a focus names.
+    pub fn faults(&mut self) {
+        let trace = self.session.trace();
+        let mut causes = Vec::new();
+        for (lane, id) in self.events() {
+            let Some(event) = trace.event(id) else { continue };
+            let (class, word) = match event.kind {
+                EventKind::Crash => ("fault-word", "crash".to_owned()),
+                EventKind::Amnesia => ("fault-word", "crash, disk lost".to_owned()),
+                EventKind::Pause => ("fault-word", "paused".to_owned()),
+                EventKind::SlowDisk => ("fault-word", "slow disk".to_owned()),
+                EventKind::Recover => ("back-word", self.recovery(lane, id, event.at()).to_owned()),
+                _ => {
+                    // A lane names each of these once.
+                    let is_first = |word: &String| !causes.contains(&(lane, word.clone()));
+                    let Some(word) = self.cause(id).filter(is_first) else { continue };
+                    causes.push((lane, word.clone()));
+                    ("back-word", word)
+                }
+            };
+            let text = self.at_event(id, class, Topic::Fault, &word);
+            self.texts.extend(text.map(|text| Text {
+                need: Need::Required,
+                is_bold: true,
+                ..text.lasting(0.0)
+            }));
+        }
+    }
+
+    fn cause(&self, id: EventId) -> Option<String> {
+        let event = self.session.trace().event(id)?;
+        match (event.kind, event.cause) {
+            (EventKind::Clock, _) => Some("clock changed".to_owned()),
+            (EventKind::Slow, _) => Some("slows down".to_owned()),
+            (_, Cause::Timer(seq)) if self.layout.folds.focus.as_ref()?.timers.contains(&id) => {
+                self.session.timer(TimerId { node: id.node, seq })
+            }
+            _ => None,
+        }
+    }
+
+    fn recovery(&self, lane: usize, id: EventId, at: Ns) -> &'static str {
+        if lost_its_disk(self.session.trace(), lane, id.index) {
+            return "back, disk empty";
+        }
+        let view = self.session.node(id.node, Key::end_of(at)).and_then(|node| node.view).unwrap_or_default();
+        let keeps_state =
+            view.fields.is_empty() || !view.log.is_empty() || view.fields.iter().any(|field| field.durable);
+        if keeps_state { "back, disk kept" } else { "restart" }
+    }
+
+    pub fn roles(&mut self) {
+        for (_, id) in self.events() {
+            self.texts.extend(self.role(id));
+        }
+    }
+
+    /// The label of the role or epoch that a node takes at an event.
+    pub fn role(&self, id: EventId) -> Option<Text> {
+        let layout = self.layout;
+        let trace = self.session.trace();
+        let statuses = &trace.lane(id.node)?.statuses;
+        let (past, future) = statuses.split_at(statuses.partition_point(|&(index, _)| index <= id.index));
+        let [.., (_, before), (index, Some(after))] = *past else { return None };
+        // The end of a client's bar already shows its return to a role without an epoch.
+        if index != id.index || id.node.is_client() && after.epoch.is_none() {
+            return None;
+        }
+
+        // With a focus, a follower's change of epoch is labelled only if the focus names it.
+        let focus = layout.folds.focus.as_ref();
+        let is_same = before.is_some_and(|before| before.role == after.role);
+        let follows = is_same && after.weight == Weight::Thin && trace.event(id)?.kind != EventKind::Timer;
+        if follows && focus.is_some_and(|focus| !focus.roles.contains(&id)) {
+            return None;
+        }
+
+        // If two changes share a position, only the later one is labelled.
+        let along = |index: u32| {
+            trace.event(EventId { index, ..id }).filter(|event| layout.is_known(event.key.instant()))?;
+            layout.event_layout.event(layout.nodes.index(id.node)?, index)
+        };
+        let until = future.first().and_then(|&(index, _)| along(index));
+        if until == along(id.index) {
+            return None;
+        }
+
+        let whole = self.session.role_words(after);
+        let mut text =
+            self.at_event(id, "role-word", Topic::Role, &whole)?.lasting(until.unwrap_or(f64::INFINITY));
+        let epoch = whole[after.role.len()..].trim();
+        if !epoch.is_empty() && (!is_same || layout.view.flow == Flow::LeftToRight) {
+            text.wordings.push(if is_same { epoch } else { after.role }.to_owned());
+        }
+        let need =
+            if focus.is_some() || after.weight != Weight::Thin { Need::Wanted } else { Need::Optional };
+        Some(Text { need, is_bold: true, hue: after.epoch.map(hue), ..text })
+    }
+
+    /// The writes to slow disks. Those of one step share a label.
+    pub fn writes(&mut self) {
+        for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
+            for writes in line.writes.chunk_by(|one, next| one.step == next.step) {
+                let id = EventId { node, index: writes[0].event };
+                let Some(mut text) = self.at_event(id, "role-word", Topic::Role, "writes to disk") else {
+                    continue;
+                };
+                text.wordings.push("disk".to_owned());
+                let until = self.layout.event_layout.event(lane, writes[writes.len() - 1].over);
+                let key = format!("write-{id}");
+                self.texts.push(Text { key, is_bold: true, ..text.lasting(until.unwrap_or(f64::INFINITY)) });
+            }
+        }
+    }
+
+    /// The events' logical timestamps, and their texts in a log or a sketch.
+    pub fn stamps_and_names(&mut self) {
+        let view = &self.layout.view;
+        let has_names = is_recorded(self.session.scenario()) && view.labels != Labels::None;
+        for (lane, id) in self.events() {
+            if view.stamps != Stamps::None {
+                self.texts.extend(self.stamp(id));
+            }
+            // A fold is labelled by its first event.
+            if has_names && !self.layout.folds.is_quiet(lane, id.index) {
+                self.texts.extend(self.name(lane, id));
+            }
+        }
+    }
+
+    fn stamp(&self, id: EventId) -> Option<Text> {
+        let text = self.at_event(id, "stamp", Topic::Stamp, "")?;
+        let Owner::Dot(dot) = text.owner else { return None };
+        let stamp =
+            stamp(self.session, &mut self.layout.cache.borrow_mut().ghosts, id, self.layout.view.stamps)?;
+        Some(Text {
+            wordings: vec![stamp],
+            owner: Owner::Tick(dot),
+            need: Need::required_if(self.is_figure),
+            ..text
+        })
+    }
+
+    fn name(&self, lane: usize, id: EventId) -> Option<Text> {
+        let layout = self.layout;
+        let em = layout.view.text_px;
+        let whole = self.session.caption(id)?;
+        let text = self.at_event(id, "log-word", Topic::Name, whole)?;
+        if self.session.trace().is_sketch() {
+            return Some(Text { need: Need::Required, ..text });
+        }
+
+        // The event's strip may show the name already.
+        let strip =
+            layout.strips.binary_search_by_key(&id, |strip| strip.event).map(|place| &layout.strips[place]);
+        if strip.is_ok_and(|strip| strip.name(self.session, layout.view.flow, em, f64::INFINITY).is_some()) {
+            return None;
+        }
+
+        // A line of a log ends before the second following event or, failing that, before the next.
+        let along = layout.event_layout.event(lane, id.index)?;
+        let last = layout.folds.bunch(lane, id.index).map_or(id.index, |bunch| bunch.last);
+        let room = |later: u32| match layout.view.flow {
+            Flow::LeftToRight => {
+                layout.event_layout.event(lane, last + later).map_or(CHUNK, |next| next - along)
+            }
+            Flow::TopToBottom => layout.lanes.gap,
+        };
+        let wordings = [2, 1].into_iter().filter_map(|later| shorten(whole, em, room(later) - em * 1.3));
+        Some(Text { wordings: wordings.collect(), ..text.lasting(0.0) })
+    }
+
+    /// The quorum counts at events in focus: with their name, with their verdict alone, or only as dots.
+    pub fn counts(&mut self) {
+        for (id, picture) in self.layout.tail.decisions.iter() {
+            let Some(text) = self.at_event(*id, "count", Topic::Count, "") else { continue };
+            let now = after(self.session.trace(), id.node, id.index);
+            let plain = cell(self.session, (id.node, now), picture, Some(picture));
+
+            let mut named = plain.clone();
+            if let Some(Sign::Text(verdict, _)) = named.pieces.last_mut().map(|piece| &mut piece.sign)
+                && !verdict.contains(picture.name)
+            {
+                *verdict = format!("{}: {verdict}", picture.name);
+            }
+            let mut dots = plain.clone();
+            dots.pieces.truncate(1);
+
+            let figures = [&named, &plain, &dots].map(|cell| {
+                let wide = length(&cell.pieces);
+                (wide, flow(cell, (wide, BOX)))
+            });
+            self.texts.push(Text {
+                key: format!("{id}-{}", picture.name),
+                wordings: vec![plain.title; figures.len()],
+                figures: figures.into(),
+                need: Need::Wanted,
+                ..text.lasting(0.0)
+            });
+        }
+    }
+
+    /// The local times at some ticks of inaccurate clocks.
+    pub fn clocks(&mut self) {
+        let layout = self.layout;
+        if !tells_clocks(self.session.trace(), &layout.view) {
+            return;
+        }
+
+        // A label with the clock's name is long, so any tick with room may take it.
+        let is_named = layout.view.is_live() && layout.view.flow == Flow::LeftToRight;
+        let is_wrong = |segment: &Segment| segment.pace() != 1.0 || segment.offset != 0;
+        let lanes = self.session.trace().lanes();
+        for (node, line) in lanes.filter(|(_, line)| line.clock.segments().iter().any(is_wrong)) {
+            let name = name_of(self.session.scenario(), node);
+            for chunk in layout.chunks_in((self.span.0, self.span.1 - 0.1)) {
+                let (ticks, step) =
+                    ticks_of(line, &layout.event_layout, (&layout.view, layout.space.px_per_s), chunk);
+                for tick in ticks.iter().filter(|tick| tick.is_long || is_named) {
+                    let reading = match is_named {
+                        true => format!("{name}'s clock: {}", seconds_text(tick.local, digits_of(step))),
+                        false => seconds_text(tick.local, digits_of(step * 5.0)),
+                    };
+                    self.reading(node, tick.x, reading, 9.0);
+                }
+            }
+        }
+    }
+
+    /// Adds a clock's reading, which keeps `apart` em away from that clock's other readings.
+    pub fn reading(&mut self, node: NodeId, along: f64, reading: String, apart: f64) {
+        let Some(across) = self.layout.lanes.across(node).filter(|_| self.holds(along)) else { return };
+        let key = format!("clock-{node}-{}", along as i64);
+        self.texts.push(Text {
+            target: Some(Target::Lane(node)),
+            from: (self.layout.time_at(along), 0),
+            series: Some((format!("clock of {node}"), apart)),
+            ..Text::new(key, "tick-number", Topic::Clock, reading, Owner::Tick(at(along, across)))
+        });
+    }
+}

@@ -1,0 +1,200 @@
+//! The labels of messages, and the counts of folded ones. Outside a sketch, the messages of a broadcast share a label.
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::{Cause, FateKind};
+
+use crate::base::palette::hue;
+use crate::base::place::at;
+use crate::base::scene::Target;
+use crate::base::text::{grouped, wordings};
+use crate::base::view::{Flow, Labels};
+use crate::content::focus::Phase;
+use crate::layout::Layout;
+use crate::layout::event_layout::Arrow;
+use crate::layout::pulses::pulses_in;
+use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
+
+/// The class of the last message's label.
+const LAST: &str = "label last";
+
+impl Text {
+    /// Gives a label the look of the arrow that carries it.
+    pub fn on_arrow(self, layout: &Layout, place: u32) -> Text {
+        let arrow = &layout.event_layout.arrows[place as usize];
+        if self.class.starts_with(LAST) {
+            return self;
+        }
+        let class = match arrow.fate {
+            _ if arrow.client => "label client",
+            _ if !layout.is_known(arrow.over) => "label",
+            FateKind::Delivered => "label",
+            _ => "label lost",
+        };
+        Text {
+            key: arrow.id.to_string(),
+            class,
+            hue: arrow.epoch.filter(|_| !arrow.inked),
+            target: Some(Target::Message(arrow.id)),
+            from: arrow.sent,
+            about: About::Arrow(place),
+            ..self
+        }
+    }
+}
+
+impl Collector<'_> {
+    fn arrow(&self, place: u32) -> &Arrow {
+        &self.layout.event_layout.arrows[place as usize]
+    }
+
+    pub fn messages(&mut self) {
+        let own = self.own_arrows();
+        if let Some(focus) = &self.layout.folds.focus {
+            focus.phases.iter().for_each(|phase| self.phase(phase, &own));
+        } else if self.session.trace().is_sketch() {
+            for place in own {
+                self.texts.push(Text { need: Need::Required, ..self.label(vec![place]) });
+            }
+        } else {
+            for broadcast in self.broadcasts(&own) {
+                let label = self.label(broadcast);
+                self.texts.push(Text { wordings: wordings(&label.wordings[0]), ..label });
+            }
+        }
+    }
+
+    /// The arrows whose middle is on this page, by the time of sending.
+    fn own_arrows(&self) -> Vec<u32> {
+        let layout = self.layout;
+        let is_own = |&place: &u32| {
+            let arrow = self.arrow(place);
+            let middle = arrow.x0 + (arrow.x1 - arrow.x0) * layout.seen_part(arrow) / 2.0;
+            let is_news = !arrow.id.is_copy() || arrow.forged || layout.folds.focus.is_some();
+            !arrow.folded && is_news && self.holds(middle)
+        };
+        let chunks =
+            layout.event_layout.chunks_within(self.span).map(|chunk| &layout.event_layout.chunks[chunk]);
+        let drawn = chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows);
+        let mut places: Vec<u32> = drawn.copied().filter(is_own).collect();
+        places.sort_by_key(|&place| self.arrow(place).sent);
+        places
+    }
+
+    /// Groups the arrows that one event sent with one label.
+    fn broadcasts(&self, places: &[u32]) -> Vec<Vec<u32>> {
+        let mut groups: Vec<(_, Vec<u32>)> = Vec::new();
+        for &place in places {
+            let sending = (self.arrow(place).from, self.arrow(place).event, self.wording(place));
+            match groups.iter_mut().rfind(|(known, _)| *known == sending) {
+                Some((_, group)) => group.push(place),
+                None => groups.push((sending, vec![place])),
+            }
+        }
+        groups.into_iter().map(|(_, group)| group).collect()
+    }
+
+    fn wording(&self, place: u32) -> String {
+        let content = || self.session.message(self.arrow(place).id);
+        let wording = match self.layout.view.labels {
+            Labels::None => None,
+            Labels::Kinds => content().map(|content| content.kind.to_owned()),
+            Labels::Full => content().map(|content| content.label),
+        };
+        wording.unwrap_or_default()
+    }
+
+    /// The label of one or more arrows.
+    fn label(&self, places: Vec<u32>) -> Text {
+        let first = places[0];
+        let wording = self.wording(first);
+        let in_focus = self.layout.folds.focus.is_some();
+        let text = Text {
+            size: if in_focus && self.layout.view.flow == Flow::LeftToRight { 13.0 / 12.0 } else { 1.0 },
+            is_bold: in_focus,
+            series: Some((wording.clone(), 1.0)),
+            ..Text::new(String::new(), "label", Topic::Message, wording, Owner::Arrows(places))
+        };
+        text.on_arrow(self.layout, first)
+    }
+
+    /// A group in focus requires one label. Its other senders repeat the label where it fits.
+    fn phase(&mut self, phase: &Phase, own: &[u32]) {
+        let ids: Set<MsgId> = phase.messages.iter().copied().collect();
+        let places: Vec<u32> =
+            own.iter().copied().filter(|&place| ids.contains(&self.arrow(place).id)).collect();
+        if places.is_empty() {
+            return;
+        }
+
+        let senders = if phase.is_mesh() { Vec::new() } else { self.broadcasts(&places) };
+        self.texts.push(Text { need: Need::Required, ..self.label(places) });
+        for sent in senders {
+            let label = self.label(sent);
+            self.texts.push(Text {
+                topic: Topic::Repeat,
+                series: Some((label.wordings[0].clone(), 3.0)),
+                ..label
+            });
+        }
+    }
+
+    /// The label of the message that an event handled.
+    pub fn last_message(&self, event: EventId) -> Option<Text> {
+        let trace = self.session.trace();
+        let Cause::Message(id) = trace.event(event)?.cause else { return None };
+        let place = self.layout.event_layout.place_of(trace, id)?;
+        let arrow = self.layout.event_layout.arrow(trace, id).filter(|arrow| !arrow.hidden)?;
+
+        let class = if arrow.client { "label last client" } else { LAST };
+        let label = Some(self.label(vec![place])).filter(|label| !label.wordings[0].trim().is_empty())?;
+        Some(Text {
+            key: "last-label".to_owned(),
+            class,
+            size: 1.12,
+            is_bold: true,
+            hue: arrow.epoch,
+            ..label
+        })
+    }
+
+    /// The number of rounds in each fold of routine messages. A focus dims those folds, and needs no counts.
+    pub fn pulses(&mut self) {
+        let layout = self.layout;
+        for pulse in pulses_in(&layout.pulses, self.chunk()).iter().filter(|_| layout.folds.focus.is_none()) {
+            let Some(across) = layout.lanes.across_at(pulse.lane) else { continue };
+            let stretch = &pulse.stretch;
+            let count = format!("×{}", grouped(stretch.rounds as usize));
+            let owner = Owner::Lane { from: at(pulse.x, across + pulse.lift), until: pulse.x };
+            self.texts.push(Text {
+                need: Need::Wanted,
+                hue: stretch.epoch.map(hue),
+                target: Some(Target::Message(stretch.first)),
+                from: stretch.to,
+                ..Text::new(format!("pulse-{}", stretch.first), "pulse-count", Topic::Fold, count, owner)
+            });
+        }
+    }
+
+    /// The count that replaces the labels of a dense chunk. It stands between two lanes.
+    pub fn density(&mut self) {
+        let lanes = &self.layout.lanes;
+        let chunk = &self.layout.event_layout.chunks[self.chunk()];
+        let gap = |across: f64| (at(self.span.0, across), at(self.span.1, across + lanes.gap));
+        let gaps = lanes.shown().iter().filter_map(|&node| lanes.across(node)).map(gap).collect();
+
+        let count = format!("{} messages here; zoom in to see each", grouped(chunk.drawn));
+        self.texts.push(Text {
+            need: Need::Required,
+            is_bold: true,
+            from: chunk.times.unwrap_or_default().0,
+            ..Text::new(
+                format!("dense-{}", self.span.0 as u64),
+                "dense-word",
+                Topic::Fold,
+                count,
+                Owner::Bars(gaps),
+            )
+        });
+    }
+}

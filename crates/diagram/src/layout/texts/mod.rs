@@ -1,0 +1,214 @@
+//! Collects the texts of a page as data, before any of them has a place. The placer and the audit both read this list.
+
+mod bars;
+mod events;
+mod messages;
+mod sketch;
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Instant;
+
+use crate::base::place::Place;
+use crate::base::scene::Target;
+use crate::layout::Layout;
+use crate::layout::event_layout::Chunk;
+use crate::layout::measures::CHUNK;
+use crate::layout::tail::cells::PlacedPiece;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Text {
+    /// The key of its first line's shape. Further lines and the leader line add to it after a `~`.
+    pub key: String,
+    pub class: &'static str,
+    /// From long to short.
+    pub wordings: Vec<String>,
+    pub owner: Owner,
+    pub need: Need,
+    pub topic: Topic,
+    /// The font size in em.
+    pub size: f64,
+    pub is_bold: bool,
+    pub hue: Option<u8>,
+    pub target: Option<Target>,
+    /// The instant from which the text applies.
+    pub from: Instant,
+    pub about: About,
+    /// Texts of one series say nearly the same. An optional one keeps this many em away from the others.
+    pub series: Option<(String, f64)>,
+    /// For a quorum count: the drawing that stands for each wording, with its width in em.
+    pub figures: Vec<(f64, Vec<PlacedPiece>)>,
+}
+
+/// The mark that a text belongs to.
+#[derive(Clone, Debug)]
+pub(crate) enum Owner {
+    /// An event's dot.
+    Dot(Place),
+    /// A point of a lane, with which the text stands in line: a timestamp or a clock's reading.
+    Tick(Place),
+    /// A stretch of a lane, such as the time in a role.
+    Lane { from: Place, until: f64 },
+    /// Indices into the layout's arrows. Any one of them may carry the text.
+    Arrows(Vec<u32>),
+    /// Rectangles, each given by two opposite corners. The text stands in or beside one of them.
+    Bars(Vec<(Place, Place)>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Need {
+    /// The text stands whole, however far from its mark. If it cannot, the picture says so.
+    Required,
+    /// The text may be tied to its mark by a short line.
+    Wanted,
+    /// The text stands right at its mark, or is left to the mark's tooltip.
+    Optional,
+}
+
+impl Need {
+    fn required_if(condition: bool) -> Need {
+        if condition { Need::Required } else { Need::Optional }
+    }
+}
+
+/// Among texts of one need, earlier topics are placed first. Short texts come early, since they must stand closest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Topic {
+    Stamp,
+    Fault,
+    Name,
+    Call,
+    Duration,
+    Fold,
+    Message,
+    Role,
+    Band,
+    Count,
+    Sentence,
+    Repeat,
+    Clock,
+}
+
+/// What a text appears, fades and changes with.
+#[derive(Clone, Debug)]
+pub(crate) enum About {
+    /// A lane index and an event.
+    Event(usize, EventId),
+    /// An index into the layout's arrows.
+    Arrow(u32),
+    /// An operation, which reads as `pending` until it returns.
+    Call {
+        pending: String,
+        returned: Option<Instant>,
+    },
+    Other,
+}
+
+impl Text {
+    fn new(key: String, class: &'static str, topic: Topic, wording: String, owner: Owner) -> Text {
+        Text {
+            key,
+            class,
+            wordings: vec![wording],
+            owner,
+            need: Need::Optional,
+            topic,
+            size: 1.0,
+            is_bold: false,
+            hue: None,
+            target: None,
+            from: (Ns::ZERO, 0),
+            about: About::Other,
+            series: None,
+            figures: Vec::new(),
+        }
+    }
+
+    pub fn is_required(&self) -> bool {
+        self.need == Need::Required
+    }
+
+    /// The wording of a call that is pending at `now`.
+    pub fn pending(&self, now: Instant) -> Option<&str> {
+        let About::Call { pending, returned } = &self.about else { return None };
+        (self.from <= now && returned.is_none_or(|returned| returned > now)).then_some(pending)
+    }
+}
+
+struct Collector<'a> {
+    layout: &'a Layout,
+    session: &'a dyn Session,
+    /// The page's range along the axis.
+    span: (f64, f64),
+    /// Whether the page is a figure that is read at one look: the window of a focus, or a sketch.
+    is_figure: bool,
+    texts: Vec<Text>,
+}
+
+impl<'a> Collector<'a> {
+    fn new(layout: &'a Layout, session: &'a dyn Session, span: (f64, f64)) -> Collector<'a> {
+        let is_figure = layout.window() == Some(span) || session.trace().is_sketch();
+        Collector { layout, session, span, is_figure, texts: Vec::new() }
+    }
+
+    fn holds(&self, along: f64) -> bool {
+        (self.span.0..self.span.1).contains(&along)
+    }
+
+    fn chunk(&self) -> usize {
+        (self.span.0 / CHUNK) as usize
+    }
+}
+
+impl Layout {
+    /// The texts of the page `span`. They do not depend on the playhead.
+    pub(crate) fn texts(&self, session: &dyn Session, span: (f64, f64)) -> Vec<Text> {
+        let mut collector = Collector::new(self, session, span);
+        collector.violations();
+        collector.notes();
+        collector.faults();
+        collector.bands();
+        collector.calls();
+        collector.state_spans();
+        collector.stays();
+        collector.sketch_marks();
+
+        if self.event_layout.chunks.get(collector.chunk()).is_some_and(Chunk::is_dense) {
+            collector.density();
+        } else {
+            collector.messages();
+            collector.roles();
+            collector.writes();
+            collector.stamps_and_names();
+            collector.counts();
+            collector.pulses();
+            collector.clocks();
+        }
+
+        collector.texts.retain(|text| text.wordings.first().is_some_and(|whole| !whole.trim().is_empty()));
+        collector.texts
+    }
+
+    /// The texts that are required while `event` is the last one: its message's label, and the role that it takes.
+    pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
+        let collector = Collector::new(self, session, (0.0, f64::INFINITY));
+        let texts = [collector.last_message(event), collector.role(event)].into_iter().flatten();
+        texts.map(|text| Text { need: Need::Required, ..text }).collect()
+    }
+
+    /// The end of the focus, if the future is hidden. Later events must not influence the texts.
+    pub(crate) fn hidden_after(&self) -> Option<Ns> {
+        self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
+    }
+
+    /// False if `at` lies after `hidden_after`.
+    pub(crate) fn is_known(&self, at: Instant) -> bool {
+        self.hidden_after().is_none_or(|end| at.0 <= end)
+    }
+
+    /// The position of `hidden_after` along the axis, or infinity.
+    pub(crate) fn horizon(&self) -> f64 {
+        self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
+    }
+}

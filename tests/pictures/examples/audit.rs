@@ -1,0 +1,48 @@
+//! Prints each finding of the audit, then the counts by source and size.
+//!
+//!     cargo run -p lightcone-pictures --example audit -- [SOURCE|all] [NTH] [FOLDER]
+//!
+//! It takes every NTH lab, run or sketch, and saves the pictures in FOLDER.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::{env, fs};
+
+use lightcone_diagram::{Theme, svg_between};
+use lightcone_pictures::{Picture, SOURCES, Tally};
+
+fn main() {
+    let wanted = env::args().nth(1).filter(|source| source != "all");
+    let nth = env::args().nth(2).map_or(1, |nth| nth.parse().expect("NTH is a number"));
+    let folder = env::args().nth(3);
+
+    let mut tallies: BTreeMap<(&str, &str), Tally> = BTreeMap::new();
+    for (source, draw) in
+        SOURCES.iter().filter(|(source, _)| wanted.as_ref().is_none_or(|wanted| wanted == source))
+    {
+        draw(nth, &mut |picture| {
+            for finding in &picture.report.findings {
+                println!(
+                    "{}\t{}\t{:?}\t{}\t{finding}",
+                    picture.name, picture.size, finding.kind, finding.class
+                );
+            }
+            for row in [(*source, picture.size), ("total", "")] {
+                tallies.entry(row).or_default().add(&picture.report);
+            }
+            if let Some(folder) = &folder {
+                save(&picture, Path::new(folder)).expect("FOLDER can be written");
+            }
+        });
+    }
+
+    for ((source, size), tally) in tallies {
+        println!("{source:9}{size:8}{tally}");
+    }
+}
+
+fn save(picture: &Picture, folder: &Path) -> std::io::Result<()> {
+    let name = format!("{}-{}.svg", picture.name.replace('/', "-"), picture.size);
+    fs::create_dir_all(folder)?;
+    fs::write(folder.join(name), svg_between(&picture.scene, Theme::Light, picture.window))
+}
