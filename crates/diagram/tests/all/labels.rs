@@ -11,6 +11,8 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
+use crate::common::Random;
+
 type Point = (f64, f64);
 
 const NAMES: [&str; 6] = ["A", "Client", "Payment gateway of the bank", "db", "AuthorizationServer", "Q"];
@@ -25,20 +27,6 @@ const WORDS: [&str; 9] = [
     "größer",
     "/api/v2/accounts/{id}/transactions",
 ];
-
-/// A linear congruential generator.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, end: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) as usize % end
-    }
-
-    fn pick<T: Copy>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len())]
-    }
-}
 
 fn random_sketch(random: &mut Random) -> String {
     let names = &NAMES[..2 + random.below(5)];

@@ -28,6 +28,7 @@ mod search;
 mod sentences;
 mod stamps;
 mod state;
+mod state_folds;
 mod svg;
 mod table;
 mod waits;

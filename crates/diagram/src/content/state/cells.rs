@@ -28,10 +28,10 @@ pub(crate) struct Cell {
 pub(crate) enum Order {
     /// One after another, in lines.
     Flow,
-    /// The first n pieces are a figure. The rest repeat it as text, and are dropped when space is short.
-    Figure(usize),
-    /// Aligned by log index. Holds each piece's index, and the number of entries before the first piece.
-    Log(Vec<u64>, u64),
+    /// One line that is never folded, such as a count. Holds its shorter forms, longest first.
+    Figure(Vec<Vec<Piece>>),
+    /// Aligned by log index. Holds each piece's place in the log, and the log's length.
+    Log(Vec<Entry>, u64),
     /// In row-major order, under these column names.
     Table(&'static [&'static str]),
 }
@@ -42,6 +42,35 @@ pub(crate) struct Piece {
     pub hue: Option<u8>,
     /// Whether the piece differs from the previous state.
     pub changed: bool,
+    pub contrast: Contrast,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Entry {
+    pub index: u64,
+    /// The number of entries before this one.
+    pub before: u64,
+}
+
+/// The relation of a piece to the other nodes' pictures.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Contrast {
+    #[default]
+    Same,
+    /// Another node lacks the piece, or holds it with another standing.
+    Differs,
+    /// Another log has another entry at this index.
+    Conflicts,
+    /// The first conflict between two logs.
+    Fork,
+}
+
+/// The importance of a piece. The lowest rank folds first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Rank {
+    is_fork: bool,
+    changed: bool,
+    pub contrast: Contrast,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -67,10 +96,45 @@ pub(crate) const ASIDE: &str = "state-aside";
 pub(crate) const CALL: &str = "state-call";
 
 impl Piece {
-    /// An annotation, such as a count of omitted items.
-    pub fn aside(text: impl Into<String>) -> Piece {
-        Piece { sign: Sign::Text(text.into(), ASIDE), hue: None, changed: false }
+    fn new(sign: Sign, epoch: Option<u64>, changed: bool) -> Piece {
+        Piece { sign, hue: epoch.map(hue), changed, contrast: Contrast::Same }
     }
+
+    /// The count of folded items. It is marked as changed if one of them is.
+    pub fn fold(count: u64, changed: bool) -> Piece {
+        Piece::new(Sign::Text(format!("+{count}"), ASIDE), None, changed)
+    }
+
+    pub fn rank(&self) -> Rank {
+        Rank { is_fork: self.contrast == Contrast::Fork, changed: self.changed, contrast: self.contrast }
+    }
+}
+
+impl Cell {
+    /// The parts that are kept or folded as a whole: a table's rows, or single pieces.
+    pub fn items(&self) -> std::slice::Chunks<'_, Piece> {
+        self.pieces.chunks(if let Order::Table(columns) = self.order { columns.len().max(1) } else { 1 })
+    }
+
+    /// Empty unless the cell is a log.
+    pub fn entries(&self) -> impl Iterator<Item = (&Entry, &Piece)> {
+        let entries = if let Order::Log(entries, _) = &self.order { &entries[..] } else { &[] };
+        entries.iter().zip(&self.pieces)
+    }
+
+    pub fn entry(&self, index: u64) -> Option<&Piece> {
+        self.entries().find(|(entry, _)| entry.index == index).map(|(_, piece)| piece)
+    }
+
+    pub fn log_length(&self) -> u64 {
+        if let Order::Log(_, length) = self.order { length } else { 0 }
+    }
+}
+
+pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) -> Piece {
+    let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
+    let text = session.scenario().named_of_all(item.text.clone());
+    Piece::new(Sign::Chip(Item::new(text).standing(standing)), item.epoch, changed)
 }
 
 /// Converts a node's picture into a cell, and marks the pieces that differ from `before`.
@@ -82,7 +146,7 @@ pub(crate) fn cell(
 ) -> Cell {
     let (scenario, before) = (session.scenario(), before.map(|before| &before.form));
     let named = |text: &str| scenario.named_of_all(text.to_owned());
-    let piece = |sign, changed| Piece { sign, hue: picture.epoch.map(hue), changed };
+    let piece = |sign, changed| Piece::new(sign, picture.epoch, changed);
     let chip = |item: &Item, changed| {
         let item = Item::new(named(&item.text)).version(named(&item.version)).standing(item.standing);
         piece(Sign::Chip(item), changed)
@@ -90,14 +154,12 @@ pub(crate) fn cell(
     let differs = before != Some(&picture.form);
     let (mut pieces, mut order) = match &picture.form {
         Form::Log { items, before: earlier } => {
-            let entry = |item: &LogItem| {
-                let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
-                let was = matches!(before, Some(Form::Log { items, .. }) if items.contains(item));
-                Piece { hue: item.epoch.map(hue), ..chip(&Item::new(&item.text).standing(standing), !was) }
-            };
+            let was = |item| matches!(before, Some(Form::Log { items, .. }) if items.contains(item));
+            let entries =
+                items.iter().zip(*earlier..).map(|(item, before)| Entry { index: item.index, before });
             (
-                items.iter().map(entry).collect(),
-                Order::Log(items.iter().map(|item| item.index).collect(), *earlier),
+                items.iter().map(|item| log_piece(session, item, !was(item))).collect(),
+                Order::Log(entries.collect(), earlier + items.len() as u64),
             )
         }
         Form::Value(item) if item.text.is_empty() => (Vec::new(), Order::Flow),
@@ -122,18 +184,27 @@ pub(crate) fn cell(
             (cells.map(text).collect(), Order::Table(columns))
         }
         &Form::Count { have, need, of } => {
-            let signs = count(have, need, of, picture.settled.as_deref()).into_iter().enumerate();
-            (signs.map(|(place, sign)| piece(sign, differs && place == 0)).collect(), Order::Figure(1))
+            let [figure, verdict] = count(have, need, of, picture.settled.as_deref());
+            let figure = piece(figure, differs);
+            let fraction = piece(Sign::Text(format!("{have}/{of}"), SAID), differs);
+            (vec![figure.clone(), piece(verdict, false)], Order::Figure(vec![vec![figure], vec![fraction]]))
         }
         form => {
             let signs = timed(session, (node, now), form);
-            let order = Order::Figure(if *form == Form::Clock { 2 } else { 1 });
-            (signs.into_iter().map(|sign| piece(sign, false)).collect(), order)
+            let pieces: Vec<Piece> = signs.into_iter().map(|sign| piece(sign, false)).collect();
+            let shorter = match &pieces[..] {
+                [face, time, ..] if *form == Form::Clock => {
+                    vec![vec![face.clone(), time.clone()], vec![time.clone()]]
+                }
+                _ => vec![pieces.iter().take(1).cloned().collect()],
+            };
+            (pieces, Order::Figure(shorter))
         }
     };
     if pieces.is_empty() && !matches!(order, Order::Log(_, 1..)) {
         let changed = differs && before.is_some();
-        (pieces, order) = (vec![Piece { changed, ..Piece::aside("empty") }], Order::Flow);
+        (pieces, order) =
+            (vec![Piece::new(Sign::Text("empty".to_owned(), ASIDE), None, changed)], Order::Flow);
     }
     let title = format!("{}, {}: {}", name_of(scenario, node), picture.name, in_words(&pieces, &order));
     Cell { pieces, order, title }
@@ -141,7 +212,7 @@ pub(crate) fn cell(
 
 /// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`.
 /// A count that is over names its subject instead.
-fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> Vec<Sign> {
+fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> [Sign; 2] {
     let verdict = match need {
         _ if have < need => "too few",
         _ if have >= of => "all",
@@ -155,7 +226,7 @@ fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> Vec<Sign> {
         Sign::Text(format!("{have} of {of}, needs {need}"), SAID)
     };
     let words = settled.map_or_else(|| verdict.to_owned(), |subject| format!("of {subject}"));
-    vec![figure, Sign::Text(words, SAID)]
+    [figure, Sign::Text(words, SAID)]
 }
 
 /// Renders a clock or countdown from the node's own clock. Empty for other forms.
@@ -198,11 +269,7 @@ pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Ce
         None => format!("{request} waits"),
     };
     let title = format!("{}: {words}", name_of(session.scenario(), node));
-    Some(Cell {
-        pieces: vec![Piece { sign: Sign::Text(words, CALL), hue: None, changed: false }],
-        order: Order::Flow,
-        title,
-    })
+    Some(Cell { pieces: vec![Piece::new(Sign::Text(words, CALL), None, false)], order: Order::Flow, title })
 }
 
 fn in_words(pieces: &[Piece], order: &Order) -> String {
@@ -229,7 +296,7 @@ fn in_words(pieces: &[Piece], order: &Order) -> String {
         };
         Some(if piece.changed { said + " (changed)" } else { said })
     };
-    let earlier =
-        if let Order::Log(_, before @ 1..) = order { Some(format!("{before} earlier")) } else { None };
+    let before = if let Order::Log(_, length) = order { length - pieces.len() as u64 } else { 0 };
+    let earlier = (before > 0).then(|| format!("{before} earlier"));
     earlier.into_iter().chain(pieces.iter().enumerate().filter_map(say)).collect::<Vec<_>>().join(", ")
 }

@@ -1,6 +1,7 @@
 //! State pictures: lists those that a run offers, and reads them for a node after an event.
 
 pub(crate) mod cells;
+pub(crate) mod contrast;
 pub(crate) mod decisions;
 pub(crate) mod survey;
 

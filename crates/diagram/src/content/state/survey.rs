@@ -1,6 +1,7 @@
 //! Samples a run to learn which state pictures a view has and how large they get.
 
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Form, Picture};
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
@@ -38,11 +39,12 @@ pub(crate) struct Survey {
 }
 
 /// The samples of one named picture.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Subject {
     pub name: &'static str,
     /// Whether the name refers to a field of the node view rather than a picture.
     pub is_field: bool,
+    pub is_count: bool,
     /// The samples inside the time span.
     pub within: Vec<Cell>,
     /// The samples outside the time span.
@@ -69,6 +71,10 @@ pub(crate) fn samples(trace: &Trace, (from, to): (Ns, Ns), budget: usize) -> Vec
     all
 }
 
+pub(crate) fn has_own_logs(session: &dyn Session) -> bool {
+    session.log(NodeId::server(0), Key::START, 0, 0).is_some_and(|log| log.shared.is_none())
+}
+
 impl Survey {
     /// Samples the named pictures, or the default ones. Unknown names are ignored.
     pub fn new(session: &dyn Session, names: Option<&[String]>, span: (Ns, Ns)) -> Survey {
@@ -92,7 +98,7 @@ impl Survey {
         let mut found = std::mem::take(&mut survey.subjects);
         let subject = |name| match found.iter().position(|found| found.name == name && !found.is_field) {
             Some(place) => found.swap_remove(place),
-            None => Subject { name, is_field: false, within: Vec::new(), beyond: Vec::new() },
+            None => Subject { name, ..Subject::default() },
         };
         let subjects = legend.shown().map(subject).collect();
         let blank = survey.blank.iter().copied().filter(|node| node.is_client()).collect();
@@ -134,7 +140,8 @@ impl Survey {
                 continue;
             }
             let is_field = !offered.contains(&name);
-            let mut subject = Subject { name, is_field, within: Vec::new(), beyond: Vec::new() };
+            let is_count = matches!(first.form, Form::Count { .. });
+            let mut subject = Subject { name, is_field, is_count, ..Subject::default() };
             for (own, &(node, count, is_within)) in read.iter().zip(&samples) {
                 let Some(picture) = own.iter().find(|picture| picture.name == name) else { continue };
                 let cells = if is_within { &mut subject.within } else { &mut subject.beyond };
@@ -148,9 +155,7 @@ impl Survey {
         let within = samples.iter().filter(|&&(.., is_within)| is_within);
         survey.calls =
             within.filter_map(|&(node, count, _)| Some((node, call(session, node, count)?))).collect();
-        let log =
-            |&(node, count, _): &(NodeId, u32, bool)| session.log(node, after(trace, node, count), 0, 0);
-        survey.own_logs = samples.iter().take(1).filter_map(log).any(|log| log.shared.is_none());
+        survey.own_logs = has_own_logs(session);
         survey
     }
 

@@ -1,11 +1,12 @@
 //! Lays out the pieces of state pictures within a column. All lengths are in em.
 
 use lightcone_sim::pictures::Item;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::sort_by_key;
 
-use crate::base::text::{bold_width, width};
+use crate::base::text::{BOLD, bold_width, shorten, width};
 use crate::content::state::cells::{ASIDE, Cell, Order, Piece, SAID, Sign};
 use crate::content::state::survey::Subject;
+use crate::layout::tail::logs::{fold_width, log, slots};
 
 /// The height of a box, a ring or a clock.
 pub(crate) const BOX: f64 = 1.5;
@@ -21,11 +22,11 @@ pub(crate) const LINE: (f64, f64) = (1.85, 1.35);
 const MORE: f64 = 2.6;
 /// The preferred maximum width of a row of pieces. Longer rows wrap.
 const LONG: f64 = 15.0;
-/// The preferred maximum width of a log. Longer logs show only their end.
+/// The preferred maximum width of a log. Longer logs fold.
 const LOG: f64 = 19.0;
 /// A log of single digits may be wider, so that the twelve terms of Figure 7 in the Raft paper fit.
 const DIGITS_LOG: f64 = 27.0;
-/// The maximum number of pieces in a cell.
+/// The maximum number of items in a cell.
 const MOST: usize = 48;
 
 /// A piece with its offset from the cell's left edge (`x`) and vertical centre (`y`).
@@ -76,18 +77,24 @@ fn lines_in(height: f64, pitch: f64) -> usize {
 
 /// The minimum useful width of a subject's pictures, and the width that shows them in full.
 pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
-    let least = |cell: &Cell| match cell.order {
-        Order::Figure(figure) => length(&cell.pieces[..figure.min(cell.pieces.len())]).min(LONG),
-        _ => {
-            widest(cell.pieces.iter().map(wide)).min(LONG * 0.7)
-                + if cell.pieces.len() > 1 { MORE } else { 0.0 }
+    let least = |cell: &Cell| {
+        let piece = widest(cell.pieces.iter().map(wide)).min(LONG * 0.7);
+        match &cell.order {
+            Order::Figure(shorter) => length(&shorter[0]).min(LONG),
+            // An entry may stand between two counts.
+            &Order::Log(_, entries @ 3..) => piece + 2.0 * fold_width(entries),
+            _ if cell.pieces.len() > 1 => piece + MORE,
+            _ => piece,
         }
     };
     let entry = widest(subject.within.iter().flat_map(|cell| &cell.pieces).map(wide)) + GAP;
     let longest = if entry <= BOX + GAP { DIGITS_LOG } else { LOG };
     let whole = |cell: &Cell| match cell.order {
-        Order::Log(_, before) => (entry * cell.pieces.len() as f64 + if before > 0 { MORE } else { 0.0 })
-            .min(longest.max(entry * 2.0 + MORE)),
+        Order::Log(_, entries) => {
+            let read = cell.pieces.len() as u64;
+            let all = entry * read as f64 + fold_width(entries - read);
+            all.min(longest.max(entry * 2.0 + MORE))
+        }
         Order::Table(_) => 0.0,
         // Reserve a fixed width, since a countdown's text can be longer between the sampled events.
         Order::Figure(_) if matches!(cell.pieces[0].sign, Sign::Ring(_)) => BOX + GAP + width("88.8 ms", 1.0),
@@ -137,45 +144,6 @@ pub(crate) fn arrange(cells: &[&Cell], (room, height): (f64, f64), aligned: bool
     Grid { cells: cells.iter().map(place).collect(), above }
 }
 
-/// The (x, width) of the last log indices that fit.
-fn slots(cells: &[&Cell], room: f64) -> Map<u64, (f64, f64)> {
-    let (mut widths, mut is_cut) = (Map::<u64, f64>::new(), false);
-    for cell in cells {
-        let Order::Log(indices, before) = &cell.order else { continue };
-        is_cut |= *before > 0;
-        for (&index, piece) in indices.iter().zip(&cell.pieces) {
-            let known = widths.or_default(index);
-            *known = known.max(wide(piece));
-        }
-    }
-    let mut all: Vec<(u64, f64)> = widths.iter().map(|(&index, &wide)| (index, wide)).collect();
-    let count = all.last().map_or(0.0, |(last, _)| width(&format!("+{last}"), 1.0) + GAP);
-    let used = |all: &[(u64, f64)]| all.iter().map(|(_, wide)| wide + GAP).sum::<f64>() - GAP;
-    while !all.is_empty() && used(&all) + if is_cut { count } else { 0.0 } > room {
-        all.remove(0);
-        is_cut = true;
-    }
-    let mut x = if is_cut { count } else { 0.0 };
-    let slot = |(index, wide): (u64, f64)| {
-        x += wide + GAP;
-        (index, (x - wide - GAP, wide))
-    };
-    all.into_iter().map(slot).collect()
-}
-
-fn log(cell: &Cell, slots: &Map<u64, (f64, f64)>) -> Vec<PlacedPiece> {
-    let Order::Log(indices, before) = &cell.order else { return Vec::new() };
-    let entry = |(index, piece): (&u64, &Piece)| {
-        Some(PlacedPiece { x: slots.get(index)?.0, y: 0.0, piece: piece.clone() })
-    };
-    let mut placed: Vec<PlacedPiece> = indices.iter().zip(&cell.pieces).filter_map(entry).collect();
-    let hidden = before + (indices.len() - placed.len()) as u64;
-    if hidden > 0 {
-        placed.insert(0, PlacedPiece { x: 0.0, y: 0.0, piece: Piece::aside(format!("+{hidden}")) });
-    }
-    placed
-}
-
 /// The tables' column names and column boundaries. `None` if no cell is a table.
 fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)> {
     let names = cells
@@ -190,19 +158,33 @@ fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)>
     Some((names, edges))
 }
 
-/// Shrinks a list to `most` items. Removes from the end, unchanged items first.
-fn keep<T>(all: &mut Vec<T>, most: usize, has_changed: impl Fn(&T) -> bool) {
-    while all.len() > most {
-        all.remove(all.iter().rposition(|one| !has_changed(one)).unwrap_or(all.len() - 1));
+/// Keeps the `most` items of highest rank in their order, and counts the others. Of equal ranks, the first stay.
+fn keep(cell: &Cell, most: usize) -> (Vec<&[Piece]>, Option<Piece>) {
+    let items: Vec<&[Piece]> = cell.items().collect();
+    let folded = items.len().saturating_sub(most);
+    if folded == 0 {
+        return (items, None);
     }
+
+    let mut places: Vec<usize> = (0..items.len()).collect();
+    sort_by_key(&mut places, |&place| (items[place].iter().map(Piece::rank).max(), items.len() - place));
+    let changed = places[..folded].iter().flat_map(|&place| items[place]).any(|piece| piece.changed);
+    let kept = (0..items.len()).filter(|place| places[folded..].contains(place));
+    (kept.map(|place| items[place]).collect(), Some(Piece::fold(folded as u64, changed)))
 }
 
 fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPiece> {
-    let mut rows: Vec<&[Piece]> = cell.pieces.chunks((edges.len() - 1).max(1)).collect();
-    let (all, lines, end) = (rows.len(), lines_in(height, LINE.1), edges[edges.len() - 1]);
-    // The count of omitted rows goes at the end of the last row or, if it does not fit, on its own line.
+    let all = cell.items().len();
+    let lines = lines_in(height, LINE.1);
+    let end = edges[edges.len() - 1];
+
+    // The count of folded rows goes at the end of the last row or, if it does not fit, on its own line.
     let own_line = all > lines && end - GAP + width(&format!("+{all}"), 1.0) > room;
-    keep(&mut rows, lines - usize::from(own_line), |row| row.iter().any(|piece| piece.changed));
+    if own_line && lines == 1 {
+        return flow(cell, (room, height));
+    }
+    let (rows, count) = keep(cell, lines - usize::from(own_line));
+
     let last = (rows.len() + usize::from(own_line)).saturating_sub(1) as f64;
     let y = |line: f64| (line - last / 2.0) * LINE.1;
     let mut placed = Vec::new();
@@ -213,53 +195,92 @@ fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPie
             piece: piece.clone(),
         }));
     }
-    if all > rows.len() {
-        let piece = Piece::aside(format!("+{}", all - rows.len()));
+    if let Some(piece) = count {
         placed.push(PlacedPiece { x: if own_line { 0.0 } else { end - GAP }, y: y(last), piece });
     }
     placed
 }
 
-/// Lays out pieces with line wrapping. Pieces that do not fit are replaced by a count such as `+3`.
+/// Lays out pieces with line wrapping. Items that do not fit fold into a count such as `+3`. A figure takes a shorter
+/// form instead.
 pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> {
-    let said = cell.pieces.iter().filter(|piece| wide(piece) > 0.0);
-    let mut pieces: Vec<Piece> = said.flat_map(|piece| broken(piece, room)).collect();
-    let (all, pitch) = (pieces.len(), pitch(&pieces));
-    let mut most = all.min(MOST);
-    loop {
-        keep(&mut pieces, most, |piece| piece.changed);
-        let is_whole = most == all || matches!(cell.order, Order::Figure(figure) if most >= figure);
-        let count = (!is_whole).then(|| Piece::aside(format!("+{}", all - most)));
-        let (mut x, mut line, mut placed) = (0.0, 0, Vec::new());
-        for piece in pieces.iter().chain(&count) {
-            if x > 0.0 && x + wide(piece) > room + 0.01 {
-                (x, line) = (0.0, line + 1);
-            }
-            placed.push(PlacedPiece { x, y: line as f64 * pitch, piece: piece.clone() });
-            x += wide(piece) + GAP;
+    let unwrapped = |pieces: &[Piece]| wrapped(pieces, (f64::INFINITY, height)).unwrap_or_default();
+    if let Order::Figure(shorter) = &cell.order {
+        let fitting = [&cell.pieces].into_iter().chain(shorter).find(|form| length(form) <= room + 0.01);
+        return unwrapped(fitting.unwrap_or(&shorter[shorter.len() - 1]));
+    }
+
+    let whole = |most: usize| {
+        let (items, count) = keep(cell, most);
+        let mut pieces = items.concat();
+        pieces.extend(count);
+        wrapped(&pieces, (room, height))
+    };
+    let most = cell.items().len().min(MOST);
+    let placed = (1..=most).rev().find_map(whole).or_else(|| shortened(cell, (room, height)));
+    placed.unwrap_or_else(|| unwrapped(keep(cell, 0).1.as_slice()))
+}
+
+/// Lays out a cell that has no room for one whole item. Shortens the most important one.
+fn shortened(cell: &Cell, (room, height): (f64, f64)) -> Option<Vec<PlacedPiece>> {
+    let (items, count) = keep(cell, 1);
+    let item = *items.first()?;
+    let changed = item.iter().any(|piece| piece.changed);
+    let with_count = |sign: Sign| {
+        let pieces: Vec<Piece> =
+            [Piece { sign, changed, ..item[0] }].into_iter().chain(count.clone()).collect();
+        wrapped(&pieces, (room, height))
+    };
+
+    // A value matters more than its version.
+    if let Sign::Chip(chip) = &item[0].sign
+        && let Some(placed) = with_count(Sign::Chip(chip.clone().version("…")))
+    {
+        return Some(placed);
+    }
+
+    let class = words(&item[0])?.1;
+    let text = item.iter().filter_map(words).map(|(text, _)| text).collect::<Vec<_>>().join(" ");
+    let longest = (room * lines_in(height, LINE.1) as f64).min(bold_width(&text, 1.0)).ceil() as u32;
+    (1..=longest).rev().find_map(|em| with_count(Sign::Text(shorten(&text, BOLD, f64::from(em))?, class)))
+}
+
+/// Sets pieces in lines. `None` if they do not fit.
+fn wrapped(pieces: &[Piece], (room, height): (f64, f64)) -> Option<Vec<PlacedPiece>> {
+    let visible = pieces.iter().filter(|piece| wide(piece) > 0.0);
+    let pieces: Vec<Piece> = visible.flat_map(|piece| broken(piece, room)).collect();
+    let pitch = pitch(&pieces);
+
+    let mut placed = Vec::new();
+    let (mut x, mut line) = (0.0, 0);
+    for piece in pieces {
+        let wide = wide(&piece);
+        if x + wide > room + 0.01 {
+            (x, line) = (0.0, line + 1);
         }
-        // Keep a figure and its text on one line.
-        let lines = if matches!(cell.order, Order::Figure(figure) if most > figure) {
-            1
-        } else {
-            lines_in(height, pitch)
-        };
-        if most == 0 || line < lines && pieces.iter().all(|piece| wide(piece) <= room + 0.01) {
-            placed.iter_mut().for_each(|placed| placed.y -= line as f64 * pitch / 2.0);
-            return placed;
+        if wide > room + 0.01 || line >= lines_in(height, pitch) {
+            return None;
         }
-        most -= 1;
+        placed.push(PlacedPiece { x, y: line as f64 * pitch, piece });
+        x += wide + GAP;
+    }
+    placed.iter_mut().for_each(|placed| placed.y -= line as f64 * pitch / 2.0);
+    Some(placed)
+}
+
+/// A piece as plain text, and the text's class.
+fn words(piece: &Piece) -> Option<(String, &'static str)> {
+    match &piece.sign {
+        Sign::Chip(item) => Some((format!("{} {}", item.text, item.version), SAID)),
+        Sign::Text(text, class) => Some((text.clone(), class)),
+        _ => None,
     }
 }
 
 /// Wraps a piece that is wider than `room` into several lines of text.
 fn broken(piece: &Piece, room: f64) -> Vec<Piece> {
-    let (text, class) = match &piece.sign {
-        _ if wide(piece) <= room + 0.01 => return vec![piece.clone()],
-        Sign::Chip(item) => (format!("{} {}", item.text, item.version), SAID),
-        Sign::Text(text, class) => (text.clone(), *class),
-        _ => return vec![piece.clone()],
-    };
+    let too_wide = Some(piece).filter(|piece| wide(piece) > room + 0.01);
+    let Some((text, class)) = too_wide.and_then(words) else { return vec![piece.clone()] };
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_inclusive([' ', ',', ';']) {
         match lines.last_mut() {

@@ -4,6 +4,8 @@
 //! The tail's size is computed from samples of the run, and so does not depend on the playhead.
 
 pub(crate) mod cells;
+pub(crate) mod columns;
+mod logs;
 mod spans;
 
 use std::cell::RefCell;
@@ -21,9 +23,10 @@ use crate::base::view::{Flow, View};
 use crate::content::names::name_of;
 use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
-use crate::content::state::survey::{Subject, Survey};
+use crate::content::state::survey::Survey;
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, PlacedPiece, height_of, length, needs, wanted};
+use crate::layout::tail::cells::{LINE, PlacedPiece, height_of, length, wanted};
+use crate::layout::tail::columns::{Column, divide, progress_widths};
 
 /// A node's pictures after each of its events.
 type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
@@ -32,14 +35,16 @@ type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
 pub(crate) const EDGE: f64 = 0.8;
 /// The gap between columns, in em.
 const APART: f64 = 1.2;
-/// The width in em that is enough to show a useful part of a wide picture.
-const USEFUL: f64 = 11.0;
 /// The fraction of the viewport's length available to the default pictures, and to pictures that the view names.
 const SHARE: (f64, f64) = (0.28, 0.42);
 /// The same for the pictures that the protocol chooses.
 const AUTO_SHARE: f64 = 0.31;
 /// The number of rows always allowed below vertical lanes, however small the viewport.
 const ROWS: usize = 5;
+/// The fraction of the viewport's length that named pictures may take if that gives every node its row.
+const ALL_ROWS_SHARE: f64 = 0.56;
+/// The length in em of a tail that only says that it has no room.
+const STRIP: f64 = 1.6;
 /// The maximum number of nodes side by side below vertical lanes.
 const ABREAST: usize = 3;
 
@@ -49,8 +54,11 @@ pub(crate) struct Tail {
     pub survey: Rc<Survey>,
     /// The length along the time axis, in px.
     pub size: f64,
-    /// The (offset within a row, width) of each subject that fits.
-    pub columns: Vec<(f64, f64)>,
+    pub columns: Vec<Column>,
+    /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
+    pub progress: (f64, f64),
+    /// The note that names the pictures without a column, and the position of its left end.
+    pub note: Option<(String, (f64, f64))>,
     pub rows: Vec<Row>,
     /// The width and height of a row's pictures.
     pub room: (f64, f64),
@@ -58,8 +66,8 @@ pub(crate) struct Tail {
     pub blocks: Vec<f64>,
     /// The width of the node name before each row. 0 if the rows are at their lanes' ends.
     pub name: f64,
-    /// The number of nodes omitted for lack of room.
-    pub more: usize,
+    /// The nodes beyond those of `rows`. They compete with those for a row at each moment.
+    pub more: Vec<NodeId>,
     /// Changes since this time are highlighted. `None` highlights the changes of the last event.
     since: Option<Ns>,
     /// A cache of each node's pictures: the current ones, and the baseline for highlighting changes.
@@ -126,15 +134,32 @@ impl Layout {
         let mut tail = Tail { survey, decisions, since: span.map(|span| span.0), ..Tail::default() };
         match view.flow {
             _ if tail.survey.subjects.is_empty() => {}
-            Flow::LeftToRight => tail.beside(&self),
+            Flow::LeftToRight => tail.beside(&self, session),
             Flow::TopToBottom => tail.below(&self, session),
         }
-        // Pictures that nobody asked for leave at least half of the viewport to the diagram.
-        if view.has_auto_state() && self.gutter + tail.size > self.space.along_px / 2.0 {
-            tail.size = 0.0;
+        if view.has_auto_state() && tail.size > self.room_for_auto_state() {
+            tail.collapse(&self);
         }
         self.tail = tail;
         self
+    }
+
+    /// Pictures that nobody asked for leave at least half of the viewport to the diagram. In px.
+    fn room_for_auto_state(&self) -> f64 {
+        (self.space.along_px / 2.0 - self.gutter).max(0.0)
+    }
+
+    /// The length in em that the tail should not exceed.
+    fn tail_room(&self) -> f64 {
+        let along = self.space.along_px;
+        let px = match self.view.state {
+            None => along * SHARE.0,
+            Some(_) if self.view.has_auto_state() => {
+                (along * AUTO_SHARE).min(self.room_for_auto_state() - 1.0)
+            }
+            Some(_) => along * SHARE.1,
+        };
+        px / self.view.text_px
     }
 
     /// The nodes that have a lane to themselves.
@@ -147,16 +172,20 @@ impl Layout {
 
 impl Tail {
     /// Places each row at the end of its horizontal lane.
-    fn beside(&mut self, layout: &Layout) {
+    fn beside(&mut self, layout: &Layout, session: &dyn Session) {
         let text = layout.view.text_px;
         let pictured = layout.single_lanes().filter(|node| !self.survey.blank.contains(node));
         let gap = pictured.map(|node| layout.lanes.gap_of(node)).fold(layout.lanes.gap, f64::min);
         let height = (gap / text - 0.3).min(8.0);
-        let room = layout.space.along_px / text * share(&layout.view) - 2.0 * EDGE;
-        let wide = self.divide(&layout.view, (room, height));
+        let room = layout.tail_room() - 2.0 * EDGE;
+        let wide = self.divide(session, &layout.view, (room, height));
         let calls =
             self.survey.calls.iter().map(|(_, call)| wanted(&call.pieces, height)).fold(0.0, f64::max);
-        self.room = (wide.max(calls.min(room)), height);
+        let wide = wide.max(calls.min(room));
+        let note = no_room_for(&self.folded(), wide + EDGE / 2.0);
+        self.room = (note.as_ref().map_or(wide, |note| wide.max(width(note, 1.0) - EDGE / 2.0)), height);
+        self.note = note.map(|note| (note, (EDGE, layout.lanes.size / text - 0.8)));
+
         self.size = ((self.room.0 + 2.0 * EDGE) * text).ceil();
         self.blocks = vec![EDGE];
         let row = |node| Some(Row { node, x: EDGE, y: layout.lanes.across(node)? / text });
@@ -172,21 +201,26 @@ impl Tail {
         let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + 0.7;
         self.name = nodes.iter().chain(&callers).map(name).fold(1.0, f64::max);
         let across = layout.lanes.size.min(layout.space.across_px.max(text * 24.0)) / text - 2.0 * EDGE;
-        let wide = self.divide(&layout.view, (across - self.name, LINE.0));
+        let wide = self.divide(session, &layout.view, (across - self.name, LINE.0));
         let abreast = (((across + APART) / (self.name + wide + APART)) as usize).clamp(1, ABREAST);
-        let columns = || survey.subjects.iter().zip(&self.columns);
-        let cells =
-            || columns().flat_map(|(subject, column)| subject.within.iter().map(|cell| (cell, column.1)));
+        let columns = self.columns.clone();
+        let samples = |column: &Column| survey.subjects[column.subject].within.iter();
+        let cells = || columns.iter().flat_map(|column| samples(column).map(|cell| (cell, column.width)));
+
         let top = if cells().any(|(cell, _)| matches!(cell.order, Order::Table(_))) { 3.0 } else { 1.7 };
-        let room = layout.space.along_px / text * share(&layout.view) - top;
+        let room = layout.tail_room() - top;
         let most = ((room / LINE.0) as usize).max(ROWS) * abreast;
-        if nodes.len() > most {
-            self.more = nodes.len() - (most - 1);
-            nodes.truncate(most - 1);
+        let all_rows = (top + nodes.len().div_ceil(abreast) as f64 * LINE.0) * text;
+        let shows_all =
+            layout.view.named_state().is_some() && all_rows <= layout.space.along_px * ALL_ROWS_SHARE;
+        if nodes.len() > most && !shows_all {
+            self.more = nodes.split_off(most - 1);
         }
+
         // Stack logs in a single column, so that their indices line up.
         let has_logs = cells().any(|(cell, _)| matches!(cell.order, Order::Log(..))) && nodes.len() <= ROWS;
-        let lines = if has_logs { nodes.len() } else { (nodes.len() + self.more.min(1)).div_ceil(abreast) };
+        let lines =
+            if has_logs { nodes.len() } else { (nodes.len() + self.more.len().min(1)).div_ceil(abreast) };
         // Drop the clients' rows first, since their bars already show the calls.
         let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
         let blocks = (nodes.len() + callers.len()).div_ceil(with_callers.max(1)).max(1) as f64;
@@ -194,11 +228,12 @@ impl Tail {
             self.name + length(&call.pieces) + APART <= (across + APART) / blocks
         };
         let has_callers =
-            self.more == 0 && with_callers <= lines.max(ROWS - 1) && survey.calls.iter().all(fits);
+            self.more.is_empty() && with_callers <= lines.max(ROWS - 1) && survey.calls.iter().all(fits);
         let lines = if has_callers { with_callers } else { lines }.max(1);
         let headed = nodes.len().div_ceil(lines);
         nodes.extend(callers.into_iter().filter(|_| has_callers));
-        let step = (across + APART) / (nodes.len() + self.more.min(1)).div_ceil(lines).max(1) as f64;
+
+        let step = (across + APART) / (nodes.len() + self.more.len().min(1)).div_ceil(lines).max(1) as f64;
         let whole = cells().map(|(cell, room)| height_of(cell, room)).fold(0.0, f64::max);
         let height = whole.min(room / lines as f64).max(LINE.0);
         let left = EDGE + self.name;
@@ -210,42 +245,54 @@ impl Tail {
         self.rows = nodes.iter().enumerate().map(row).collect();
         self.room = (step - APART - self.name, height);
         self.blocks = (0..headed).map(|block| left + step * block as f64).collect();
-        self.size = ((top + height * lines as f64 + 0.3) * text).ceil();
+        let bottom = self.place_note(EDGE + across, top + height * lines as f64);
+        self.size = ((bottom + 0.3) * text).ceil();
     }
 
-    /// Divides a row's width among the subjects, dropping the last ones if they do not fit. Returns the width used.
-    fn divide(&mut self, view: &View, (room, height): (f64, f64)) -> f64 {
-        let measure = |subject: &Subject| {
-            let ((least, whole), heading) = (needs(subject, height), heading_width(subject.name, view.flow));
-            (least.max(heading), whole.max(heading))
-        };
-        let mut all: Vec<(f64, f64)> = self.survey.columns().iter().map(measure).collect();
-        let sum = |all: &[(f64, f64)], of: fn(&(f64, f64)) -> f64| {
-            all.iter().map(|one| of(one) + APART).sum::<f64>() - APART
-        };
-        let is_too_wide = |all: &[(f64, f64)]| match (view.named_state(), view.flow) {
-            (None, _) => sum(all, |one| one.1.min(USEFUL).max(one.0)) > room,
-            (_, Flow::LeftToRight) => sum(all, |one| one.0) > room * 1.4,
-            (_, Flow::TopToBottom) => sum(all, |one| one.0) > room,
-        };
-        while all.len() > 1 && is_too_wide(&all) {
-            all.pop();
+    /// Places the note after the last heading, or else below the rows. Returns the y at which the tail ends.
+    fn place_note(&mut self, right: f64, bottom: f64) -> f64 {
+        let folded = self.folded();
+        let Some(note) = no_room_for(&folded, right - EDGE) else { return bottom };
+        let heading = |last: &Column| last.x + width(self.survey.subjects[last.subject].name, 1.0);
+        let free =
+            right - self.blocks.last().unwrap_or(&0.0) - self.columns.last().map_or(0.0, heading) - APART;
+        if let Some(short) = no_room_for(&folded, free).filter(|short| width(short, 1.0) <= free) {
+            let x = right - width(&short, 1.0);
+            self.note = Some((short, (x, 0.9)));
+            return bottom;
         }
-        // Hand out spare width in rounds, most important picture first, so that all reach a useful width before any
-        // gets more.
-        let mut spare = room - sum(&all, |one| one.0);
-        for most in [USEFUL / 2.0, USEFUL, f64::INFINITY] {
-            for (has, wants) in &mut all {
-                let more = (wants.min(most) - *has).min(spare).max(0.0);
-                (*has, spare) = (*has + more, spare - more);
-            }
-        }
-        let mut x = 0.0;
-        for (wide, _) in all {
-            self.columns.push((x, wide));
-            x += wide + APART;
-        }
-        x - APART
+        self.note = Some((note, (EDGE, bottom + LINE.1 / 2.0)));
+        bottom + LINE.1
+    }
+
+    /// Replaces all pictures with a note along the tail's edge.
+    fn collapse(&mut self, layout: &Layout) {
+        let text = layout.view.text_px;
+        self.columns.clear();
+        self.rows.clear();
+        self.more.clear();
+        self.size = (STRIP * text).ceil();
+        let room = layout.lanes.size.min(layout.space.across_px.max(text * 24.0)) / text - 2.0 * EDGE;
+        self.note = no_room_for(&self.folded(), room).map(|note| (note, (EDGE, STRIP / 2.0)));
+    }
+
+    /// Divides a row's width among the columns and the progress. Returns the width used.
+    fn divide(&mut self, session: &dyn Session, view: &View, (room, height): (f64, f64)) -> f64 {
+        let (fraction, dots) = progress_widths(&self.survey, session.trace().nodes().servers.into());
+        let is_below = self.survey.progress == 0 || height >= LINE.0 + LINE.1;
+        let reserved = if is_below { 0.0 } else { APART + fraction };
+        self.columns = divide(&self.survey, view, (room - reserved, height));
+
+        let end = self.columns.last().map_or(0.0, |last| last.x + last.width);
+        self.progress = if is_below { (0.0, LINE.0) } else { (end + APART, 0.0) };
+        end.max(self.progress.0 + dots.min(room - self.progress.0).max(fraction))
+    }
+
+    /// The names of the pictures that got no column.
+    pub fn folded(&self) -> Vec<&'static str> {
+        let subjects = self.survey.columns().iter().enumerate();
+        let folded = subjects.filter(|(place, _)| self.columns.iter().all(|column| column.subject != *place));
+        folded.map(|(_, subject)| subject.name).collect()
     }
 
     /// A node's cell for each subject at `now`, and the status of its latest call.
@@ -276,18 +323,10 @@ impl Tail {
     }
 }
 
-fn share(view: &View) -> f64 {
-    match view.state {
-        None => SHARE.0,
-        Some(_) if view.has_auto_state() => AUTO_SHARE,
-        Some(_) => SHARE.1,
-    }
-}
-
-/// The width of a column heading. With horizontal lanes, its last word may wrap to a second line.
-fn heading_width(name: &str, flow: Flow) -> f64 {
-    match name.rsplit_once(' ').filter(|_| flow == Flow::LeftToRight) {
-        Some((first, last)) => width(first, 1.0).max(width(last, 1.0)),
-        None => width(name, 1.0),
-    }
+/// Names the pictures or nodes that are left out, in at most `room` em. Counts them if their names do not fit.
+pub(crate) fn no_room_for(names: &[&str], room: f64) -> Option<String> {
+    let list = names.join(", ");
+    let wordings = [format!("no room for {list}"), format!("+ {list}")];
+    let named = wordings.into_iter().find(|wording| width(wording, 1.0) <= room);
+    (!names.is_empty()).then(|| named.unwrap_or_else(|| format!("+{} more", names.len())))
 }

@@ -6,19 +6,23 @@ pub(crate) mod stays;
 
 use std::rc::Rc;
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::sort_by_key;
 
-use crate::base::place::at;
-use crate::base::scene::{Anchor, Layer, TAIL};
+use crate::base::place::{at, px};
+use crate::base::scene::{Anchor, Geometry, Layer, TAIL};
 use crate::base::text::width;
 use crate::base::view::{Flow, Frame};
 use crate::content::names::name_of;
 use crate::content::state::LOG;
-use crate::content::state::cells::{ASIDE, Cell};
+use crate::content::state::cells::{ASIDE, Cell, Sign};
+use crate::content::state::contrast::{are_alike, compare};
 use crate::layout::Layout;
-use crate::layout::tail::Row;
 use crate::layout::tail::cells::{GAP, LINE, arrange, flow, height_of};
+use crate::layout::tail::columns::Column;
+use crate::layout::tail::{Row, no_room_for};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
 
@@ -46,19 +50,19 @@ impl Layout {
             0.0,
         );
         pen.line("edge", "tail-edge", at(self.gutter + 0.5, 0.0), at(self.gutter + 0.5, self.lanes.size));
+
         let sight = near - self.lanes.gap..=far + self.lanes.gap;
         let rows = tail.rows.iter().filter(|row| tail.name > 0.0 || sight.contains(&(row.y * text)));
-        let rows: Vec<RowCells> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
+        let mut rows: Vec<RowCells> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
+        let folded = self.choose_rows(session, now, &mut rows);
+
         let mut signs = Signs::new(self.view.flow.xy(at(self.gutter, 0.0)), text);
-        (0..tail.columns.len()).for_each(|column| self.column_of_state(&mut signs, session, column, &rows));
+        for column in &tail.columns {
+            self.column_of_state(&mut signs, (session, now), column, &mut rows);
+        }
         rows.iter().for_each(|row| self.name_and_call(&mut signs, session, row));
         rows.iter().for_each(|row| self.progress(&mut signs, row));
-        if let Some(last) = tail.rows.last().filter(|_| tail.more > 0) {
-            let place = (last.x - tail.name, last.y + tail.room.1);
-            signs
-                .text(ASIDE, place, Anchor::Start, &format!("+{}", tail.more))
-                .title(format!("{} more nodes", tail.more));
-        }
+        self.name_folded(&mut signs, session, &folded);
         pen.shapes.extend(signs.shapes());
         Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
     }
@@ -68,10 +72,87 @@ impl Layout {
         self.state(session, frame.now, (0.0, far))
     }
 
-    fn column_of_state(&self, signs: &mut Signs, session: &dyn Session, column: usize, rows: &[RowCells]) {
+    /// If there are more nodes than rows, gives the rows to the nodes that count towards a quorum, to one node of each
+    /// distinct state, and to those that have changed. Returns the nodes that get none.
+    fn choose_rows(&self, session: &dyn Session, now: Key, rows: &mut Vec<RowCells>) -> Vec<NodeId> {
         let tail = &self.tail;
-        let ((x, room), name) = (tail.columns[column], tail.survey.subjects[column].name);
-        for (row, (cells, _)) in rows {
+        if tail.more.is_empty() {
+            return Vec::new();
+        }
+        let acting = session.trace().last_event(now).map(|event| event.node);
+        let more = tail
+            .more
+            .iter()
+            .enumerate()
+            .filter(|&(place, &node)| place < LANES as usize || Some(node) == acting);
+        rows.extend(more.map(|(_, &node)| (Row { node, ..tail.rows[0] }, tail.cells(session, node, now))));
+
+        let cells = |place: usize| &rows[place].1.0;
+        let rank = |place: usize| {
+            let changed =
+                cells(place).iter().flatten().flat_map(|cell| &cell.pieces).any(|piece| piece.changed);
+            let counts = tail
+                .survey
+                .subjects
+                .iter()
+                .zip(cells(place))
+                .any(|(subject, cell)| subject.is_count && cell.is_some());
+            let is_distinct = (0..place).all(|earlier| !is_same_state(cells(earlier), cells(place)));
+            (changed && Some(rows[place].0.node) == acting, counts, is_distinct, changed, rows.len() - place)
+        };
+        let mut ranked: Vec<_> = (0..rows.len()).map(|place| (rank(place), rows[place].0.node)).collect();
+        sort_by_key(&mut ranked, |it| it.0);
+        let is_kept = |node: NodeId| ranked.iter().rev().take(tail.rows.len()).any(|it| it.1 == node);
+
+        rows.retain(|(row, _)| is_kept(row.node));
+        for ((row, _), place) in rows.iter_mut().zip(&tail.rows) {
+            *row = Row { node: row.node, ..*place };
+        }
+        let nodes = tail.rows.iter().map(|row| row.node).chain(tail.more.iter().copied());
+        nodes.filter(|&node| !is_kept(node)).collect()
+    }
+
+    /// Names the pictures and the nodes that have no room.
+    fn name_folded(&self, signs: &mut Signs, session: &dyn Session, nodes: &[NodeId]) {
+        let (tail, text) = (&self.tail, self.view.text_px);
+        signs.begin("folded".to_owned());
+        if let Some((note, place)) = &tail.note {
+            let shape = signs.folded(*place, note, &tail.folded());
+            // Beside horizontal lanes, a tail without columns is one line wide.
+            if tail.columns.is_empty()
+                && self.view.flow == Flow::LeftToRight
+                && let Geometry::Text { x, y, rotate, .. } = &mut shape.geometry
+            {
+                (*x, *y) = (px(self.gutter + (place.1 - 0.36) * text), px(place.0 * text));
+                *rotate = 90.0;
+            }
+        }
+
+        let names: Vec<String> = nodes.iter().map(|&node| name_of(session.scenario(), node)).collect();
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        if let Some((note, last)) = no_room_for(&names, tail.name + tail.room.0).zip(tail.rows.last()) {
+            signs.folded((last.x - tail.name, last.y + tail.room.1), &note, &names);
+        }
+    }
+
+    fn column_of_state(
+        &self,
+        signs: &mut Signs,
+        (session, now): (&dyn Session, Key),
+        column: &Column,
+        rows: &mut [RowCells],
+    ) {
+        let tail = &self.tail;
+        let Column { subject: column, x, width: room, .. } = *column;
+        let name = tail.survey.subjects[column].name;
+        let is_shared = !(name == LOG && tail.survey.own_logs);
+        if is_shared {
+            let cells =
+                rows.iter_mut().filter_map(|(row, (cells, _))| Some((row.node, cells[column].as_mut()?)));
+            compare(session, now, name, &mut cells.collect::<Vec<_>>());
+        }
+
+        for (row, (cells, _)) in rows.iter() {
             if tail.survey.is_declared && !row.node.is_client() && cells[column].is_none() {
                 signs.begin(format!("{}-{column}-none", row.node));
                 signs.text(ASIDE, (row.x + x, row.y), Anchor::Start, "none");
@@ -80,7 +161,8 @@ impl Layout {
         let (rows, cells): (Vec<&Row>, Vec<&Cell>) =
             rows.iter().filter_map(|(row, (cells, _))| Some((row, cells[column].as_ref()?))).unzip();
         let height = tail.room.1;
-        let grid = arrange(&cells, (room, height), !(name == LOG && tail.survey.own_logs));
+        let grid = arrange(&cells, (room, height), is_shared);
+
         signs.begin(format!("heading-{column}"));
         let top = tail.rows.first().map_or(0.0, |row| row.y - height / 2.0);
         for block in &tail.blocks {
@@ -101,16 +183,22 @@ impl Layout {
         }
     }
 
-    /// Draws the line below a node's columns, such as a candidate's votes.
+    /// Draws a node's progress, such as a candidate's votes.
     fn progress(&self, signs: &mut Signs, (row, (cells, _)): &RowCells) {
-        let (survey, (room, height)) = (&self.tail.survey, self.tail.room);
+        let survey = &self.tail.survey;
         let mut candidates = survey.subjects.iter().zip(cells).rev().take(survey.progress);
         let last = candidates.find_map(|(subject, cell)| Some((subject.name, cell.as_ref()?)));
-        let Some((name, cell)) = last.filter(|_| height >= LINE.0 + LINE.1) else { return };
-        let (y, indent) = (row.y + LINE.0, width(name, 1.0) + GAP);
+        let Some((name, cell)) = last else { return };
+
+        let (x, y) = self.tail.progress;
+        let indent = x + width(name, 1.0) + GAP;
         signs.begin(format!("{}-progress", row.node));
-        signs.text(ASIDE, (row.x, y), Anchor::Start, name);
-        signs.cell((row.x + indent, y), &flow(cell, (room - indent, LINE.0)), &cell.title);
+        signs.text(ASIDE, (row.x + x, row.y + y), Anchor::Start, name);
+        signs.cell(
+            (row.x + indent, row.y + y),
+            &flow(cell, (self.tail.room.0 - indent, LINE.0)),
+            &cell.title,
+        );
     }
 
     fn name_and_call(&self, signs: &mut Signs, session: &dyn Session, (row, (cells, call)): &RowCells) {
@@ -121,14 +209,14 @@ impl Layout {
             signs.text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name);
         }
         let Some(call) = call else { return };
-        let is_one_line = |(cell, &(_, room)): (&Option<Cell>, &(f64, f64))| {
-            cell.as_ref().is_none_or(|cell| height_of(cell, room) <= LINE.0)
+        let is_one_line = |column: &Column| {
+            cells[column.subject].as_ref().is_none_or(|cell| height_of(cell, column.width) <= LINE.0)
         };
-        if cells.iter().take(tail.columns.len()).all(Option::is_none) {
+        if tail.columns.iter().all(|column| cells[column.subject].is_none()) {
             let lane =
                 if tail.name > 0.0 { tail.room.1 } else { self.lanes.gap_of(row.node) / self.view.text_px };
             signs.cell((row.x, row.y), &flow(call, (tail.room.0, tail.room.1.min(lane))), &call.title);
-        } else if tail.room.1 >= LINE.0 + 2.0 * LINE.1 && cells.iter().zip(&tail.columns).all(is_one_line) {
+        } else if tail.room.1 >= LINE.0 + 2.0 * LINE.1 && tail.columns.iter().all(is_one_line) {
             signs.cell(
                 (row.x, row.y + (LINE.0 + LINE.1) / 2.0),
                 &flow(call, (tail.room.0, LINE.1)),
@@ -136,4 +224,15 @@ impl Layout {
             );
         }
     }
+}
+
+/// Ignores the readings of countdowns and clocks, which differ on all nodes.
+fn is_same_state(one: &[Option<Cell>], other: &[Option<Cell>]) -> bool {
+    one.iter().zip(other).all(|pair| match pair {
+        (Some(one), Some(other)) => {
+            let is_timed = one.pieces.iter().any(|piece| matches!(piece.sign, Sign::Ring(_) | Sign::Face(_)));
+            is_timed || are_alike(&one.pieces, &other.pieces)
+        }
+        (one, other) => one.is_none() && other.is_none(),
+    })
 }

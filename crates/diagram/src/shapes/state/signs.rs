@@ -75,6 +75,12 @@ impl Signs {
         )
     }
 
+    /// Draws a note about the pictures or nodes that are left out. Its tooltip has all their names.
+    pub fn folded(&mut self, place: (f64, f64), note: &str, names: &[&str]) -> &mut Shape {
+        self.text("state-aside state-folded", place, Anchor::Start, note)
+            .title(format!("No room for {}", names.join(", ")))
+    }
+
     /// Draws a cell with its left edge at `x`, vertically centred on `y`. A rectangle on top carries the tooltip.
     pub fn cell(&mut self, (x, y): (f64, f64), placed: &[PlacedPiece], title: &str) {
         let changed = || placed.iter().filter(|one| one.piece.changed);

@@ -10,6 +10,20 @@ use lightcone_sim::time::Ns;
 /// A typical desktop viewport.
 pub const SPACE: Space = Space { across_px: 640.0, along_px: 1100.0, px_per_s: 2_400.0 };
 
+/// A linear congruential generator.
+pub struct Random(pub u64);
+
+impl Random {
+    pub fn below(&mut self, end: usize) -> usize {
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (self.0 >> 33) as usize % end
+    }
+
+    pub fn pick<T: Copy>(&mut self, all: &[T]) -> T {
+        all[self.below(all.len())]
+    }
+}
+
 pub fn run(scenario: Scenario) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(&scenario.protocol).expect("a protocol of this name");
     let until = scenario.until;

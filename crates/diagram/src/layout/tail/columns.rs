@@ -1,0 +1,82 @@
+//! Divides the width of the tail's rows among the pictures. All lengths are in em.
+
+use crate::base::text::{bold_width, width};
+use crate::base::view::{Flow, View};
+use crate::content::state::survey::{Subject, Survey};
+use crate::layout::tail::APART;
+use crate::layout::tail::cells::{GAP, needs};
+
+/// The width that is enough to show a useful part of a wide picture.
+const USEFUL: f64 = 11.0;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Column {
+    /// An index into the survey's subjects.
+    pub subject: usize,
+    /// The offset within a row.
+    pub x: f64,
+    pub width: f64,
+    /// The width that would show all.
+    wanted: f64,
+}
+
+/// Gives each subject a column. If they do not fit, leaves out the last ones, and counts only after all others.
+pub(super) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -> Vec<Column> {
+    let measure = |(place, subject): (usize, &Subject)| {
+        let (least, whole) = needs(subject, height);
+        let heading = heading_width(subject.name, view.flow);
+        Column { subject: place, x: 0.0, width: least.max(heading), wanted: whole.max(heading) }
+    };
+    let mut all: Vec<Column> = survey.columns().iter().enumerate().map(measure).collect();
+
+    let sum =
+        |all: &[Column], of: fn(&Column) -> f64| all.iter().map(|it| of(it) + APART).sum::<f64>() - APART;
+    let is_too_wide = |all: &[Column]| match (view.named_state(), view.flow) {
+        (None, _) => sum(all, |it| it.wanted.min(USEFUL).max(it.width)) > room,
+        (_, Flow::LeftToRight) => sum(all, |it| it.width) > room * 1.4,
+        (_, Flow::TopToBottom) => sum(all, |it| it.width) > room,
+    };
+    while all.len() > 1 && is_too_wide(&all) {
+        let other = (1..all.len()).rfind(|&place| !survey.subjects[all[place].subject].is_count);
+        let limit = if view.flow == Flow::LeftToRight { room * 1.4 } else { room };
+        if other.is_none() && sum(&all, |it| it.width) <= limit {
+            break;
+        }
+        all.remove(other.unwrap_or(all.len() - 1));
+    }
+
+    // Hand out spare width in rounds, most important picture first, so that all reach a useful width before any
+    // gets more.
+    let mut spare = room - sum(&all, |it| it.width);
+    for most in [USEFUL / 2.0, USEFUL, f64::INFINITY] {
+        for column in &mut all {
+            let more = (column.wanted.min(most) - column.width).min(spare).max(0.0);
+            column.width += more;
+            spare -= more;
+        }
+    }
+
+    let mut x = 0.0;
+    for column in &mut all {
+        column.x = x;
+        x += column.width + APART;
+    }
+    all
+}
+
+/// The widths of a node's progress with its name: as a fraction such as `votes 1/5`, and as dots.
+pub(super) fn progress_widths(survey: &Survey, servers: usize) -> (f64, f64) {
+    let fraction = bold_width(&format!("{servers}/{servers}"), 1.0);
+    survey.subjects[survey.columns().len()..].iter().fold((0.0, 0.0), |(least, dots), subject| {
+        let name = width(subject.name, 1.0) + GAP;
+        (f64::max(least, name + fraction), f64::max(dots, name + needs(subject, 0.0).0))
+    })
+}
+
+/// The width of a column heading. With horizontal lanes, its last word may wrap to a second line.
+fn heading_width(name: &str, flow: Flow) -> f64 {
+    match name.rsplit_once(' ').filter(|_| flow == Flow::LeftToRight) {
+        Some((first, last)) => width(first, 1.0).max(width(last, 1.0)),
+        None => width(name, 1.0),
+    }
+}

@@ -1,0 +1,79 @@
+//! Lays out logs, with one slot for each index. Entries without room fold into counts. All lengths are in em.
+
+use lightcone_sim::sorted::Map;
+
+use crate::base::text::width;
+use crate::content::state::cells::{Cell, Contrast, Piece, Rank};
+use crate::layout::tail::cells::{GAP, PlacedPiece, wide};
+
+/// The (x, width) of each index that is shown.
+pub(super) type Slots = Map<u64, (f64, f64)>;
+
+/// The room that a count of this many entries takes, with its gap.
+pub(super) fn fold_width(count: u64) -> f64 {
+    if count == 0 { 0.0 } else { width("+", 1.0) + f64::from(count.ilog10() + 1) * width("0", 1.0) + GAP }
+}
+
+/// Folds the least important index until the rest fits into `room`.
+pub(super) fn slots(cells: &[&Cell], room: f64) -> Slots {
+    let mut shown = Map::<u64, (Rank, f64)>::new();
+    for (entry, piece) in cells.iter().flat_map(|cell| cell.entries()) {
+        let (rank, widest) = shown.or_default(entry.index);
+        *rank = piece.rank().max(*rank);
+        *widest = wide(piece).max(*widest);
+    }
+
+    // A conflict is read from its start. Otherwise the newest entries matter most.
+    let importance = |(&index, &(rank, _)): (&u64, &(Rank, f64))| {
+        (rank, if rank.contrast >= Contrast::Conflicts { u64::MAX - index } else { index }, index)
+    };
+    loop {
+        let (slots, used) = spread(cells, &shown);
+        match shown.iter().map(importance).min() {
+            Some((.., index)) if used > room + 0.01 => shown.remove(&index),
+            _ => return slots,
+        };
+    }
+}
+
+/// Gives each index the first slot that leaves room for the counts before it. Also returns the width of all.
+fn spread(cells: &[&Cell], shown: &Map<u64, (Rank, f64)>) -> (Slots, f64) {
+    // For each log: the number of entries that are drawn or counted, and the x after them.
+    let mut ends = vec![(0, 0.0); cells.len()];
+    let mut slots = Slots::new();
+    let mut x = 0.0;
+    for (&index, &(_, wide)) in shown.iter() {
+        let before = |cell: &Cell| Some(cell.entries().find(|(entry, _)| entry.index == index)?.0.before);
+        for (cell, (done, end)) in cells.iter().zip(&ends) {
+            x = before(cell).map_or(x, |before| f64::max(x, end + fold_width(before.saturating_sub(*done))));
+        }
+        slots.insert(index, (x, wide));
+        x += wide + GAP;
+        for (cell, end) in cells.iter().zip(&mut ends) {
+            *end = before(cell).map_or(*end, |before| (before + 1, x));
+        }
+    }
+    let rests = cells.iter().zip(ends).map(|(cell, (done, end))| end + fold_width(cell.log_length() - done));
+    (slots, rests.fold(x, f64::max) - GAP)
+}
+
+/// Places a log's entries in their slots, and a count for each run of folded entries.
+pub(super) fn log(cell: &Cell, slots: &Slots) -> Vec<PlacedPiece> {
+    let fold = |x: f64, from: u64, to: u64| {
+        let changed =
+            cell.entries().any(|(entry, piece)| piece.changed && (from..to).contains(&entry.before));
+        (to > from).then(|| PlacedPiece { x, y: 0.0, piece: Piece::fold(to - from, changed) })
+    };
+    let mut placed = Vec::new();
+    let mut done = 0;
+    let mut end = 0.0;
+    for (entry, piece) in cell.entries() {
+        let Some(&(x, wide)) = slots.get(&entry.index) else { continue };
+        placed.extend(fold(end, done, entry.before));
+        placed.push(PlacedPiece { x, y: 0.0, piece: piece.clone() });
+        done = entry.before + 1;
+        end = x + wide + GAP;
+    }
+    placed.extend(fold(end, done, cell.log_length()));
+    placed
+}
