@@ -19,7 +19,6 @@ use crate::simulation::Simulation;
 
 /// Above this length, the command suggests ways to shorten the picture.
 const LONG_PX: f64 = 1_600.0;
-const SMALL_PX: f64 = 7.0;
 
 /// The maximum number of pixels in a GIF frame. Encoding holds five frames in memory, at four bytes per pixel.
 const MOST_GIF_PX: f64 = 64e6;
@@ -89,7 +88,7 @@ pub(super) fn run(
     } else {
         write_one(&picture.output, kind, &layout.svg(session, now), picture.density)?;
     }
-    advise(&layout, picture, streams)?;
+    advise(&layout, layout.warning(session, now), picture, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }
 
@@ -150,12 +149,16 @@ fn write_film(
     write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
-fn advise(layout: &PictureLayout, picture: &Picture, streams: &mut Streams<'_>) -> Result<(), Failure> {
-    if picture.size.is_some() && layout.text_px() < SMALL_PX {
+fn advise(
+    layout: &PictureLayout,
+    warning: Option<String>,
+    picture: &Picture,
+    streams: &mut Streams<'_>,
+) -> Result<(), Failure> {
+    if let Some(warning) = warning {
         writeln!(
             streams.err,
-            "The text is only {:.0} px high. To make it larger, draw a part of the run with --from and --to, or use --overview.",
-            layout.text_px()
+            "{warning}. Choose a larger size, draw a part of the run with --from and --to, or use --overview."
         )?;
     } else if picture.size.is_none() && picture.width.is_none() && layout.length() > LONG_PX {
         writeln!(

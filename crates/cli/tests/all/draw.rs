@@ -154,8 +154,12 @@ fn a_picture_has_the_size_of_what_it_is_for() {
     let draw = |more: &[&str]| printed(&[&["draw", "raft", "--until", "1s", "-o", "-"][..], more].concat());
     assert!(draw(&["--size", "slide"]).contains("width=\"1280\" height=\"720\""));
     assert!(draw(&["--size", "1920x1080"]).contains("width=\"1920\" height=\"1080\""));
-    assert_eq!(width(&draw(&["--size", "column"])), 336.0);
-    assert_eq!(width(&draw(&["--size", "page"])), 624.0);
+    for (size, px) in [("column", 336.0), ("page", 624.0)] {
+        assert_eq!(
+            width(&crate::common::drawn(&["draw", "raft", "--until", "1s", "-o", "-", "--size", size])),
+            px
+        );
+    }
     let part = draw(&["--from", "200ms", "--to", "400ms"]);
     assert!(width(&part) < width(&draw(&[])), "{}", width(&part));
     assert!(draw(&["--theme", "auto"]).contains("prefers-color-scheme: dark"));

@@ -11,7 +11,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::pauses;
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Recording};
 
-use crate::common::printed;
+use crate::common::drawn;
 
 pub const LIGHT: [u8; 4] = [0xfb, 0xfc, 0xfe, 0xff];
 const DARK: [u8; 4] = [0x10, 0x16, 0x1f, 0xff];
@@ -67,7 +67,7 @@ fn pictures_have_their_colours_in_every_theme() {
         for more in [&["--at", "170ms"][..], &["--overview"]] {
             let words =
                 ["draw", "raft", "--until", "300ms", "--size", "640x360", "-o", "-", "--theme", theme];
-            assert_drawn(&format!("{theme} {more:?}"), &printed(&[&words, more].concat()), ground);
+            assert_drawn(&format!("{theme} {more:?}"), &drawn(&[&words, more].concat()), ground);
         }
     }
 }

@@ -91,9 +91,21 @@ impl Drawing {
         Drawing { size: sheet.size, ground: styles.colour("ground"), description: scene.desc.clone(), marks }
     }
 
+    pub(crate) fn scale_in(&self, [left, top, right, bottom]: Bounds) -> f64 {
+        ((right - left) / self.size.0).min((bottom - top) / self.size.1)
+    }
+
+    pub(crate) fn smallest_text_px(&self) -> Option<f64> {
+        let sizes = self.marks.iter().filter_map(|mark| match &mark.form {
+            Form::Text(text) => Some(text.size),
+            _ => None,
+        });
+        sizes.reduce(f64::min)
+    }
+
     /// The marks, scaled to fit `room` and centred in it.
     pub(crate) fn fitted(&self, [left, top, right, bottom]: Bounds) -> Vec<Mark> {
-        let scale = ((right - left) / self.size.0).min((bottom - top) / self.size.1);
+        let scale = self.scale_in([left, top, right, bottom]);
         let shift = ((left + right - self.size.0 * scale) / 2.0, (top + bottom - self.size.1 * scale) / 2.0);
         self.marks.iter().map(|mark| mark.clone().placed(scale, shift)).collect()
     }

@@ -110,8 +110,11 @@ impl Format {
     /// Returns a warning if the target tool will reject the exported text, or if a limit of that tool changed the picture.
     pub fn warning(self, text: &str) -> Option<String> {
         if self == Format::Tikz {
-            let comments =
-                text.lines().filter(|line| *line == tikz::TOO_LONG || line.starts_with(tikz::NEEDS_FONT));
+            let comments = text.lines().filter(|line| {
+                *line == tikz::TOO_LONG
+                    || line.starts_with(tikz::NEEDS_FONT)
+                    || line.contains(crate::picture::TOO_FULL)
+            });
             let warnings: Vec<&str> = comments.filter_map(|line| line.strip_prefix("% ")).collect();
             return (!warnings.is_empty()).then(|| warnings.join(". "));
         }

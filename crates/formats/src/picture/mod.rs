@@ -10,8 +10,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::{
-    Caption, Flow, Frame, Layout, PRESENTER_TEXT_PX, Scene, Selected, Sheet, Theme, View, lit, overview,
-    svg_on, svg_with_caption,
+    Caption, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene, Selected, Sheet, Theme,
+    View, lit, overview, shapes, svg_on, svg_with_caption,
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::Card;
@@ -24,11 +24,15 @@ use self::screen::Extras;
 pub use self::screen::Screen;
 #[doc(hidden)]
 pub use crate::compat::picture::*;
+use crate::drawing::rounded;
+use crate::slides;
 
 /// The minimum distance between lanes, so that labels do not overlap.
 const LANE_GAP_PX: f64 = 76.0;
 /// The minimum distance between lanes in print, where space is scarce.
 const PAPER_GAP_PX: f64 = 52.0;
+/// The start of [`PictureLayout::warning`].
+pub(crate) const TOO_FULL: &str = "The picture cannot hold its content";
 pub const FRAMES_PER_S: u32 = 12;
 /// The playhead's speed in an animation.
 const PX_PER_S: f64 = 110.0;
@@ -130,7 +134,7 @@ impl Picture {
         let gap = if is_tight { PAPER_GAP_PX } else { LANE_GAP_PX };
         view.lane_gap_px = view.lane_gap_px.max(gap);
         match self.size {
-            Size::Slide => view.text_px = PRESENTER_TEXT_PX,
+            Size::Slide => view.text_px = slides::MIN_TEXT_PX,
             Size::Column => view.flow = Flow::TopToBottom,
             _ => {}
         }
@@ -162,7 +166,7 @@ impl Picture {
             sheet,
             theme: self.theme,
             ends: (first, last),
-            extras: Extras::default(),
+            extras: Extras { is_slide: self.size == Size::Slide, ..Extras::default() },
         }
     }
 }
@@ -255,6 +259,23 @@ impl PictureLayout {
     /// The size of the smallest text after scaling.
     pub fn text_px(&self) -> f64 {
         self.layout.view().text_px / if self.extras.view.is_some() { 1.0 } else { self.scale() }
+    }
+
+    /// A sentence, if the picture at `now` had to shrink its smallest text below 12 px, or below 14 pt on a slide.
+    pub fn warning(&self, session: &dyn Session, now: Key) -> Option<String> {
+        let (scene, sheet) = self.sheet.map(|_| self.shapes(session, now))?;
+        let sizes = shapes(&scene).filter_map(|shape| match shape.geometry {
+            Geometry::Text { size, .. } => Some(size),
+            _ => None,
+        });
+        let smallest = rounded(sizes.reduce(f64::min)? * sheet.size.0 / sheet.ground[2]);
+
+        let least = if self.extras.is_slide { slides::MIN_TEXT_PX } else { MIN_TEXT_PX };
+        let [wanted, found] = [least, smallest].map(|px| match self.extras.is_slide {
+            true => slides::points(px),
+            false => format!("{} px", (px * 10.0).floor() / 10.0),
+        });
+        (smallest < least).then(|| format!("{TOO_FULL} in type of {wanted}: its smallest text has {found}"))
     }
 
     fn scale(&self) -> f64 {

@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{Anchor, Flow, Layer, Scene};
-use lightcone_sim::rules::Card;
+use lightcone_sim::rules::{Card, Verdict};
 
 use super::views::Pen;
-use crate::slides::wrapped;
+use crate::slides::{MIN_TEXT_PX, wrapped};
 
 const MARGIN_PX: f64 = 12.0;
 
@@ -26,8 +26,8 @@ pub(super) fn append(scene: &mut Scene, card: &Card, length: f64, text_px: f64) 
     pen.rect("tail-ground", place(scene.gutter, state_px + length));
     pen.0.append(&mut shapes);
     pen.rect("state-box gone", [x + 4.0, y + 4.0, wide - 8.0, high - 8.0]);
-    let mut size = text_px.max(14.0).min(length / 18.0).floor();
-    loop {
+
+    let column = |size: f64, folded: usize| {
         let mut column = Column {
             pen: Pen::default(),
             left: x + MARGIN_PX,
@@ -35,13 +35,15 @@ pub(super) fn append(scene: &mut Scene, card: &Card, length: f64, text_px: f64) 
             width: wide - 2.0 * MARGIN_PX,
             size,
         };
-        column.write_card(card);
-        if column.top <= y + high - MARGIN_PX || size <= 6.0 {
-            pen.0.append(&mut column.pen.0);
-            break;
-        }
-        size -= 1.0;
-    }
+        column.write_card(card, folded);
+        column
+    };
+    let least = text_px.min(MIN_TEXT_PX);
+    let largest = text_px.max(14.0).min(length / 18.0).floor().max(least);
+    let count = rows(card).len();
+    let mut columns = [column(largest, 0)].into_iter().chain((0..count).map(|folded| column(least, folded)));
+    let fitting = columns.find(|column| column.top <= y + high - MARGIN_PX);
+    pen.0.extend(fitting.unwrap_or_else(|| column(least, count)).pen.0);
     scene.heads.push(Layer { name: "tail", chunk: 0, shapes: Rc::new(pen.0) });
 }
 
@@ -62,29 +64,76 @@ enum Look {
     Struck,
 }
 
+/// A line of the card, before it is wrapped.
+struct Row {
+    text: String,
+    depth: usize,
+    look: Look,
+    verdict: Option<Verdict>,
+    importance: Importance,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Importance {
+    Source,
+    Skipped,
+    /// A line that ran, or that the variant leaves out.
+    Relevant,
+}
+
+fn rows(card: &Card) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for section in card.excerpt() {
+        let text = format!("{} · {}", section.title, section.source);
+        rows.push(Row { text, depth: 0, look: Look::Plain, verdict: None, importance: Importance::Source });
+        for line in section.lines() {
+            let look = match (line.is_struck, line.is_lit) {
+                (true, _) => Look::Struck,
+                (_, true) => Look::Lit,
+                _ => Look::Plain,
+            };
+            let is_skipped = look == Look::Plain && line.verdict.is_none();
+            let importance = if is_skipped { Importance::Skipped } else { Importance::Relevant };
+            rows.push(Row {
+                text: line.text.clone(),
+                depth: line.depth,
+                look,
+                verdict: line.verdict.clone(),
+                importance,
+            });
+        }
+    }
+    rows
+}
+
 impl Column {
-    fn write_card(&mut self, card: &Card) {
+    /// Leaves out the `folded` least important rows, the last ones first, and counts them.
+    fn write_card(&mut self, card: &Card, folded: usize) {
         self.write(&card.title, 0, Look::Bold("head-name"));
-        let sections = card.excerpt();
-        if sections.is_empty() {
+        let mut rows = rows(card);
+        if rows.is_empty() {
             self.write("No rule ran in this step.", 0, Look::Plain);
         }
-        for section in sections {
-            self.top += self.size * 0.4;
-            self.write(&format!("{} · {}", section.title, section.source), 0, Look::Plain);
-            for line in section.lines() {
-                self.top += if line.depth == 0 { self.size * 0.4 } else { 0.0 };
-                let look = match (line.is_struck, line.is_lit) {
-                    (true, _) => Look::Struck,
-                    (_, true) => Look::Lit,
-                    _ => Look::Plain,
-                };
-                self.write(&line.text, line.depth, look);
-                if let Some(verdict) = &line.verdict {
-                    let class = if verdict.holds { "state-text e3" } else { "head-condition" };
-                    self.write(&verdict.text, line.depth + 1, Look::Bold(class));
-                }
+        for _ in 0..folded {
+            if let Some(least) = (0..rows.len()).rev().min_by_key(|&index| rows[index].importance) {
+                rows.remove(least);
             }
+        }
+
+        for row in rows {
+            self.top += if row.depth == 0 { self.size * 0.4 } else { 0.0 };
+            self.write(&row.text, row.depth, row.look);
+            if let Some(verdict) = &row.verdict {
+                let class = if verdict.holds { "state-text e3" } else { "head-condition" };
+                self.write(&verdict.text, row.depth + 1, Look::Bold(class));
+            }
+        }
+        if folded > 0 {
+            self.write(
+                &format!("Not shown: {folded} line{}", if folded == 1 { "" } else { "s" }),
+                0,
+                Look::Plain,
+            );
         }
     }
 

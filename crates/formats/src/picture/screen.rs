@@ -1,7 +1,7 @@
 //! The page's whole scene as a picture: the chosen view, the selection, and the rule beside them.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, PRESENTER_TEXT_PX, Selected};
+use lightcone_diagram::{Flow, Focus, Selected};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
@@ -10,11 +10,14 @@ use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
 use super::{BadView, Picture, PictureLayout, Size, fit, views};
+use crate::slides;
 
 /// The size of a view other than the diagram, if none is asked for.
 const VIEW_PX: (f64, f64) = (960.0, 540.0);
 /// The room for the rule along the time axis.
 const RULE_PX: f64 = 320.0;
+/// The same for the type of a slide.
+const SLIDE_RULE_PX: f64 = 380.0;
 /// The most groups of messages that a slide of highlights shows.
 const SLIDE_GROUPS: usize = 9;
 
@@ -39,6 +42,7 @@ pub(super) struct Extras {
     /// The room for the rule, in px of the scene.
     pub rule_px: Option<f64>,
     pub selected: Option<Selected>,
+    pub is_slide: bool,
     pub hides_playhead: bool,
     /// The latest moment to draw: the end of the chosen highlights, or of the time range in a view without a time axis.
     pub latest: Option<Key>,
@@ -80,12 +84,14 @@ impl Screen {
         let (mut picture, room) = (self.picture.clone(), self.picture.size.room());
         let is_diagram = self.is_diagram(session);
         let is_down = is_diagram && (picture.view.flow == Flow::TopToBottom || picture.size == Size::Column);
-        let rule_px = (self.shows_rule && session.pseudocode().is_some()).then_some(RULE_PX);
+        let is_large = picture.size == Size::Slide || picture.view.text_px >= slides::MIN_TEXT_PX;
+        let length = if is_large && !is_down { SLIDE_RULE_PX } else { RULE_PX };
+        let rule_px = (self.shows_rule && session.pseudocode().is_some()).then_some(length);
         let rule = rule_px.map_or((0.0, 0.0), |px| if is_down { (0.0, px) } else { (px, 0.0) });
         let mut rest = room.map_or(VIEW_PX, |((width, _), _)| (width, (width * 0.6).max(336.0)));
         if let Some(((width, height), true)) = room {
             if picture.size == Size::Slide {
-                picture.view.text_px = picture.view.text_px.max(PRESENTER_TEXT_PX);
+                picture.view.text_px = picture.view.text_px.max(slides::MIN_TEXT_PX);
             }
             rest = ((width - rule.0).max(width / 2.0), (height - rule.1).max(height / 2.0));
             picture.size = Size::Box(rest.0 as u32, rest.1 as u32);
@@ -105,6 +111,7 @@ impl Screen {
             view: (!is_diagram).then(|| (self.view.clone(), rest)),
             rule_px: rule_px.map(|px| px * scale),
             selected: self.selected,
+            is_slide: self.picture.size == Size::Slide,
             latest: picture.to.filter(|_| !is_diagram).map(Key::end_of),
             ..Extras::default()
         };

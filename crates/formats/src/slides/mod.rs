@@ -7,7 +7,7 @@ mod pptx;
 use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{Anchor, Theme, css};
 
-use crate::drawing::{Bounds, Drawing, Form, Mark, Paint, Style, StyleSheet, Text};
+use crate::drawing::{Bounds, Drawing, Form, Mark, Paint, Style, StyleSheet, Text, rounded};
 
 /// A slide's width and height in px.
 pub const SIZE: (f64, f64) = (1280.0, 720.0);
@@ -22,8 +22,14 @@ const TITLE: Bounds = [32.0, 14.0, 1248.0, 84.0];
 /// The room that the figure and the text below it share.
 const BODY: Bounds = [32.0, 88.0, 1248.0, 686.0];
 const MAX_TEXT_HEIGHT: f64 = 190.0;
-/// A figure gets a warning if even its largest type is below this size in px, which is 9 pt in PowerPoint.
-const SMALL_TEXT_PX: f64 = 12.0;
+/// The width of a text beside the figure.
+const COLUMN_PX: f64 = 270.0;
+const FOOTER: Bounds = [32.0, 690.0, 1060.0, 714.0];
+const LINK: Bounds = [1070.0, 690.0, 1248.0, 714.0];
+/// The smallest type that a class can read, in px of a slide. It is 14 pt in PowerPoint.
+pub const MIN_TEXT_PX: f64 = 18.67;
+/// The most slides that a warning lists by number.
+const MAX_LISTED: usize = 12;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
@@ -39,6 +45,12 @@ pub struct Slide {
     pub notes: Vec<String>,
     /// The address of the live run.
     pub link: Option<String>,
+    /// Whether the text stands to the right of the figure, which then has the whole height.
+    pub has_text_beside: bool,
+    /// The parts of the scene that the figure leaves out, such as `lane c2`. The foot names them.
+    pub omitted: Vec<String>,
+    /// The texts for which the figure has no room. The foot and [`Deck::warning`] say so.
+    pub unplaced: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -132,6 +144,20 @@ pub(crate) fn wrapped(text: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
     lines
 }
 
+/// A size in px of a slide as PowerPoint's points. Rounds down, so that type below 14 pt never reads as 14.
+pub(crate) fn points(px: f64) -> String {
+    format!("{} pt", (px * 7.5).floor() / 10.0)
+}
+
+/// Quotes a single short text, and counts any others.
+pub(crate) fn quoted(texts: &[String]) -> String {
+    match texts {
+        [only] if only.chars().count() <= 30 => format!("“{}”", only.replace('\n', " ")),
+        [_] => "one text".to_owned(),
+        _ => format!("{} texts", texts.len()),
+    }
+}
+
 impl Slide {
     pub fn new(title: &str, text: Vec<String>) -> Slide {
         Slide { title: title.to_owned(), text, ..Slide::default() }
@@ -139,27 +165,63 @@ impl Slide {
 
     /// The width and height in px that the text leaves for a figure.
     pub fn room(&self) -> (f64, f64) {
+        if self.has_text_beside {
+            return (BODY[2] - BODY[0] - COLUMN_PX - 16.0, BODY[3] - BODY[1]);
+        }
         let text =
             if self.text.is_empty() { 0.0 } else { self.caption(0.0).height().min(MAX_TEXT_HEIGHT) + 12.0 };
         (BODY[2] - BODY[0], (BODY[3] - BODY[1] - text).floor())
     }
 
     fn caption(&self, top: f64) -> TextBox {
+        if self.has_text_beside {
+            let column = [BODY[2] - COLUMN_PX, BODY[1] + 48.0, BODY[2], BODY[3]];
+            return TextBox::fitted(Role::Body, column, 24.0, &self.text);
+        }
         let text = TextBox::fitted(Role::Body, [BODY[0], 0.0, BODY[2], MAX_TEXT_HEIGHT], 24.0, &self.text);
         TextBox { room: [BODY[0], top, BODY[2], BODY[3]], ..text }
     }
 
     fn figure_room(&self, figure: &Drawing) -> Bounds {
-        [BODY[0], BODY[1], BODY[2], BODY[1] + figure.size.1.min(self.room().1)]
+        let (width, height) = self.room();
+        [BODY[0], BODY[1], BODY[0] + width, BODY[1] + figure.size.1.min(height)]
     }
 
-    fn has_small_type(&self) -> bool {
-        let marks = self.figure.iter().flat_map(|figure| figure.fitted(self.figure_room(figure)));
-        let sizes = marks.filter_map(|mark| match mark.form {
-            Form::Text(text) => Some(text.size),
-            _ => None,
-        });
-        sizes.reduce(f64::max).is_some_and(|largest| largest < SMALL_TEXT_PX)
+    /// The size of the figure's smallest text as the slide shows it, if that is below [`MIN_TEXT_PX`].
+    fn small_figure_px(&self) -> Option<f64> {
+        let figure = self.figure.as_ref()?;
+        let size = rounded(figure.smallest_text_px()? * figure.scale_in(self.figure_room(figure)));
+        (size < MIN_TEXT_PX).then_some(size)
+    }
+
+    /// The same for all text of the slide.
+    fn small_text_px(&self) -> Option<f64> {
+        let sizes = self.text_boxes().into_iter().map(|text| text.size).filter(|&size| size < MIN_TEXT_PX);
+        sizes.chain(self.small_figure_px()).reduce(f64::min)
+    }
+
+    /// Whether the figure has all its texts, in type of at least 14 pt.
+    pub fn holds_figure(&self) -> bool {
+        self.unplaced.is_empty() && self.small_figure_px().is_none()
+    }
+
+    /// The footer, followed by what the figure lacks. The footer yields if the line cannot hold both.
+    fn foot(&self) -> String {
+        let omitted = (!self.omitted.is_empty()).then(|| format!("Not shown: {}", self.omitted.join("; ")));
+        let small = self.small_figure_px().map(|px| format!("Too full: type of {}", points(px)));
+        let unplaced = (!self.unplaced.is_empty()).then(|| format!("No room for {}", quoted(&self.unplaced)));
+        let notices: Vec<String> = [omitted, small, unplaced].into_iter().flatten().collect();
+        if notices.is_empty() {
+            return self.footer.clone();
+        }
+
+        let notices = notices.join(" · ");
+        let whole = format!("{} · {notices}", self.footer);
+        if self.footer.is_empty() || width(&whole, MIN_TEXT_PX) > FOOTER[2] - FOOTER[0] {
+            notices
+        } else {
+            whole
+        }
     }
 
     fn usable_link(&self) -> Option<&str> {
@@ -181,10 +243,8 @@ impl Slide {
                 TextBox::fitted(Role::Body, [96.0, 210.0, 1184.0, 660.0], 30.0, &self.text),
             ],
         };
-        boxes.push(line(Role::Footer, [32.0, 690.0, 1060.0, 712.0], 16.0, &self.footer));
-        boxes.extend(
-            self.usable_link().map(|_| line(Role::Link, [1070.0, 690.0, 1248.0, 712.0], 16.0, LINK_TEXT)),
-        );
+        boxes.push(line(Role::Footer, FOOTER, MIN_TEXT_PX, &self.foot()));
+        boxes.extend(self.usable_link().map(|_| line(Role::Link, LINK, MIN_TEXT_PX, LINK_TEXT)));
         boxes.retain(|text| text.paragraphs.iter().any(|paragraph| !paragraph.is_empty()));
         boxes
     }
@@ -204,13 +264,33 @@ impl Deck {
         Deck { title: title.to_owned(), theme, slides }
     }
 
-    /// Sentences about links that are left out and type that is too small, if there are any.
+    /// Sentences about links and texts that are left out and type that is too small, if there are any.
     pub fn warning(&self) -> Option<String> {
         let count = self.slides.iter().filter(|slide| slide.link.as_deref() != slide.usable_link()).count();
         let links = (count > 0).then(|| format!("The link to the live run is left out on {count} of the slides: it has more than 2,000 characters."));
-        let count = self.slides.iter().filter(|slide| slide.has_small_type()).count();
-        let small = (count > 0).then(|| format!("The figure's text is smaller than 9 pt on {count} of the slides. Show fewer nodes or a shorter part of the run."));
-        links.into_iter().chain(small).reduce(|links, small| format!("{links} {small}"))
+        let smallest = self.slides.iter().filter_map(Slide::small_text_px).reduce(f64::min);
+        let small = smallest.zip(self.list(|slide| slide.small_text_px().is_some())).map(|(px, slides)| {
+            format!(
+                "Type is smaller than 14 pt on {slides}, down to {}. Show fewer nodes or shorter texts.",
+                points(px)
+            )
+        });
+        let unplaced = self.list(|slide| !slide.unplaced.is_empty());
+        let unplaced =
+            unplaced.map(|slides| format!("The figure has no room for some of its texts on {slides}."));
+        [links, small, unplaced].into_iter().flatten().reduce(|one, next| format!("{one} {next}"))
+    }
+
+    /// Names the slides that match, if there are any.
+    fn list(&self, matches: fn(&Slide) -> bool) -> Option<String> {
+        let matching = self.slides.iter().enumerate().filter(|(_, slide)| matches(slide));
+        let numbers: Vec<String> = matching.map(|(index, _)| (index + 1).to_string()).collect();
+        match numbers.len() {
+            0 => None,
+            1 => Some(format!("slide {}", numbers[0])),
+            2..=MAX_LISTED => Some(format!("slides {}", numbers.join(", "))),
+            count => Some(format!("{count} slides")),
+        }
     }
 
     /// The Beamer frame that pages through this deck's PDF. It needs no package.

@@ -58,7 +58,8 @@ impl Screen {
         if self.picture.size == Size::Slide {
             sheet.size = FRAME_PX;
         }
-        document(&scene, &sheet, self.picture.theme, is_too_long)
+        let warning = layout.warning(session, now).map(|warning| format!("% {warning}\n"));
+        document(&scene, &sheet, self.picture.theme, is_too_long) + &warning.unwrap_or_default()
     }
 }
 
