@@ -11,6 +11,7 @@ mod draw;
 mod explore;
 mod explore_how;
 mod hunt;
+mod legible;
 mod logs;
 #[cfg(target_os = "linux")]
 mod maelstrom;

@@ -1,71 +1,67 @@
 //! Draws the figures of consecutive slides. Slides share a layout for as long as their scenes fit one picture, so that
-//! nothing moves while the run grows.
+//! nothing moves while the run grows. A scene that is too much for one slide is cut into shorter spans.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, Sheet, Theme};
-use lightcone_formats::drawing::Drawing;
-use lightcone_formats::picture::{PictureLayout, Screen, Size};
+use lightcone_diagram::{Focus, Theme};
+use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-/// The smallest type, in px of a slide: 16.5 pt in PowerPoint, and about `\scriptsize` in Beamer.
-pub(super) const TEXT_PX: f64 = 22.0;
-/// Type that is shrunk below this size, in px of a slide, is hard to read in a lecture hall.
-const MIN_TEXT_PX: f64 = 14.0;
-/// The length that the diagram should keep beside names, state and rule, in px.
-const MIN_LENGTH_PX: f64 = 600.0;
+use super::draft::Draft;
+use super::fit::{Group, overfull};
+use super::words;
+
 /// The most groups of messages for which scenes are joined.
 const MAX_GROUPS: usize = 6;
+/// The most spans into which one scene is cut.
+const MAX_PARTS: usize = 4;
 
-/// A slide that still lacks its figure.
-pub(super) struct Draft {
-    pub slide: Slide,
-    pub screen: Screen,
-    pub now: Key,
-}
-
-pub(super) fn draw(run: &dyn Session, drafts: Vec<Draft>, theme: Theme) -> Vec<Slide> {
-    let (mut drafts, mut slides) = (drafts.into_iter().peekable(), Vec::new());
-    while let Some(first) = drafts.next() {
-        let (mut screen, mut room) = (first.screen.clone(), first.slide.room());
-        let mut sharing = vec![first];
-        while let Some(next) = drafts.peek()
-            && let Some(both) = joined(run, &screen, &next.screen)
-        {
-            (screen, room.1) = (both, room.1.min(next.slide.room().1));
-            sharing.extend(drafts.next());
-        }
-        let mut layout = lay(run, screen, room);
-        for Draft { mut slide, screen, now } in sharing {
-            layout.select(screen.selected);
-            let (scene, sheet) = layout.shapes(run, now);
-            slide.figure = Some(Drawing::of(&scene, &Sheet { size: room, ..sheet }, theme));
-            slides.push(slide);
-        }
+/// Returns the slides of each draft: one, unless its scene continues on further slides.
+pub(super) fn draw(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
+    let mut slides = Vec::new();
+    while slides.len() < drafts.len() {
+        slides.extend(next_picture(run, &drafts[slides.len()..], theme));
     }
     slides
 }
 
-/// A scene with many lanes, or with little length for its diagram, is laid out in a larger room and shrunk to fill `room`.
-fn lay(run: &dyn Session, mut screen: Screen, room: (f64, f64)) -> PictureLayout {
-    let view = &mut screen.picture.view;
-    (view.hide_future, view.flow, view.text_px) = (true, Flow::LeftToRight, TEXT_PX);
-    let mut enlarged = |factor: f64| {
-        screen.picture.size = Size::Box((room.0 * factor) as u32, (room.1 * factor) as u32);
-        screen.lay(run)
-    };
-    let layout = enlarged(1.0);
-    let factor = (TEXT_PX / layout.text_px()).max(1.0 + (MIN_LENGTH_PX - layout.length()) / room.0);
-    if factor > 1.01 { enlarged(factor) } else { layout }
+/// The slides of as many of the first drafts as fit one layout, and of at least one.
+fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
+    // Each screen has the focus of one more draft.
+    let mut screens = vec![drafts[0].screen.clone()];
+    for pair in drafts.windows(2) {
+        let Some(mut both) = screens.last().and_then(|screen| joined(run, screen, &pair[1].screen)) else {
+            break;
+        };
+        pair.iter().for_each(|draft| draft.include_in(run, &mut both));
+        screens.push(both);
+    }
+    let group = |count: usize| Group { run, theme, drafts: &drafts[..count], screen: &screens[count - 1] };
+
+    let mut slides = group(screens.len()).slides();
+    if overfull(&slides) > 0 && screens.len() > 1 {
+        let counts: Vec<usize> = (2..screens.len()).collect();
+        let more = counts.partition_point(|&count| overfull(&group(count).slides()) == 0);
+        slides = group(1 + more).slides();
+    }
+    if overfull(&slides) > 0
+        && let Some(parts) = in_parts(&group(1), &drafts[0])
+    {
+        return vec![words::numbered(parts)];
+    }
+    slides.into_iter().map(|slide| vec![slide]).collect()
 }
 
-/// Whether the scene fits one slide with type that can be read.
-pub(super) fn is_legible(run: &dyn Session, screen: &Screen) -> bool {
-    let room = Slide::default().room();
-    let layout = lay(run, screen.clone(), room);
-    layout.text_px() * room.0 / layout.size().0 >= MIN_TEXT_PX
+/// The scene in the fewest parts that all fit.
+fn in_parts(group: &Group<'_>, draft: &Draft) -> Option<Vec<Slide>> {
+    let fitting = |part: &Draft| {
+        let alone = Group { drafts: std::slice::from_ref(part), screen: &part.screen, ..*group };
+        alone.slides().pop().filter(Slide::holds_figure)
+    };
+    let cuts = (2..=MAX_PARTS).map_while(|count| draft.parts(group.run, count));
+    cuts.chain(draft.last_event(group.run).map(|last| vec![last]))
+        .find_map(|parts| parts.iter().map(fitting).collect())
 }
 
 fn groups(run: &dyn Session, focus: &Focus) -> usize {

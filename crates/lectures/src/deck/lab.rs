@@ -10,7 +10,9 @@ use lightcone_labs::{Beat as Part, Room, Scenes, paragraphs, summed_up};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
-use super::figures::{Draft, TEXT_PX, draw};
+use super::draft::Draft;
+use super::figures::draw;
+use super::fit::TEXT_PX;
 use super::{SlideMaker, words};
 use crate::handout::rows;
 use crate::{Beat, LabBeat};
@@ -52,12 +54,12 @@ impl SlideMaker<'_> {
         for same in runs.chunk_by(|one, next| one.2.scenario() == next.2.scenario()) {
             let drafts =
                 same.iter().map(|(beat, of, run)| self.draft(beat, self.worded(blank.clone(), of, &**run)));
-            drawn.extend(draw(&*same[0].2, drafts.collect::<Result<_, _>>()?, self.theme));
+            drawn.extend(draw(&*same[0].2, &drafts.collect::<Result<Vec<_>, _>>()?, self.theme));
         }
         let mut slides = Vec::new();
-        for (&(_, beat), slide) in beats.iter().zip(drawn) {
-            blank.link.clone_from(&slide.link);
-            slides.extend(if beat.part == Part::Table { self.tables(&blank, beat)? } else { vec![slide] });
+        for (&(_, beat), parts) in beats.iter().zip(drawn) {
+            blank.link = parts.last().and_then(|slide| slide.link.clone());
+            slides.extend(if beat.part == Part::Table { self.tables(&blank, beat)? } else { parts });
             let closes_step = step.beats().last() == Some(&beat.part) && beat.pause.is_none();
             for chart in step
                 .charts
@@ -78,7 +80,7 @@ impl SlideMaker<'_> {
         let stop = document.view.get("plays").and_then(|stop| stop.as_str()?.parse().ok());
         let now = stop.or(document.playhead).unwrap_or(Key::START);
         slide.link = self.link(&document, now);
-        Ok(Draft { slide, screen: Screen::of(&document.view, true).map_err(|bad| bad.to_string())?, now })
+        Ok(Draft::new(slide, Screen::of(&document.view, true).map_err(|bad| bad.to_string())?, now))
     }
 
     fn worded(&self, mut slide: Slide, beat: &LabBeat, run: &dyn Session) -> Slide {
@@ -129,11 +131,15 @@ impl SlideMaker<'_> {
         let [asked, solved] =
             [exercise.question.clone(), exercise.key()].map(|text| Slide::new("", vec![text]).room());
         let (width, height) = (asked.0, asked.1.min(solved.1));
-        let shapes =
-            exercise.shapes(is_solved, Room { width, height, flow: Flow::LeftToRight, text_px: TEXT_PX });
-        slide.figure = shapes.map(|(scene, part)| {
-            Drawing::of(&scene, &Sheet::of(&scene, part, Some((width, height))), self.theme)
-        });
+        for text_px in TEXT_PX {
+            let shapes = exercise.shapes(is_solved, Room { width, height, flow: Flow::LeftToRight, text_px });
+            slide.figure = shapes.map(|(scene, part)| {
+                Drawing::of(&scene, &Sheet::of(&scene, part, Some((width, height))), self.theme)
+            });
+            if slide.holds_figure() {
+                break;
+            }
+        }
         slide
     }
 
@@ -143,19 +149,33 @@ impl SlideMaker<'_> {
             let answers: Vec<_> = table.cells().map(|(.., cell)| cell.answer(self.registry)).collect();
             let mut slide = blank.clone();
             slide.title = format!("{} · {}", slide.title, unmarked(&table.caption));
-            slide.figure = Some(Drawing::of_table(&rows(table, &answers)?, slide.room(), self.theme));
-            slides.push(slide);
+            slides.extend(self.table(&slide, &rows(table, &answers)?));
             slides
                 .extend(table.plot(&answers).map(|plot| self.chart(blank.clone(), &plot, None)).transpose()?);
         }
         Ok(slides)
     }
 
+    /// A long table continues on further slides, each with the headings.
+    fn table(&self, blank: &Slide, rows: &[Vec<String>]) -> Vec<Slide> {
+        let slide = |rows: &[Vec<String>]| {
+            let mut slide = blank.clone();
+            slide.figure = Some(Drawing::of_table(rows, slide.room(), self.theme));
+            slide
+        };
+        let (headings, body) = rows.split_at(rows.len().min(1));
+        let in_parts = |count: usize| {
+            let parts = body.chunks(body.len().div_ceil(count)).map(|part| slide(&[headings, part].concat()));
+            parts.map(|part| part.holds_figure().then_some(part)).collect::<Option<Vec<_>>>()
+        };
+        words::numbered((1..=body.len()).find_map(in_parts).unwrap_or_else(|| vec![slide(rows)]))
+    }
+
     fn chart(&self, mut slide: Slide, plot: &Plot, note: Option<String>) -> Result<Slide, String> {
         slide.text = Vec::from_iter(note);
         let (width, height) = slide.room();
         slide.figure =
-            Some(Drawing::of_chart(&plot.draw(Size { width, height, text_px: TEXT_PX }), self.theme)?);
+            Some(Drawing::of_chart(&plot.draw(Size { width, height, text_px: TEXT_PX[0] }), self.theme)?);
         Ok(slide)
     }
 }

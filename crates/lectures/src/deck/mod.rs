@@ -1,7 +1,9 @@
 //! Slides for PowerPoint and Beamer, one a beat. `run.rs` and `lab.rs` choose each slide's words and scene, and
-//! `figures.rs` draws the scenes.
+//! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides.
 
+mod draft;
 mod figures;
+mod fit;
 mod lab;
 mod run;
 mod words;

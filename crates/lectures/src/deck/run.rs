@@ -8,7 +8,9 @@ use lightcone_formats::slides::Slide;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
-use super::figures::{Draft, draw, is_legible};
+use super::draft::{Draft, narrowed};
+use super::figures::draw;
+use super::fit::{Group, overfull};
 use super::{SlideMaker, words};
 use crate::Story;
 
@@ -59,27 +61,39 @@ impl SlideMaker<'_> {
         screen: &Screen,
         moments: &[Key],
     ) -> Vec<Slide> {
-        let (mut screen, mut drafts) = (screen.clone(), Vec::new());
-        let is_sketch = run.trace().is_sketch();
-        let follows = screen.picture.view.focus.is_none() && !(is_sketch && is_legible(run, &screen));
-        // Every mark of a sketch is there on purpose, so none is dimmed.
-        let on = Vec::from_iter(is_sketch.then(|| "all".to_owned()));
-        let (view, mut from) = (&mut screen.picture.view, screen.picture.from);
-        if follows && view.groups.is_empty() {
-            // Otherwise each scene would order the lanes by its own partitions.
-            view.order = lane_order(run, view);
-        }
-        for &now in moments.iter().take(MAX_SLIDES) {
-            if follows {
-                screen.picture.view.focus = Some(Focus { on: on.clone(), from, to: Some(now.at) });
-                from = Some(now.at);
-            }
+        let draft = |&now: &Key| {
             let mut slide = words::slide(run, now);
             slide.footer = format!("{label} · {}", words::time(run, now));
             slide.link = self.link(document, now);
-            drafts.push(Draft { slide, screen: screen.clone(), now });
+            Draft { tells_last_event: true, ..Draft::new(slide, screen.clone(), now) }
+        };
+        let mut drafts: Vec<Draft> = moments.iter().take(MAX_SLIDES).map(draft).collect();
+
+        // A sketch or a chosen focus keeps one layout, if that fits.
+        let view = &screen.picture.view;
+        let is_sketch = run.trace().is_sketch();
+        if is_sketch || view.focus.is_some() {
+            let slides = Group { run, theme: self.theme, drafts: &drafts, screen }.slides();
+            if overfull(&slides) == 0 {
+                return slides;
+            }
         }
-        draw(run, drafts, self.theme)
+
+        // Every mark of a sketch is there on purpose, so none is dimmed.
+        let on = Vec::from_iter(is_sketch.then(|| "all".to_owned()));
+        let whole = view.focus.clone().unwrap_or(Focus { on, from: screen.picture.from, to: None });
+        // Otherwise each scene would order the lanes by its own partitions.
+        let order = if view.groups.is_empty() { lane_order(run, view) } else { view.order.clone() };
+        let mut from = whole.from;
+        for draft in &mut drafts {
+            let own = &mut draft.screen.picture.view;
+            own.order.clone_from(&order);
+            own.focus = Some(narrowed(run, &whole, from, Some(draft.now.at)));
+            from = Some(draft.now.at);
+            draft.message =
+                words::named_message(run, &draft.slide, draft.now).filter(|_| view.focus.is_none());
+        }
+        draw(run, &drafts, self.theme).into_iter().flatten().collect()
     }
 
     pub(super) fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
@@ -95,8 +109,8 @@ impl SlideMaker<'_> {
             let mut slide = Slide::new(title, text.to_vec());
             (slide.footer, slide.notes) = (label.to_owned(), story.notes.clone());
             slide.link = self.link(&stop.document, now);
-            drafts.push(Draft { slide, screen, now });
+            drafts.push(Draft::new(slide, screen, now));
         }
-        Ok(draw(&*story.run, drafts, self.theme))
+        Ok(draw(&*story.run, &drafts, self.theme).into_iter().flatten().collect())
     }
 }

@@ -12,6 +12,8 @@ use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 
 /// The most characters in a title. A longer explanation stands only in the notes.
 const MAX_TITLE: usize = 150;
+/// The most characters in a list of lanes. A longer list is only counted.
+const MAX_LIST: usize = 60;
 
 fn last_event(run: &dyn Session, now: Key) -> Option<(EventId, &EventRecord)> {
     let id = run.trace().last_event(now)?;
@@ -47,10 +49,56 @@ pub(super) fn slide(run: &dyn Session, now: Key) -> Slide {
     let violation = violation.map(|violation| format!("Violated: {}", violation.text));
     let reasons = run.explain(id).unwrap_or_default().notes;
     let reason = reasons.first().filter(|reason| reason.chars().count() <= MAX_TITLE).cloned();
-    let title = violation.or(action).or(reason).unwrap_or_else(|| table::title(run, id));
+    let note = run.scenario().script.iter().find_map(|entry| match &entry.action {
+        Action::Note { event, text } if *event == id && text.chars().count() <= MAX_TITLE => {
+            Some(text.replace('\n', " "))
+        }
+        _ => None,
+    });
+    let title = violation.or(note).or(action).or(reason).unwrap_or_else(|| table::title(run, id));
     let mut slide = Slide::new(&title, Vec::new());
     slide.notes = [vec![table::sentence(run, id, now)], reasons].concat();
     slide
+}
+
+/// The message that the last event handled, if the slide's title has its label.
+pub(super) fn named_message(run: &dyn Session, slide: &Slide, now: Key) -> Option<MsgId> {
+    let is_named = |&id: &MsgId| run.message(id).is_some_and(|message| slide.title.contains(&message.label));
+    run.trace().received_at(run.trace().last_event(now)?).find(is_named)
+}
+
+/// The nodes whose names stand in the slide's title or text.
+pub(super) fn named_nodes(run: &dyn Session, slide: &Slide) -> Vec<NodeId> {
+    let spaced = |text: &str| format!(" {} ", text.replace(|letter: char| !letter.is_alphanumeric(), " "));
+    let text = spaced(&slide.title) + &spaced(&slide.text.join(" "));
+    run.trace().nodes().iter().filter(|&node| text.contains(&spaced(&Names(run).node(node)))).collect()
+}
+
+/// Names the lanes of `nodes`, if there are any.
+pub(super) fn lanes(run: &dyn Session, nodes: &[NodeId]) -> Option<String> {
+    let names: Vec<String> = run
+        .trace()
+        .nodes()
+        .iter()
+        .filter(|node| nodes.contains(node))
+        .map(|node| Names(run).node(node))
+        .collect();
+    let list = names.join(", ");
+    match names.len() {
+        0 => None,
+        1 => Some(format!("lane {list}")),
+        count if list.chars().count() > MAX_LIST => Some(format!("{count} lanes")),
+        _ => Some(format!("lanes {list}")),
+    }
+}
+
+/// Numbers the titles of slides that continue each other.
+pub(super) fn numbered(mut parts: Vec<Slide>) -> Vec<Slide> {
+    let count = parts.len();
+    for (index, part) in parts.iter_mut().enumerate().filter(|_| count > 1) {
+        part.title += &format!(" ({} of {count})", index + 1);
+    }
+    parts
 }
 
 struct Names<'a>(&'a dyn Session);

@@ -1,0 +1,163 @@
+//! Fits one layout to the slides that share it. Tries arrangements from the one that shows most to the one that shows
+//! least, and takes the first that holds all texts in type of at least 14 pt.
+
+use lightcone_diagram::{Flow, Geometry, Labels, Scene, Sheet, Target, Theme, shapes};
+use lightcone_formats::drawing::Drawing;
+use lightcone_formats::picture::{PictureLayout, Screen, Size};
+use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::session::Session;
+
+use super::draft::{Draft, IdleLanes};
+use super::words;
+
+/// The sizes of a figure's type, in px of a slide. The first is 16.5 pt in PowerPoint, and about `\scriptsize` in Beamer.
+pub(super) const TEXT_PX: [f64; 3] = [22.0, 20.0, MIN_TEXT_PX];
+/// Type is larger than it must be only if the diagram keeps this length beside names, state and rule, in px.
+const AMPLE_LENGTH_PX: f64 = 600.0;
+/// A slide's text moves beside the figure only if the diagram keeps this length, in px.
+const MIN_LENGTH_PX: f64 = 450.0;
+
+#[derive(Clone, Copy, PartialEq)]
+struct Arrangement<'a> {
+    text_px: f64,
+    has_text_beside: bool,
+    /// The lanes to leave out, least important first.
+    hidden: &'a [NodeId],
+}
+
+/// Slides that share a layout.
+pub(super) struct Group<'a> {
+    pub run: &'a dyn Session,
+    pub theme: Theme,
+    pub drafts: &'a [Draft],
+    /// Has the focus of all drafts.
+    pub screen: &'a Screen,
+}
+
+/// The number of slides that cannot hold their figure.
+pub(super) fn overfull(slides: &[Slide]) -> usize {
+    slides.iter().filter(|slide| !slide.holds_figure()).count()
+}
+
+impl Group<'_> {
+    /// If no arrangement holds everything, the slides are the best that there are, and say what they lack.
+    pub fn slides(&self) -> Vec<Slide> {
+        let idle = IdleLanes::of(self.run, self.screen, self.drafts);
+        let mut flawed = Vec::new();
+        let mut too_large = Vec::new();
+        for arrangement in self.arrangements(&idle) {
+            let layout = self.lay(arrangement, 1.0);
+            if arrangement.is_cramped(&layout) {
+                continue;
+            }
+            if !arrangement.holds(&layout) {
+                too_large.push((arrangement, layout.text_px()));
+                continue;
+            }
+
+            let fewest = self.with_most_lanes(arrangement);
+            let slides =
+                self.draw(fewest, if fewest == arrangement { layout } else { self.lay(fewest, 1.0) });
+            if overfull(&slides) == 0 {
+                return slides;
+            }
+            flawed.push(slides);
+        }
+
+        let shrunk = || {
+            let (arrangement, text_px) = too_large.into_iter().min_by_key(|(_, px)| -(*px as i64))?;
+            Some(self.draw(arrangement, self.lay(arrangement, arrangement.text_px / text_px)))
+        };
+        flawed.into_iter().min_by_key(|slides| overfull(slides)).or_else(shrunk).unwrap_or_default()
+    }
+
+    fn arrangements<'a>(&self, idle: &'a IdleLanes) -> Vec<Arrangement<'a>> {
+        let has_text = self.drafts.iter().any(|draft| !draft.slide.text.is_empty());
+        let mut all =
+            TEXT_PX.map(|text_px| Arrangement { text_px, has_text_beside: false, hidden: &[] }).to_vec();
+        for hidden in idle.choices() {
+            for has_text_beside in [false, has_text] {
+                let next = Arrangement { text_px: MIN_TEXT_PX, has_text_beside, hidden };
+                all.extend((!all.contains(&next)).then_some(next));
+            }
+        }
+        all
+    }
+
+    /// Brings back as many of the hidden servers as fit.
+    fn with_most_lanes<'a>(&self, fitting: Arrangement<'a>) -> Arrangement<'a> {
+        let hiding = |count: usize| Arrangement { hidden: &fitting.hidden[..count], ..fitting };
+        let clients = fitting.hidden.partition_point(|node| node.is_client());
+        let counts: Vec<usize> = (clients..fitting.hidden.len()).collect();
+        hiding(clients + counts.partition_point(|&count| !fitting.holds(&self.lay(hiding(count), 1.0))))
+    }
+
+    fn room(&self, arrangement: Arrangement<'_>) -> (f64, f64) {
+        let rooms = self.drafts.iter().map(|draft| arrangement.slide(draft).room());
+        rooms.fold(Slide::default().room(), |least, room| (least.0.min(room.0), least.1.min(room.1)))
+    }
+
+    /// Lays the scene out in `factor` times the slides' room.
+    fn lay(&self, arrangement: Arrangement<'_>, factor: f64) -> PictureLayout {
+        let (width, height) = self.room(arrangement);
+        let mut screen = self.screen.clone();
+        screen.picture.size = Size::Box((width * factor) as u32, (height * factor) as u32);
+
+        let view = &mut screen.picture.view;
+        view.hide_future = true;
+        view.flow = Flow::LeftToRight;
+        view.text_px = arrangement.text_px;
+        // The size of the type alone decides how close the lanes may stand.
+        view.lane_gap_px = 0.0;
+        view.hidden_nodes.extend(arrangement.hidden.iter().copied());
+        screen.lay(self.run)
+    }
+
+    fn draw(&self, arrangement: Arrangement<'_>, mut layout: PictureLayout) -> Vec<Slide> {
+        let size = self.room(arrangement);
+        let draw = |draft: &Draft| {
+            layout.select(draft.screen.selected);
+            let (scene, sheet) = layout.shapes(self.run, draft.now);
+
+            let mut slide = arrangement.slide(draft);
+            slide.figure = Some(Drawing::of(&scene, &Sheet { size, ..sheet }, self.theme));
+            slide.omitted.extend(words::lanes(self.run, arrangement.hidden));
+            slide.unplaced.extend(self.missing_label(draft, &scene));
+            slide
+        };
+        self.drafts.iter().map(draw).collect()
+    }
+
+    /// The label of the message that the slide's title tells of, if the diagram lacks it.
+    fn missing_label(&self, draft: &Draft, scene: &Scene) -> Option<String> {
+        let (id, label) = draft.message.and_then(|id| Some((id, self.run.message(id)?.label)))?;
+        let has_arrow = shapes(scene).any(|shape| shape.target == Some(Target::Message(id)));
+        let needs_label = has_arrow && !label.is_empty() && self.screen.picture.view.labels != Labels::None;
+
+        // The messages of a broadcast share one label.
+        let is_alike = |other| self.run.message(other).is_some_and(|other| other.label == label);
+        let mut texts = shapes(scene).filter(|shape| matches!(shape.geometry, Geometry::Text { .. }));
+        let has_label =
+            texts.any(|text| matches!(text.target, Some(Target::Message(other)) if is_alike(other)));
+        (needs_label && !has_label).then_some(label)
+    }
+}
+
+impl Arrangement<'_> {
+    fn slide(self, draft: &Draft) -> Slide {
+        let mut slide = draft.slide.clone();
+        slide.has_text_beside = self.has_text_beside;
+        slide
+    }
+
+    /// Whether the layout fits without shrinking, up to a rounding error.
+    fn holds(self, layout: &PictureLayout) -> bool {
+        layout.text_px() > self.text_px - 0.004
+    }
+
+    fn is_cramped(self, layout: &PictureLayout) -> bool {
+        (self.text_px > MIN_TEXT_PX && layout.length() < AMPLE_LENGTH_PX)
+            || (self.has_text_beside && layout.length() < MIN_LENGTH_PX)
+    }
+}
