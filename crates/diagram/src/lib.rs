@@ -48,7 +48,7 @@ pub use base::{palette, text, typeface};
 #[doc(hidden)]
 pub use compat::*;
 pub use content::logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
-pub use content::sides::lane_order;
+pub use content::sides::{lane_order, shared_lane_order};
 pub use content::stamps::{ClockFormatter, can_format, format_logical_clock, with_ghosts};
 pub use content::state::{StateNames, state_names};
 pub use content::status::clock_words;

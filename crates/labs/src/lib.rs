@@ -33,6 +33,7 @@ mod head;
 mod history;
 mod judge;
 mod lab;
+mod lanes;
 mod lessons;
 mod means;
 mod measure;

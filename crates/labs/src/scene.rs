@@ -1,16 +1,19 @@
 //! Computes a step's scene at each beat: the run, the playhead and the focus. Shared by the page, the figures and the
 //! lab checker.
 
+use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
 use lightcone_diagram::focus::{MOST_GROUPS, find, split_remark};
 use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, Space, View, illustrate};
 use lightcone_measure::Example;
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::beats::Beat;
@@ -106,6 +109,8 @@ impl Scene {
 pub struct Scenes<'a> {
     pub(crate) lab: &'a Lab,
     pub(crate) runs: Runs<'a>,
+    /// By step, once computed.
+    pub(crate) lane_orders: RefCell<Map<usize, Vec<NodeId>>>,
 }
 
 impl fmt::Debug for Scenes<'_> {
@@ -116,7 +121,7 @@ impl fmt::Debug for Scenes<'_> {
 
 impl<'a> Scenes<'a> {
     pub fn new(lab: &'a Lab, registry: &'a [ProtocolEntry]) -> Scenes<'a> {
-        Scenes { lab, runs: Runs::new(registry) }
+        Scenes { lab, runs: Runs::new(registry), lane_orders: RefCell::default() }
     }
 
     /// Returns a step's scene at a beat. The future is hidden until the step's question is answered.
@@ -145,6 +150,7 @@ impl<'a> Scenes<'a> {
     pub fn opening(&self, step: usize, scenario: &Scenario, hides_future: bool) -> Result<Scene, String> {
         let (own, aimed) = (self.step(step)?, self.step(self.aimed(step))?);
         let look = &aimed.look;
+        let order = self.lane_order(step);
         let run = self.runs.of(scenario)?;
         let is_changed = scenario != self.lab.scenario_of(step);
         let asks = own.prediction.is_some() || own.task.is_some();
@@ -152,7 +158,7 @@ impl<'a> Scenes<'a> {
             && let Some(scene) = self.earlier_answer(step).filter(|scene| scene.run.scenario() == scenario)
         {
             let state = own.look.state.clone().or(scene.view.state);
-            return Ok(Scene { view: View { state, ..scene.view }, plays_from: None, ..scene });
+            return Ok(Scene { view: View { state, order, ..scene.view }, plays_from: None, ..scene });
         }
         let select = look.select.filter(|select| select.is_in(run.trace()));
         let from = look.from.unwrap_or_default();
@@ -164,28 +170,46 @@ impl<'a> Scenes<'a> {
         };
         // Framing hidden events would show an empty area, and reveal where something happens.
         let to = if hides_future { playhead.at } else { look.to.unwrap_or(scenario.until) };
+        let keeps_meaning = |subject: &String| !is_changed || self.keeps_meaning(step, &*run, subject);
+        let subjects: Vec<String> = look.focus.iter().filter(|it| keeps_meaning(it)).cloned().collect();
         let (focus, call) =
-            self.with_requests(&look.focus, scenario, (from, look.to.unwrap_or(scenario.until)));
+            self.with_requests(&subjects, scenario, (from, look.to.unwrap_or(scenario.until)));
         let (from, to, playhead) = match call {
             Some((from, end)) if look.at.is_none() => (from, end, Key::end_of(end)),
             Some((from, end)) => (from, if hides_future { end.min(to) } else { end }, playhead),
             None => (from, to, playhead),
         };
         let span = (from.min(to), to);
-        let mut on = match select {
+        let mut on = match select.filter(|select| keeps_meaning(&select.to_string())) {
             _ if !look.focus.is_empty() => resolved(&focus, &*run, &aimed.shows, span),
             Some(select) => all_found(&*run, &highlighted(&*run, select, from), span),
             None => Vec::new(),
         };
         if is_changed {
-            on = without_remarks(&on);
+            on = all_found(&*run, &without_remarks(&on), span);
         }
-        // In an edited run, drop subjects that are gone or that use event or message ids, which may have shifted.
-        on.retain(|subject| !is_changed || (!subject.contains([':', '#']) && is_found(&*run, subject, span)));
         let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
-        let view = View { focus, state, hide_future: hides_future, ..view_of(&own.look) };
+        let view = View { focus, state, order, hide_future: hides_future, ..view_of(&own.look) };
         Ok(Scene { run, view, playhead, plays_from: None, select, span })
+    }
+
+    /// Whether a subject means the same in a changed run as in the step's own. The id of an event or a message may have
+    /// passed to another one.
+    fn keeps_meaning(&self, step: usize, changed: &dyn Session, subject: &str) -> bool {
+        let last_word = split_remark(subject).0.split_whitespace().next_back().unwrap_or_default();
+        let Ok(mark) = last_word.parse::<Selection>() else { return true };
+        let Ok(own) = self.runs.of(self.lab.scenario_of(step)) else { return false };
+
+        let message = |run: &dyn Session, id| {
+            let content = run.message(id)?;
+            Some((run.trace().message(id)?.to, content.kind, content.routine))
+        };
+        let event = |run: &dyn Session, id| run.trace().event(id).map(|event| (event.kind, event.cause));
+        match mark {
+            Selection::Message(id) => message(&*own, id) == message(changed, id),
+            Selection::Event(id) => event(&*own, id) == event(changed, id),
+        }
     }
 
     /// The scene in which a choice of a step's question plays out.

@@ -66,6 +66,28 @@ pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
         .collect()
 }
 
+/// One value of [`View::order`] for several pictures. If no order suits all their partitions, the earlier pictures
+/// win. `None` if no picture shows a partition.
+pub fn shared_lane_order(pictures: &[(&dyn Session, &View)]) -> Option<Vec<NodeId>> {
+    let nodes: Vec<NodeId> = pictures.first()?.0.trace().nodes().iter().collect();
+    let mut served = Vec::new();
+    let mut order = None;
+    for sides in pictures.iter().flat_map(|&(session, view)| partitions(session, view)) {
+        served.push(sides);
+        match contiguous(&nodes, &served) {
+            Some(found) => order = Some(found),
+            None => drop(served.pop()),
+        }
+    }
+
+    // Leave out the nodes that follow in their usual order, so that an added server stands before the last clients.
+    let mut order = order?;
+    let place = |node: NodeId| nodes.iter().position(|&it| it == node);
+    let last_moved = order.windows(2).rposition(|pair| place(pair[0]) > place(pair[1]));
+    order.truncate(last_moved.unwrap_or(0) + 1);
+    Some(order)
+}
+
 /// The partitions that a view shows.
 fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
     let (scenario, trace) = (session.scenario(), session.trace());
@@ -104,7 +126,7 @@ struct Class {
     nodes: Vec<NodeId>,
 }
 
-/// An order that keeps each side contiguous. `None` if the default order already does, or if none is found.
+/// The first lanes of a view that sets no order.
 fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
     let partitions = partitions(session, view);
     if partitions.is_empty() && view.focus.is_some() {
@@ -113,12 +135,19 @@ fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
             session.scenario().network.places.iter().flat_map(|place| place.nodes.clone()).collect(),
         );
     }
-    let nodes = || session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node));
-    if partitions.iter().all(|sides| lie_together(nodes().filter_map(|node| sides.get(&node).copied()))) {
-        return None;
+    let shown: Vec<NodeId> =
+        session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
+    contiguous(&shown, &partitions).filter(|order| *order != shown)
+}
+
+/// An order that keeps each side contiguous, preferably the given one. `None` if none is found.
+fn contiguous(nodes: &[NodeId], partitions: &[Sides]) -> Option<Vec<NodeId>> {
+    if partitions.iter().all(|sides| lie_together(nodes.iter().filter_map(|node| sides.get(node).copied()))) {
+        return Some(nodes.to_vec());
     }
+
     let mut classes: Vec<Class> = Vec::new();
-    for node in nodes() {
+    for &node in nodes {
         let sides: Vec<Option<usize>> = partitions.iter().map(|sides| sides.get(&node).copied()).collect();
         match classes.iter_mut().find(|class| class.sides == sides) {
             Some(class) => class.nodes.push(node),

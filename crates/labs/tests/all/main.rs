@@ -17,4 +17,5 @@ mod order;
 mod outline;
 mod scenes;
 mod short_course;
+mod steady;
 mod tasks;
