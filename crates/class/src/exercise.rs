@@ -139,9 +139,33 @@ impl Exercise {
 
     /// As [`Exercise::picture`], for a phone: time runs down.
     pub fn narrow_picture(&self, is_solved: bool, theme: Theme) -> (String, (f64, f64)) {
+        self.picture_in(self.narrow_room(), is_solved, theme)
+    }
+
+    /// The picture for a screen, and the least width in px at which its type has `least_px`. It grows taller for that.
+    pub fn screen_picture(&self, is_solved: bool, is_narrow: bool, least_px: f64) -> (String, f64) {
+        let usual = if is_narrow { self.narrow_room() } else { ROOM };
+        let mut room = Room { text_px: usual.text_px.max(least_px), ..usual };
+        room.height *= room.text_px / usual.text_px;
+        let scaled_px = |room: Room| self.layout(is_solved, room).map_or(least_px, |(_, it)| it.text_px());
+
+        let mut text_px = scaled_px(room);
+        while text_px < least_px {
+            let taller = Room { height: room.height * 1.25, ..room };
+            let taller_px = scaled_px(taller);
+            if taller_px < text_px + 0.1 {
+                break;
+            }
+            room = taller;
+            text_px = taller_px;
+        }
+        (self.picture_in(room, is_solved, Theme::Auto).0, room.width * least_px / text_px)
+    }
+
+    fn narrow_room(&self) -> Room {
         // A history needs more height, because its labels are written along the operations' bars.
         let height = if self.kind == ExerciseKind::Linearizable { 720.0 } else { 380.0 };
-        self.picture_in(Room { width: 360.0, height, ..Room::PHONE }, is_solved, theme)
+        Room { width: 360.0, height, ..Room::PHONE }
     }
 
     fn picture_in(&self, room: Room, is_solved: bool, theme: Theme) -> (String, (f64, f64)) {

@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use lightcone_class::{Blank, Exercise, Form, Practice, sheet};
-use lightcone_diagram::Theme;
+use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
+use lightcone_labs::Beat;
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
@@ -13,7 +14,8 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct PractisingProps {
     pub practice: Practice,
-    pub shows_key: bool,
+    /// The current beat, if the lab is being presented.
+    pub beat: Option<Beat>,
 }
 
 /// An endless series of random exercises.
@@ -44,14 +46,14 @@ pub fn Practising(props: &PractisingProps) -> Html {
         let (practice, seed) = (props.practice, *seed);
         move |_| save_sheets(practice, seed)
     };
-    if props.shows_key {
+    if props.beat == Some(Beat::Answer) {
         return html! {
-            <div><Sheet answers={exercise.answers()} exercise={exercise.clone()} is_marked=true is_key=true /></div>
+            <div><Sheet answers={exercise.answers()} exercise={exercise.clone()} is_marked=true is_key=true is_presented=true /></div>
         };
     }
     html! {
         <form {onsubmit} aria-label="Exercise">
-            <Sheet {exercise} answers={(*answers).clone()} is_marked={*is_marked} {onchange}>
+            <Sheet {exercise} answers={(*answers).clone()} is_marked={*is_marked} is_presented={props.beat.is_some()} {onchange}>
                 <div class="row">
                     <button type="submit" class="button strong">{ icon(Sign::Check) }<span>{ "Check" }</span></button>
                     <button type="button" class="button" onclick={another}>{ icon(Sign::Reset) }<span>{ "Another one" }</span></button>
@@ -77,6 +79,8 @@ pub struct SheetProps {
     /// Whether `answers` is the answer key rather than a student's work.
     #[prop_or_default]
     pub is_key: bool,
+    #[prop_or_default]
+    pub is_presented: bool,
     /// Receives all answers after each change. `None` makes the sheet read-only.
     #[prop_or_default]
     pub onchange: Option<Callback<Vec<String>>>,
@@ -90,13 +94,11 @@ pub fn Sheet(props: &SheetProps) -> Html {
     let SheetProps { exercise, answers, is_marked, .. } = props;
     let is_solved = *is_marked && exercise.first_mistake(answers).is_none();
     let is_narrow = use_media(NARROW);
-    let picture = use_memo((exercise.clone(), is_solved, is_narrow), |(exercise, is_solved, is_narrow)| {
+    let least_px = if props.is_presented { PRESENTER_TEXT_PX } else { MIN_TEXT_PX };
+    let (picture, style) = &*use_memo((exercise.clone(), is_solved, is_narrow, least_px), |_| {
         lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
-        let (svg, _) = match is_narrow {
-            true => exercise.narrow_picture(*is_solved, Theme::Auto),
-            false => exercise.picture(*is_solved, Theme::Auto),
-        };
-        AttrValue::from(sheet::data_url(&svg))
+        let (svg, width) = exercise.screen_picture(is_solved, is_narrow, least_px);
+        (AttrValue::from(sheet::data_url(&svg)), format!("min-width: {}px", width.ceil()))
     });
     // Do not flag an answer as malformed while it is being typed.
     let typing = use_state_eq(|| None);
@@ -113,8 +115,8 @@ pub fn Sheet(props: &SheetProps) -> Html {
     html! {
         <div class="exercise">
             <p class="question">{ &exercise.question }</p>
-            <div class="exercise-picture">
-                <img src={(*picture).clone()} alt={exercise.description.clone()} />
+            <div class="exercise-picture" tabindex="0" role="group" aria-label="Picture">
+                <img src={picture.clone()} ~style={style.clone()} alt={exercise.description.clone()} />
             </div>
             <div class="blanks">{ for places.map(field) }</div>
             <p class="blank-hint" aria-live="polite">{ hint }</p>

@@ -34,15 +34,14 @@ thread_local! {
 
 #[derive(PartialEq)]
 enum Wanted {
-    /// The flag is whether to show the answer key.
-    Practice(Practice, bool),
+    Practice(Practice, Option<Beat>),
     Homework(UseReducerHandle<Progress>),
     Program(String),
 }
 
 lazy::chunk! {
     static CLASS: homework(Wanted) = |wanted| match wanted {
-        &Wanted::Practice(practice, shows_key) => html! { <exercise::Practising {practice} {shows_key} /> },
+        &Wanted::Practice(practice, beat) => html! { <exercise::Practising {practice} {beat} /> },
         Wanted::Homework(progress) => html! { <homework::Homework progress={progress.clone()} /> },
         Wanted::Program(name) => html! { <program::Opening name={name.clone()} /> },
     };
@@ -50,7 +49,7 @@ lazy::chunk! {
 
 /// Renders a step's exercises. `beat` is the current beat if the lab is being presented.
 pub fn practice(practice: Practice, step: usize, beat: Option<Beat>) -> Html {
-    let part = CLASS.with(Wanted::Practice(practice, beat == Some(Beat::Answer)));
+    let part = CLASS.with(Wanted::Practice(practice, beat));
     html! { <div key={step} class="practice"><Lazy {part} /></div> }
 }
 

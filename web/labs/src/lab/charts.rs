@@ -56,7 +56,7 @@ impl Charts<'_> {
         let step = self.step.0;
         let is_after = step.beats().last() == Some(&beat) && step.charts.iter().any(|chart| chart.is_after);
         let width = gloo::utils::body().client_width();
-        let text_px = (TEXT_PX.1 * f64::from(width) / 1280.0).round().clamp(TEXT_PX.0, 28.0);
+        let text_px = (TEXT_PX.1 * f64::from(width) / 1280.0).round().clamp(TEXT_PX.1, 28.0);
         self.html(|chart| chart.is_after == is_after && (is_after || beat != Beat::Table), text_px)
     }
 

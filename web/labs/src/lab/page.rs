@@ -17,7 +17,7 @@ use crate::course::{LoadedLab, summary_of};
 use crate::home::short;
 use crate::lab::acts::{StepActions, use_acts};
 use crate::lab::build_up::use_build_up;
-use crate::lab::charts::Charts;
+use crate::lab::charts::{Charts, TEXT_PX};
 use crate::lab::controls::use_controls;
 use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
 use crate::lab::mine::{recall, use_remembering};
@@ -131,7 +131,7 @@ pub fn Page(props: &Props) -> Html {
                         <div aria-live={(!of.pauses().is_empty()).then_some("polite")}>{ render(of.prose_until(pause), &terms.prose, false) }</div>
                         <div>{ build_up.switch() }</div>
                         if is_whole {
-                            <div class="tables">{ tables(known, step, &acts.onrun) }</div>
+                            <div class="tables">{ tables(known, step, &acts.onrun, TEXT_PX.0) }</div>
                             <Watched class="asks-all" is_out_of_sight={is_ask_below.setter()}>{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</Watched>
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                             <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
@@ -162,9 +162,9 @@ fn context(known: &LoadedLab) -> String {
     in_course.unwrap_or_else(|| known.lab.chapter.clone())
 }
 
-pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>) -> Html {
+pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>, text_px: f64) -> Html {
     let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
-    let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} onrun={onrun.clone()} /> };
+    let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} {text_px} onrun={onrun.clone()} /> };
     (0..count).map(one).collect()
 }
 

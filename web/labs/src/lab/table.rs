@@ -12,7 +12,6 @@ use lightcone_web::state::code;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::lab::charts::TEXT_PX;
 
 /// The cell results computed so far, row by row.
 type Answers = Vec<Result<String, String>>;
@@ -24,6 +23,8 @@ pub struct Props {
     /// The index into the step's tables.
     pub place: usize,
     pub onrun: Callback<Scenario>,
+    /// The font size of the table's chart.
+    pub text_px: f64,
 }
 
 #[component]
@@ -75,13 +76,13 @@ pub fn Table(props: &Props) -> Html {
                     </tbody>
                 </table>
             </div>
-            <div class="table-curve">{ is_done.then(|| curve(table, &answers, &props.onrun)).flatten() }</div>
+            <div class="table-curve">{ is_done.then(|| curve(table, &answers, &props.onrun, props.text_px)).flatten() }</div>
             <figcaption class="small">{ "Each cell is a run, computed in your browser. Press one to see it." }</figcaption>
         </figure>
     }
 }
 
-fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>) -> Option<Html> {
+fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>, text_px: f64) -> Option<Html> {
     let plot = Rc::new(table.plot(answers)?);
     let runs: Vec<Scenario> =
         table.cells().filter_map(|(.., cell)| Some(cell.cases.first()?.scenario.clone())).collect();
@@ -89,7 +90,7 @@ fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>) -> Opt
     let oncause = Callback::from(move |cause: Cause| {
         runs.get(cause.run).into_iter().for_each(|run| onrun.emit(run.clone()))
     });
-    Some(html! { <div class="lab-chart"><PlotView {plot} {oncause} text_px={TEXT_PX.0} /></div> })
+    Some(html! { <div class="lab-chart"><PlotView {plot} {oncause} {text_px} /></div> })
 }
 
 fn table(known: &LoadedLab, step: usize, place: usize) -> Option<&Contents> {

@@ -14,6 +14,7 @@ use super::fit::use_fit;
 use super::{SlideProps, framed, use_detour};
 use crate::course::LoadedLab;
 use crate::lab::charts::Charts;
+use crate::lab::charts::TEXT_PX;
 use crate::lab::controls::use_controls;
 use crate::lab::page::tables;
 use crate::lab::prose::{marked, unlinked};
@@ -60,7 +61,7 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
                 <h1>{ &of.title }</h1>
                 { prose(lab, (step, beat.first_step), part, beat.pause) }
                 if part == Beat::Table {
-                    <div class="tables">{ tables(&known, step, &onrun) }</div>
+                    <div class="tables">{ tables(&known, step, &onrun, TEXT_PX.1) }</div>
                 } else {
                     { content_of(of, part, &right, &deeds) }
                 }

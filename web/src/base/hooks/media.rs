@@ -2,7 +2,7 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_diagram::PRESENTER_TEXT_PX;
+use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
 use yew::prelude::*;
 
 pub fn matches(query: &str) -> bool {
@@ -27,6 +27,11 @@ pub fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
     let scale =
         if is_hosted { scale(1_280.0, 400.0).max(scale(900.0, 720.0)) } else { scale(1_280.0, 720.0) };
     (PRESENTER_TEXT_PX * scale.max(1.0)).round()
+}
+
+/// The smallest size that a picture without room may give text of this size. Text for a hall stays large enough for one.
+pub fn least_px(text_px: f64) -> f64 {
+    if text_px < PRESENTER_TEXT_PX { MIN_TEXT_PX } else { PRESENTER_TEXT_PX }
 }
 
 /// The largest width at which the sandbox uses the phone layout.

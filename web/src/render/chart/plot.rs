@@ -9,6 +9,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;
+use crate::base::hooks::media::least_px;
 use crate::base::style;
 use crate::render::chart::CSS;
 
@@ -111,11 +112,12 @@ fn until(plot: &Plot, known: f64) -> Plot {
 /// Draws the plot, shrinking its text if it would be too tall.
 fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f64) -> Drawn {
     let drawn = plot.draw_with_note(Size { width, height, text_px }, note);
-    if drawn.height <= height + 1.0 || text_px <= MIN_TEXT_PX {
+    let least = least_px(text_px);
+    if drawn.height <= height + 1.0 || text_px <= least {
         return drawn;
     }
     plot.draw_with_note(
-        Size { width, height, text_px: (text_px * height / drawn.height).floor().max(MIN_TEXT_PX) },
+        Size { width, height, text_px: (text_px * height / drawn.height).floor().max(least) },
         note,
     )
 }

@@ -5,6 +5,7 @@ use lightcone_sim::illustration::Kind;
 use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;
+use crate::base::hooks::media::least_px;
 use crate::render::layer::Layer;
 use crate::render::target;
 use crate::sandbox::diagram::click::{click_on, clicked};
@@ -49,12 +50,17 @@ pub fn Illustration(props: &ViewProps) -> Html {
             toggle.emit(last);
         }
     };
-    let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.for_run(work).view };
+    let view = View { hide_future: work.hides(), ..props.look.for_run(work).view };
     let draw = |(width, height): (f64, f64)| {
-        let scene =
-            illustrate(&*session, &props.look.sight_name(), &view, work.now, (width, height.floor()))?;
+        let with_type = |text_px| {
+            let view = View { text_px, ..view.clone() };
+            illustrate(&*session, &props.look.sight_name(), &view, work.now, (width, height.floor()))
+        };
+        let least = least_px(props.text_px);
+        let scene = with_type(props.text_px).filter(|scene| scene.height <= height || props.text_px <= least);
+        let scene = scene.or_else(|| with_type(least))?;
         Some(html! {
-            <svg class="illustration-picture lightcone" viewBox={format!("0 0 {} {}", scene.width, scene.height)} width={width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title}>
+            <svg class="illustration-picture lightcone" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title}>
                 { for scene.layers.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
             </svg>
         })
