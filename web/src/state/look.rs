@@ -8,6 +8,7 @@ use lightcone_formats::link::Document;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::illustration::Kind;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Target;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
@@ -209,13 +210,33 @@ impl Look {
         }
     }
 
-    /// Returns this look without the focus's remarks if the reader has changed the run, of which they may be false.
+    /// Returns this look with its focus adapted to the reader's edits.
     pub fn for_run(&self, work: &Work) -> Look {
         let mut look = self.clone();
-        if let Some(focus) = look.view.focus.as_mut().filter(|_| !is_same_run(&work.origin, &work.scenario)) {
-            focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
-        }
+        look.view.focus = self.focus_for(work);
         look
+    }
+
+    /// The focus that is both drawn and saved. After an edit it loses its remarks, which may be false of the changed
+    /// run, and gains the messages and calls that the reader has changed or made.
+    pub fn focus_for(&self, work: &Work) -> Option<Focus> {
+        let mut focus = self.view.focus.clone()?;
+        if focus.on.is_empty() || is_same_run(&work.origin, &work.scenario) {
+            return Some(focus);
+        }
+
+        focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
+        for entry in work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry)) {
+            let subject = match entry.action.target() {
+                Target::Message(id) | Target::Copy(id) => id.to_string(),
+                Target::Client(client, _) => format!("call {client}/{}", entry.id),
+                _ => continue,
+            };
+            if !focus.on.contains(&subject) {
+                focus.on.push(subject);
+            }
+        }
+        Some(focus)
     }
 
     /// Returns the non-default options, for a link or a file.

@@ -1,12 +1,10 @@
 //! Scenes in the diagram pane: applying a focus, framing it, and animating between scenes.
 
-use std::rc::Rc;
 use std::sync::OnceLock;
 
 use js_sys::{Function, JSON, Reflect};
 use lightcone_diagram::focus::{Marks, find};
 use lightcone_diagram::{Flow, Focus, Layout, Space, View, load_scenes};
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
@@ -20,7 +18,6 @@ use crate::base::lazy;
 use crate::sandbox::diagram::scroll::{offset, room};
 use crate::state::actions::use_actions;
 use crate::state::look::Look;
-use crate::state::run::is_same_run;
 use crate::state::shown::Plan;
 use crate::state::work::{Work, WorkAction};
 
@@ -93,21 +90,21 @@ pub struct Staged {
 }
 
 /// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in
-/// its time span, extended to include the opening position. After an edit, the focus covers all marks in the span, to
-/// show the edit's effects.
+/// its time span, extended to include the opening position.
 #[hook]
 pub fn use_scene(work: &Work, look: &Look) -> Staged {
     let (focus, state) = match work.scene() {
         Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
-        None => (look.view.focus.clone(), look.view.state.clone()),
+        None => (look.focus_for(work), look.view.state.clone()),
     };
     let is_awaited = use_code(focus.is_some());
     let focus = focus.filter(|_| code().is_some());
-    let scene = (work.number, look.replaced, focus.clone());
-    let opened = use_memo(scene.clone(), |_| (work.scenario.clone(), work.now.at));
+    // An edit does not begin another scene.
+    let unedited = work.scene().map(|scene| &scene.focus).or(look.view.focus.as_ref());
+    let scene = (work.number, look.replaced, unedited.cloned());
+    let first = use_memo(scene.clone(), |_| work.now.at);
     let left = use_state_eq(|| None);
     let is_left = left.as_ref() == Some(&scene);
-    let (scenario, first): &(Rc<Scenario>, Ns) = &opened;
     let last = look.opens.stop.map_or(*first, |stop| stop.at);
     let focus = focus.filter(|focus| {
         let span = focus.from.unwrap_or(Ns::ZERO).min(*first)..=focus.to.unwrap_or(Ns::NEVER).max(last);
@@ -119,9 +116,7 @@ pub fn use_scene(work: &Work, look: &Look) -> Staged {
             { if is_left { "Back to the scene" } else { "Show all" } }
         </button>
     };
-    let is_edited = focus.is_some() && !is_same_run(scenario, &work.scenario);
-    let widened = |focus| if is_edited { Focus { on: vec!["all".to_owned()], ..focus } } else { focus };
-    Staged { focus: focus.filter(|_| !is_left).map(widened), state, button, is_awaited }
+    Staged { focus: focus.filter(|_| !is_left), state, button, is_awaited }
 }
 
 /// Applies a zoom factor. A focused view always fills its space, so zooming enlarges the space instead of the time
