@@ -310,7 +310,7 @@ export async function drawing(page) {
       }
     };
     const told = (mark) => {
-      const attributes = [...mark.attributes].filter(({ name }) => name !== "data-cut").map(({ name, value }) => `${name}=${value}`).sort();
+      const attributes = [...mark.attributes].map(({ name, value }) => `${name}=${value}`).sort();
       const text = [...mark.childNodes].map((node) => node.textContent).join(" | ");
       return [mark.tagName, ...attributes, text].join(" ");
     };

@@ -72,23 +72,6 @@ test("a scene is drawn after the window is turned", async (t) => {
   }
 });
 
-test("no word is cut by the edge of a diagram that is scrolled", async (t) => {
-  const { page } = await open(t, { url: "#raft?t=500ms", viewport: SIZE });
-  await firstScreen(page);
-  const cut = (by) =>
-    page.evaluate(async (by) => {
-      document.querySelector(".scroll").scrollLeft += by;
-      for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
-      const edge = document.querySelector("svg.heads").getBoundingClientRect().right;
-      const crosses = ({ left, right }) => left + 3 < edge && edge < right - 3;
-      const words = [...document.querySelectorAll("svg.body text")].filter((word) => crosses(word.getBoundingClientRect()));
-      return words.map((word) => getComputedStyle(word).opacity);
-    }, by);
-  const opacities = [];
-  for (let step = 0; step < 6; step += 1) opacities.push(...(await cut(15)));
-  assert.deepEqual([...new Set(opacities)], ["0"]);
-});
-
 test("a link plays to a moment, stops there and marks the event, also without motion", async (t) => {
   for (const reducedMotion of ["no-preference", "reduce"]) {
     const url = election("t=100ms&quiz&view.plays=450ms&view.pick=C:2");

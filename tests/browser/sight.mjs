@@ -56,3 +56,20 @@ export async function violations(page, rules) {
     return violations.flatMap(one);
   }, rules);
 }
+
+/**
+ * The texts of pictures that are less than `least` px high on the screen.
+ * @type {(page: import("playwright-core").Page, least: number) => Promise<string[]>}
+ */
+export function smallType(page, least) {
+  return page.evaluate((least) => {
+    const small = new Set();
+    for (const text of document.querySelectorAll("svg text, .logs *")) {
+      if (text.firstChild?.nodeType !== Node.TEXT_NODE || !text.checkVisibility({ visibilityProperty: true })) continue;
+      const { a, b } = text.getScreenCTM?.() ?? { a: 1, b: 0 };
+      const px = Number.parseFloat(getComputedStyle(text).fontSize) * Math.hypot(a, b);
+      if (px < least - 0.05) small.add(`${text.getAttribute("class")}: ${px.toFixed(1)} px`);
+    }
+    return [...small];
+  }, least);
+}

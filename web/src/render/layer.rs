@@ -7,15 +7,20 @@ use std::cell::{LazyCell, RefCell};
 use std::rc::Rc;
 
 use gloo::utils::document;
-use lightcone_diagram::{Geometry, Layer as LayerData, Shape};
+use lightcone_diagram::{Flow, Geometry, Layer as LayerData, Shape};
 use lightcone_sim::sorted::Map;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::render::{cut, target};
+use crate::base::store::Store;
+use crate::render::target;
 
 pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
+
+/// The visible span of a scrolled diagram's time axis, in px. Layers within this context leave out the texts that its
+/// ends would cut.
+pub type Edges = Store<Option<(Flow, (f64, f64))>>;
 
 #[derive(Properties, PartialEq)]
 pub struct LayerProps {
@@ -24,24 +29,45 @@ pub struct LayerProps {
 
 #[component]
 pub fn Layer(props: &LayerProps) -> Html {
-    let group = use_memo(props.layer.name, |name| RefCell::new(Group::new(name)));
+    let edges = use_context::<Edges>();
+    let (group, _) = &*use_memo((props.layer.name, edges), |(_, edges)| {
+        let group = Rc::new(RefCell::new(Group::new(props.layer.clone(), edges.clone())));
+        // Scrolling patches the group, and renders no component.
+        let scrolled = group.clone();
+        (group, edges.as_ref().map(|edges| edges.subscribe(move || scrolled.borrow_mut().draw())))
+    });
+
     let mut group = group.borrow_mut();
-    group.update(&props.layer.shapes);
+    group.layer = props.layer.clone();
+    group.draw();
     Html::VRef(group.element.clone().into())
 }
 
 struct Group {
     element: Element,
+    layer: LayerData,
+    edges: Option<Edges>,
+    /// The shapes of the layer that are drawn.
     shapes: Rc<Vec<Shape>>,
     /// One for each shape.
     children: Vec<Element>,
 }
 
 impl Group {
-    fn new(name: &str) -> Group {
+    fn new(layer: LayerData, edges: Option<Edges>) -> Group {
         let element = create("g");
-        set(&element, "class", &interned(&format!("layer-{name}")));
-        Group { element, shapes: Rc::default(), children: Vec::new() }
+        set(&element, "class", &interned(&format!("layer-{}", layer.name)));
+        Group { element, layer, edges, shapes: Rc::default(), children: Vec::new() }
+    }
+
+    fn draw(&mut self) {
+        let mut layer = self.layer.clone();
+        if let Some((flow, window)) = self.edges.as_ref().and_then(|edges| *edges.get()) {
+            layer.drop_cut_words(flow, window);
+        }
+        if !Rc::ptr_eq(&self.shapes, &layer.shapes) {
+            self.update(&layer.shapes);
+        }
     }
 
     /// Updates the DOM. Reuses a shape's element if its key, tag and relative order are unchanged.
@@ -105,9 +131,6 @@ fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
         }
     }
     patch_texts(element, old.map_or((None, None), texts), texts(new));
-    if old.is_some_and(|old| old.geometry != new.geometry) && texts(new).0.is_some() {
-        cut::forget(element);
-    }
 }
 
 /// The visible text and the tooltip.
@@ -205,7 +228,7 @@ fn create(tag: &str) -> Element {
         .expect("the browser creates SVG elements")
 }
 
-pub(crate) fn set(element: &Element, name: &str, value: &JsValue) {
+fn set(element: &Element, name: &str, value: &JsValue) {
     element.unchecked_ref::<RawNode>().set_attribute(&interned(name), value);
 }
 

@@ -2,7 +2,6 @@
 
 pub mod canvas;
 pub mod chart;
-pub mod cut;
 pub mod epoch;
 pub mod layer;
 pub mod target;

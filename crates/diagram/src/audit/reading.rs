@@ -1,13 +1,11 @@
 //! Reads texts and marks back from a scene's shapes, as a browser would draw them.
 
-use std::sync::LazyLock;
-
 use lightcone_sim::decimal;
 
-use crate::base::palette::rules;
 use crate::base::place::PlacedText;
 use crate::base::scene::{Geometry, Layer, Shape};
 use crate::layout::geometry::{Area, Line};
+use crate::shapes::edges::is_bold;
 
 /// A text with all its lines.
 pub(super) struct Written<'a> {
@@ -97,22 +95,6 @@ pub(super) fn marks<'a>(layers: &'a [Layer], kinds: &[&str]) -> Vec<Mark<'a>> {
     let shapes = layers.iter().flat_map(|layer| layer.shapes.iter());
     let strong = shapes.filter(|shape| kinds.contains(&shape.kind()) && !shape.is("dim"));
     strong.map(|shape| Mark { shape, lines: outline(shape) }).collect()
-}
-
-/// The weight comes from the style sheet, and not from what the layout assumed.
-fn is_bold(shape: &Shape) -> bool {
-    /// Each selector that sets a weight, as its classes and whether the weight is bold.
-    static WEIGHTS: LazyLock<Vec<(String, bool)>> = LazyLock::new(|| {
-        let mut weights = Vec::new();
-        for (selectors, body) in rules().lines().filter_map(|rule| rule.split_once('{')) {
-            let Some((_, weight)) = body.split_once("font-weight: ") else { continue };
-            let classes = selectors.split(',').filter_map(|selector| selector.split_once("text."));
-            weights.extend(classes.map(|(_, classes)| (classes.trim().to_owned(), weight >= "600")));
-        }
-        weights
-    });
-    let matching = WEIGHTS.iter().rfind(|(classes, _)| classes.split('.').all(|class| shape.is(class)));
-    matching.is_some_and(|&(_, is_bold)| is_bold)
 }
 
 fn outline(shape: &Shape) -> Vec<Line> {

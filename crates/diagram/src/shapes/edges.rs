@@ -1,9 +1,11 @@
 //! Leaves out the texts that a window's edge would cut.
 
 use std::rc::Rc;
+use std::sync::LazyLock;
 
+use crate::base::palette::rules;
 use crate::base::place::PlacedText;
-use crate::base::scene::{Geometry, Layer, Shape};
+use crate::base::scene::{Geometry, Layer, Scene, Shape, Target};
 use crate::base::view::Flow;
 use crate::layout::geometry::Area;
 
@@ -13,19 +15,42 @@ pub(crate) fn is_cut(flow: Flow, area: &Area, window: (f64, f64)) -> bool {
     [window.0, window.1].into_iter().any(|edge| from.along + 0.5 < edge && edge < to.along - 0.5)
 }
 
-/// Removes each text that the window's edges would cut, with all its parts. Unaffected layers keep their `Rc`.
+/// Removes the labels and numbers that the window's edges would cut.
 pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
-    let is_cut = |shape: &&Shape| shape.words().is_some_and(|words| is_cut(flow, &Area::of(&words), window));
     let has_words = |layer: &&mut Layer| {
         matches!(layer.name, "labels" | "said" | "op-words" | "length-words" | "axis" | "breaks")
     };
 
     for layer in layers.iter_mut().filter(has_words) {
-        let cut: Vec<&str> = layer.shapes.iter().filter(is_cut).map(Shape::text_key).collect();
+        layer.drop_cut_words(flow, window);
+    }
+}
+
+impl Layer {
+    /// Removes each text that the window's edges would cut, with all its parts. The playhead keeps its time. An
+    /// unaffected layer keeps its `Rc`.
+    pub fn drop_cut_words(&mut self, flow: Flow, window: (f64, f64)) {
+        let is_cut = |shape: &&Shape| {
+            shape.is_text_near(flow, window)
+                && shape.target != Some(Target::Now)
+                && shape.text_area().is_some_and(|area| is_cut(flow, &area, window))
+        };
+
+        let cut: Vec<&str> = self.shapes.iter().filter(is_cut).map(Shape::text_key).collect();
         if !cut.is_empty() {
-            let whole = layer.shapes.iter().filter(|shape| !cut.contains(&shape.text_key()));
-            layer.shapes = Rc::new(whole.cloned().collect());
+            let whole = self.shapes.iter().filter(|shape| !cut.contains(&shape.text_key()));
+            self.shapes = Rc::new(whole.cloned().collect());
         }
+    }
+}
+
+impl Scene {
+    /// The span along the time axis of each line of text that belongs to one of these marks, in px of the body.
+    pub fn text_spans(&self, marks: &[Target]) -> Vec<(f64, f64)> {
+        let shapes = self.layers.iter().flat_map(|layer| layer.shapes.iter());
+        let own = shapes.filter(|shape| shape.target.is_some_and(|target| marks.contains(&target)));
+        let corners = own.filter_map(Shape::text_area).map(|area| area.corners(self.flow));
+        corners.map(|(from, to)| (from.along, to.along)).collect()
     }
 }
 
@@ -36,8 +61,37 @@ impl Shape {
         Some(PlacedText { x, y, anchor, rotate, size, bold: false, content: content.clone() })
     }
 
+    /// Whether the shape is a text that may reach an edge. This spares a scrolling page most of the measuring.
+    fn is_text_near(&self, flow: Flow, window: (f64, f64)) -> bool {
+        let &Geometry::Text { x, y, size, ref content, .. } = &self.geometry else { return false };
+        let along = flow.place(x, y).along;
+        (along - window.0).abs().min((along - window.1).abs()) < size * (content.len() + 2) as f64
+    }
+
+    fn text_area(&self) -> Option<Area> {
+        let words = self.words()?;
+        Some(Area::of(&PlacedText { bold: is_bold(self), ..words }))
+    }
+
     /// The part of a key that all lines of a text share with its leader line and its frame.
     pub(crate) fn text_key(&self) -> &str {
         self.key.split('~').next().unwrap_or_default()
     }
+}
+
+/// The weight comes from the style sheet, and not from what the layout assumed.
+pub(crate) fn is_bold(shape: &Shape) -> bool {
+    /// Each selector that sets a weight, as its classes and whether the weight is bold.
+    static WEIGHTS: LazyLock<Vec<(String, bool)>> = LazyLock::new(|| {
+        let mut weights = Vec::new();
+        for (selectors, body) in rules().lines().filter_map(|rule| rule.split_once('{')) {
+            let Some((_, weight)) = body.split_once("font-weight: ") else { continue };
+            let classes = selectors.split(',').filter_map(|selector| selector.split_once("text."));
+            weights.extend(classes.map(|(_, classes)| (classes.trim().to_owned(), weight >= "600")));
+        }
+        weights
+    });
+    let has = |class: &str| shape.class.split(' ').any(|own| own == class);
+    let matching = WEIGHTS.iter().rfind(|(classes, _)| classes.split('.').all(has));
+    matching.is_some_and(|&(_, is_bold)| is_bold)
 }

@@ -5,6 +5,7 @@ use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
 use lightcone_diagram::{Flow, Layout, Selected, Way};
 use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 use wasm_bindgen::JsCast;
@@ -115,10 +116,34 @@ pub fn Spoken(props: &SpokenProps) -> Html {
 /// The margin in px around a mark that is scrolled into view.
 const AIR: f64 = 48.0;
 
+/// The width and height of the body's visible part.
+fn visible_size(element: &Element, flow: Flow, gutter: f64) -> (f64, f64) {
+    let (wide, high) = (f64::from(element.client_width()), f64::from(element.client_height()));
+    if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) }
+}
+
+/// Scrolls a mark out from under a panel, which takes room at the right or below. Keeps the mark's near end in sight.
+fn uncover(element: &Element, layout: &Layout, session: &dyn Session, pick: Pick) -> Option<()> {
+    let start = layout.mark_at(session.trace(), selected(pick))?;
+    let end = match pick {
+        Pick::Message(id) => layout.message_at(session, id).map_or(start, |(_, end)| end),
+        Pick::Event(_) => start,
+    };
+    let uncovered = |offset: i32, room: f64, one: f64, other: f64| {
+        let air = ((room - (one - other).abs()) / 2.0).clamp(0.0, AIR);
+        let is_in_sight = (0.0..room).contains(&(one.max(other) - f64::from(offset)));
+        if is_in_sight { offset } else { (one.max(other) + air - room).min(one.min(other)) as i32 }
+    };
+
+    let (wide, high) = visible_size(element, layout.view().flow, layout.pinned());
+    element.set_scroll_left(uncovered(element.scroll_left(), wide, start.0, end.0));
+    element.set_scroll_top(uncovered(element.scroll_top(), high, start.1, end.1));
+    Some(())
+}
+
 /// Scrolls the minimum distance that makes a point of the body visible.
 fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), is_clicked: bool) {
-    let (wide, high) = (f64::from(element.client_width()), f64::from(element.client_height()));
-    let (wide, high) = if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) };
+    let (wide, high) = visible_size(element, flow, gutter);
     let nearer = |from: i32, room: f64, place: f64| {
         let from = f64::from(from);
         let air = if is_clicked && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
@@ -140,6 +165,8 @@ pub struct MarksProps {
     pub pick: Option<Pick>,
     /// Whether the mark was selected by a click.
     pub is_clicked: bool,
+    /// The pane's size, if a panel has taken room since the mark was selected.
+    pub shrunk: Option<(f64, f64)>,
 }
 
 lazy::chunk! {
@@ -169,13 +196,21 @@ fn Marks(props: &MarksProps) -> Html {
         let session = props.work.run.session();
         let mark = props.pick.map(selected);
         let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
-        // A scene fills the pane, so the selection's panel may cover the clicked mark.
+        // Each layout of a scene scrolls to the scene's start, which may hide the clicked mark.
         (
             words,
             mark.filter(|_| !props.is_clicked || layout.window().is_some())
                 .and_then(|mark| layout.mark_at(session.trace(), mark)),
         )
     };
+    use_effect_with(props.shrunk, {
+        let MarksProps { node, plan, work, pick, .. } = props.clone();
+        move |shrunk| {
+            if let (Some(_), Some(element), Some(pick)) = (shrunk, node.cast(), pick) {
+                uncover(&element, &plan.0, &*work.run.session(), pick);
+            }
+        }
+    });
     let onstep = {
         let (actions, plan, work, pick) =
             (actions.clone(), props.plan.clone(), props.work.clone(), props.pick);

@@ -13,7 +13,7 @@ use crate::base::hooks::measure::use_size;
 use crate::base::hooks::store::Handle;
 use crate::base::store::Store;
 use crate::base::{lazy, style};
-use crate::render::layer::Layer;
+use crate::render::layer::{Edges, Layer};
 use crate::render::target;
 use crate::sandbox::diagram::click::{NEAR, click_on, clicked, place};
 use crate::sandbox::diagram::compared::compared;
@@ -23,7 +23,7 @@ use crate::sandbox::diagram::marks::{Spoken, Step, described_until, menu_of, pic
 use crate::sandbox::diagram::other::{Elsewhere, use_other, use_theirs, use_together};
 use crate::sandbox::diagram::pane::{HOW, selected};
 use crate::sandbox::diagram::plan::space;
-use crate::sandbox::diagram::scroll::{Playing, use_scroll};
+use crate::sandbox::diagram::scroll::{Playing, Viewport, use_scroll};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::{Actions, use_actions};
@@ -111,7 +111,7 @@ fn Over(props: &OverProps) -> Html {
         steady: false,
         has_inboxes: false,
     };
-    let window = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    let Viewport { window, edges, .. } = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     use_fit(props, &runs, size.zip(Some(*natural)), &view, &actions);
     let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
     let onpointerdown = {
@@ -156,9 +156,9 @@ fn Over(props: &OverProps) -> Html {
         overview: false,
     };
     let until = described_until(work);
-    let drawn = both
-        .as_ref()
-        .map(|both| runs.read(|two| (stage(&both.0.scene(two, &frame, side)), legend(two, &both.0, until))));
+    let drawn = both.as_ref().map(|both| {
+        runs.read(|two| (stage(&both.0.scene(two, &frame, side), &edges), legend(two, &both.0, until)))
+    });
     let scroller = node.clone();
     let spoken = match &both {
         Some(both) => {
@@ -272,7 +272,7 @@ fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view
     });
 }
 
-fn stage(scene: &Scene) -> Html {
+fn stage(scene: &Scene, edges: &Edges) -> Html {
     let gutter = scene.gutter.ceil();
     let (head_width, head_height) = match scene.flow {
         Flow::LeftToRight => (gutter, scene.height),
@@ -288,8 +288,10 @@ fn stage(scene: &Scene) -> Html {
         <div class={classes!("stage", "lightcone", "over", if scene.flow == Flow::LeftToRight { "across" } else { "down" })}>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">{ for scene.heads.iter().map(layer) }</svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
-                <desc key="desc">{ &scene.desc }</desc>
-                { for scene.layers.iter().map(layer) }
+                <ContextProvider<Edges> context={edges.clone()}>
+                    <desc key="desc">{ &scene.desc }</desc>
+                    { for scene.layers.iter().map(layer) }
+                </ContextProvider<Edges>>
             </svg>
         </div>
     }

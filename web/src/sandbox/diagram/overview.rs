@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::base::lazy;
 use crate::render::canvas::{Paints, paint};
-use crate::render::layer::Layer;
+use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::tail::Tail;
 use crate::state::run::Run;
@@ -23,6 +23,7 @@ pub struct OverviewProps {
     pub ghost: Html,
     /// The canvas must be repainted when the theme changes.
     pub dark: bool,
+    pub edges: Edges,
 }
 
 lazy::chunk! {
@@ -76,9 +77,11 @@ fn FromAfar(props: &OverviewProps) -> Html {
                 { for seen.heads.iter().take(1).map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={width.ceil().to_string()} height={height.ceil().to_string()} role="group" aria-label="The run from afar" data-scale={seen.scale.to_string()}>
-                <desc key="desc">{ &seen.desc }</desc>
-                { for seen.marks.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
-                <g key="drag" class="layer-drag">{ props.ghost.clone() }</g>
+                <ContextProvider<Edges> context={props.edges.clone()}>
+                    <desc key="desc">{ &seen.desc }</desc>
+                    { for seen.marks.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
+                    <g key="drag" class="layer-drag">{ props.ghost.clone() }</g>
+                </ContextProvider<Edges>>
             </svg>
             <Tail key="tail" plan={props.plan.clone()} run={props.run.clone()} now={props.frame.now} />
         </div>

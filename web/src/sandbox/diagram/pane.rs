@@ -1,20 +1,21 @@
 //! The diagram pane: renders the run for the current size and moment.
 
 use gloo::timers::callback::Timeout;
-use lightcone_diagram::{Flow, Frame, Layout, Selected, Stamps, View};
+use lightcone_diagram::{Flow, Frame, Layout, Scene, Selected, Stamps, Target, View};
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::{Cause, Trace};
 use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::Handle;
 use crate::base::lazy::{Lazy, Wanted};
-use crate::render::layer::Layer;
+use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::click::{clicked, meaning};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
@@ -27,7 +28,7 @@ use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
 use crate::sandbox::diagram::plan::{self, use_ghosts, use_plan, use_stretch};
 use crate::sandbox::diagram::room::{Room, use_room};
 use crate::sandbox::diagram::scene::{Staged, use_motion, use_scene, zoomed};
-use crate::sandbox::diagram::scroll::{Playing, use_scroll};
+use crate::sandbox::diagram::scroll::{Playing, use_in_sight, use_scroll};
 use crate::sandbox::diagram::tail::{Tail, TailProps};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::find::{FIND, Find, field};
@@ -93,7 +94,7 @@ pub struct LanesOf {
 pub fn Pane(props: &PaneProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
-    let Room { size, is_clicked, onpick } = use_room(&node, &props.work, &props.look, props.pick);
+    let Room { size, is_clicked, shrunk, onpick } = use_room(&node, &props.work, &props.look, props.pick);
     let work = &props.work;
     let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
     let staged = use_scene(work, &props.look);
@@ -118,7 +119,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
     let playing =
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
-    let scroll = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    let scroll = viewport.window;
     use_motion(&node, plan.clone(), work.scenario.seed);
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
@@ -207,7 +209,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let marks = match &plan {
         Some(plan) if *wanted || props.pick.is_some() => {
             let (node, plan, work) = (node.clone(), plan.clone(), work.clone());
-            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick, is_clicked };
+            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick, is_clicked, shrunk };
             html! { <Lazy part={MARKS.with(with)} /> }
         }
         _ => html! { <span /> },
@@ -216,9 +218,15 @@ pub fn Pane(props: &PaneProps) -> Html {
     let found = plan.clone().filter(|_| !props.fixed);
     let found = found.and_then(|plan| Find::marks(plan, work.run.clone(), &props.look.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
-    let stage = match &plan {
-        None => html! { <div class="stage" /> },
-        Some(plan) if overview => {
+    let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*work.run.session(), &frame));
+    let is_at_rest = !work.playing && !fits && drag.pull().is_none();
+    let last = last_marks(work.run.session().trace(), work.now).filter(|_| is_at_rest);
+    let last_texts = scene.as_ref().zip(last).map(|(scene, marks)| scene.text_spans(&marks));
+    use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());
+
+    let stage = match (&plan, scene) {
+        (None, _) => html! { <div class="stage" /> },
+        (Some(plan), None) => {
             let ghost = drag.preview(&plan.0, &*work.run.session(), &work.scenario, work.now);
             let ghost = html! { <>{ found }{ ghost }</> };
             let with = OverviewProps {
@@ -228,15 +236,24 @@ pub fn Pane(props: &PaneProps) -> Html {
                 lit: props.lit.clone(),
                 ghost,
                 dark: props.dark,
+                edges: viewport.edges,
             };
             html! { <Lazy key="overview" part={OVERVIEW.with(with)} /> }
         }
-        Some(plan) => {
+        (Some(plan), Some(mut scene)) => {
+            let session = work.run.session();
+            if let Some(lit) = &props.lit {
+                plan.0.light(&*session, &lit.stretches, &mut scene.layers);
+            }
+            if has_inboxes {
+                hide_held(&*session, &mut scene.layers);
+            }
+
             let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
             let tail = TailProps { plan: plan.clone(), run: work.run.clone(), now: work.now, drawn: None };
             let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(work.clone(), plan.clone())));
-            stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks, tail), inboxes)
+            stage(&plan.0, &*session, (&scene, viewport.edges), (&drag, marks, tail), inboxes)
         }
     };
     let map = plan
@@ -254,14 +271,14 @@ pub fn Pane(props: &PaneProps) -> Html {
         <section class={classes!("pane", view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
             if !props.fixed { { tools } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
-            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", work.playing.then_some("moving"), drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
+            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
                 { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <button type="button" class="to-playhead" onclick={to_playhead}>{ "Back to the playhead" }</button>
-            { staged.button }
+            <div class="corner">{ staged.button }</div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
             <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
@@ -357,20 +374,23 @@ fn use_glow(touched: Option<Touch>, traced: bool) -> Option<Cone> {
     touched.filter(|touch| traced || touch.count != *over).map(|touch| (*touch.cone).clone())
 }
 
+/// The last event, and the message or script entry that caused it.
+fn last_marks(trace: &Trace, now: Key) -> Option<Vec<Target>> {
+    let id = trace.last_event(now)?;
+    Some(match trace.event(id)?.cause {
+        Cause::Message(message) => vec![Target::Event(id), Target::Message(message)],
+        Cause::Entry(entry) => vec![Target::Event(id), Target::Entry(entry)],
+        _ => vec![Target::Event(id)],
+    })
+}
+
 fn stage(
     layout: &Layout,
     session: &dyn Session,
-    (frame, lit): (&Frame, Option<&Lit>),
+    (scene, edges): (&Scene, Edges),
     (drag, marks, tail): (&Drag, Html, TailProps),
     inboxes: Option<Wanted>,
 ) -> Html {
-    let mut scene = layout.scene(session, frame);
-    if let Some(lit) = lit {
-        layout.light(session, &lit.stretches, &mut scene.layers);
-    }
-    if inboxes.is_some() {
-        hide_held(session, &mut scene.layers);
-    }
     let drawn =
         scene.tail().filter(|_| session.trace().nodes().len() <= MOST_NODES).map(|(layer, _)| layer.clone());
     let (flow, gutter) = (scene.flow, scene.gutter.ceil());
@@ -384,11 +404,13 @@ fn stage(
                 { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
-                // Every child needs a key, or Yew rebuilds all layers whenever a chunk scrolls into view.
-                <desc key="desc">{ &scene.desc }</desc>
-                { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
-                <g key="chosen">{ marks }</g>
-                <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), frame.now) }</g>
+                <ContextProvider<Edges> context={edges}>
+                    // Every child needs a key, or Yew rebuilds all layers whenever a chunk scrolls into view.
+                    <desc key="desc">{ &scene.desc }</desc>
+                    { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
+                    <g key="chosen">{ marks }</g>
+                    <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), tail.now) }</g>
+                </ContextProvider<Edges>>
             </svg>
             <Tail key="tail" {drawn} ..tail />
             { inboxes.map_or_else(|| html! { <span key="no inboxes" hidden=true /> }, |part| html! { <Lazy key="inboxes" {part} /> }) }

@@ -21,6 +21,8 @@ pub(super) struct Room {
     pub size: Option<Size>,
     /// Whether a click in this pane made the selection.
     pub is_clicked: bool,
+    /// The pane's size, if it has lost room since the selection was made and the picture is still the same.
+    pub shrunk: Option<Size>,
     /// Call this before a click selects a mark.
     pub onpick: Callback<Pick>,
 }
@@ -58,6 +60,11 @@ pub(super) fn use_room(node: &NodeRef, work: &Work, look: &Look, pick: Option<Pi
     });
     let size = before.borrow().as_ref().map(|before| before.size).or(measured);
     let is_clicked = pick.is_some() && *clicked.borrow() == pick;
+    // The measured size lags a frame behind the opening panel too.
+    let at_pick = use_memo(pick, |_| (measured, picture.clone()));
+    let former = at_pick.0.filter(|_| at_pick.1 == picture);
+    let shrunk = measured.filter(|now| former.is_some_and(|former| now.0 < former.0 || now.1 < former.1));
+
     let node = node.clone();
     let onpick = Callback::from(move |pick| {
         clicked.replace(Some(pick));
@@ -66,7 +73,7 @@ pub(super) fn use_room(node: &NodeRef, work: &Work, look: &Look, pick: Option<Pi
             before.replace(size.map(|size| Before { size, window, picture: picture.clone() }));
         }
     });
-    Room { size, is_clicked, onpick }
+    Room { size, is_clicked, shrunk, onpick }
 }
 
 fn size_of(element: &Element) -> Size {

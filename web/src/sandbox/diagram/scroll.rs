@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use gloo::render::{AnimationFrame, request_animation_frame};
 use lightcone_diagram::{Flow, Layout};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -16,7 +15,7 @@ use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::measure::use_size;
 use crate::base::store::Store;
-use crate::render::cut::hide_cut_words;
+use crate::render::layer::Edges;
 use crate::sandbox::diagram::zoom::use_zoom;
 use crate::state::look::Look;
 use crate::state::shown::Plan;
@@ -34,6 +33,8 @@ const PAST: f64 = 0.6;
 const LEAST_PAST: f64 = 0.25;
 /// The margin in px before a link's start time.
 const LEAD: f64 = 12.0;
+/// The margin in px around a text that is scrolled into sight.
+const AIR: f64 = 6.0;
 /// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
 const CLOCK: f64 = 3.2;
 
@@ -56,9 +57,13 @@ pub struct Anchor {
     pub gone: Option<(u32, Key)>,
     /// The scroll offset at which `now` was measured.
     pub offset: f64,
+    /// The visible length of the time axis at that time, in px.
+    pub room: f64,
     /// Whether the reader has moved a live view. It then stays, unless the playhead walks out of it.
     pub is_panned: bool,
     pub was_playing: bool,
+    /// Whether the playhead decided `offset`, rather than the reader or a link.
+    pub follows: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -78,7 +83,15 @@ pub struct Playing {
     pub has_inboxes: bool,
 }
 
-/// Handles scrolling and zooming. Returns the range of the time axis to draw, in px: the viewport plus a margin.
+pub struct Viewport {
+    /// The range of the time axis to draw, in px: the viewport plus a margin.
+    pub window: Option<(f64, f64)>,
+    pub edges: Edges,
+    anchor: Rc<RefCell<Anchor>>,
+    onmove: Callback<()>,
+}
+
+/// Handles scrolling and zooming.
 #[hook]
 pub fn use_scroll(
     node: &NodeRef,
@@ -86,7 +99,8 @@ pub fn use_scroll(
     flow: Flow,
     playing: Playing,
     look: Store<Look>,
-) -> Option<(f64, f64)> {
+) -> Viewport {
+    let edges = Edges::clone(&use_memo((), |()| Edges::default()));
     let seen = use_state_eq(|| None::<(f64, f64)>);
     let size = use_size(node);
     let anchor = use_mut_ref(Anchor::default);
@@ -130,57 +144,91 @@ pub fn use_scroll(
             }
         }
     });
-    let tidy = use_tidy(node, &latest, &anchor, playing.playing);
-    use_effect_with((latest.borrow().clone(), playing.now, playing.playing, *seen, size), {
-        let tidy = tidy.clone();
-        move |_| tidy.emit(())
+    let onmove = use_edges(node, &latest, &anchor, &edges, playing.playing);
+    use_layout_effect((latest.borrow().clone(), playing, size), {
+        let onmove = onmove.clone();
+        move |_| onmove.emit(())
     });
     // The listener needs the latest flow: changing the flow fires a scroll event, which can arrive before any effect
     // has run.
     let latest_flow = use_latest(flow);
     use_effect_with((), {
         let (node, set, latest) = (node.clone(), seen.setter(), latest.clone());
+        let onmove = onmove.clone();
         move |()| {
             let listener = node.cast::<Element>().map(|element| {
                 EventListener::new(&element.clone(), "scroll", move |_| {
                     set.set(Some(in_sight(&element, *latest_flow.borrow(), latest.borrow().as_ref())));
-                    tidy.emit(());
+                    onmove.emit(());
                 })
             });
             move || drop(listener)
         }
     });
-    use_zoom(node, flow, latest, anchor, look);
-    ahead.or(*seen)
+    use_zoom(node, flow, latest, anchor.clone(), look);
+    Viewport { window: ahead.or(*seen), edges, anchor, onmove }
 }
 
-/// Returns a callback that hides cut labels, and marks whether the playhead is out of sight. Layers are drawn after the
-/// pane, so it does this just before the next frame, and only once.
+/// Returns a callback that publishes the viewport's edges, and marks whether the playhead is out of sight.
 #[hook]
-fn use_tidy(
+fn use_edges(
     node: &NodeRef,
     plan: &Rc<RefCell<Option<Plan>>>,
     anchor: &Rc<RefCell<Anchor>>,
+    edges: &Edges,
     is_playing: bool,
 ) -> Callback<()> {
-    let (edges, frame, is_playing) =
-        (use_mut_ref(|| None), use_mut_ref(|| None::<AnimationFrame>), use_latest(is_playing));
-    let (node, plan, anchor, due) = (node.clone(), plan.clone(), anchor.clone(), Rc::clone(&frame));
-    let tidy = move |_| {
-        due.take();
-        let (Some(element), Some(plan)) = (node.cast(), plan.borrow().clone()) else { return };
-        let flow = plan.0.view().flow;
-        let is_away = plan.0.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &plan.0);
-        // During playback, labels slide past the edges.
-        if !*is_playing.borrow() {
-            let now = Some((plan.clone(), offset(&element, flow), room(&element, flow, 0.0)));
-            hide_cut_words(&element, &plan.0, edges.replace(now.clone()) != now);
-        }
-        let _ = element.toggle_attribute_with_force("data-away", is_away);
-    };
+    let is_playing = use_latest(is_playing);
+    let (node, plan, anchor, edges) = (node.clone(), plan.clone(), anchor.clone(), edges.clone());
     Callback::from(move |()| {
-        frame.borrow_mut().get_or_insert_with(|| request_animation_frame(tidy.clone()));
+        let (Some(element), Some(Plan(layout))) = (node.cast(), plan.borrow().clone()) else { return };
+        let flow = layout.view().flow;
+        let from = offset(&element, flow);
+        let to = from + room(&element, flow, layout.pinned());
+        let is_away = layout.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &layout);
+
+        // During playback, labels slide past the edges.
+        edges.set((!*is_playing.borrow()).then_some((flow, (from, to))));
+        let _ = element.toggle_attribute_with_force("data-away", is_away);
     })
+}
+
+/// While the view follows the playhead, scrolls just enough to show these spans of the time axis too.
+#[hook]
+pub fn use_in_sight(
+    node: &NodeRef,
+    viewport: &Viewport,
+    plan: Option<Plan>,
+    playing: Playing,
+    spans: Vec<(f64, f64)>,
+) {
+    let (node, anchor, onmove) = (node.clone(), viewport.anchor.clone(), viewport.onmove.clone());
+    use_layout_effect((plan, playing, spans), move |(plan, playing, spans)| {
+        let (Some(element), Some(plan)) = (node.cast(), plan) else { return };
+        let before = *anchor.borrow();
+        let flow = plan.0.view().flow;
+        let is_whole = |&(from, to): &(f64, f64)| before.offset <= from && to <= before.offset + before.room;
+        if !before.follows || spans.iter().all(is_whole) || offset(&element, flow) != before.offset {
+            return;
+        }
+
+        // The playhead and the waiting messages come first. Skip a span that does not fit beside them.
+        let x = before.offset + before.now;
+        let clock = plan.0.view().text_px * if flow == Flow::LeftToRight { CLOCK } else { 1.0 };
+        let after = if playing.has_inboxes { waiting_room(plan, before.room) } else { clock };
+        let mut wanted = (x - clock, x + after);
+        for &(from, to) in spans {
+            let wider = (wanted.0.min(from - AIR), wanted.1.max(to + AIR));
+            if wider.1 - wider.0 <= before.room {
+                wanted = wider;
+            }
+        }
+
+        scroll_to(&element, flow, before.offset.max(wanted.1 - before.room).min(wanted.0));
+        let offset = offset(&element, flow);
+        anchor.replace(Anchor { offset, now: x - offset, ..before });
+        onmove.emit(());
+    });
 }
 
 /// Scrolls in response to a new layout or a moved playhead, and updates the anchor.
@@ -209,15 +257,18 @@ fn scroll_for(
     if is_sent {
         anchor.gone = Some((playing.gone, playing.now));
     }
-    if anchor.pointed.is_none() && !anchor.is_panned {
+    anchor.follows = anchor.pointed.is_none() && !anchor.is_panned;
+    if anchor.follows {
         follow(element, flow, plan, x, playing);
     }
     anchor.pointed = anchor.pointed.filter(|_| anchor.held);
     if anchor.opened.is_none_or(|(number, _)| number != playing.opens.1) {
         anchor.opened = Some((playing.opens.1, playing.now));
     }
+    anchor.follows &= playing.opens.0.is_none() || anchor.opened != Some((playing.opens.1, playing.now));
     (anchor.offset, anchor.was_playing) = (offset(element, flow), playing.playing);
     anchor.now = x - anchor.offset;
+    anchor.room = whole;
 }
 
 /// Whether the viewport contains the playhead's position that the anchor has recorded.
