@@ -37,6 +37,7 @@ mod layout;
 mod shapes;
 mod svg;
 
+pub use audit::flaws::{Flaw, flaws};
 pub use base::markup::escape_markup;
 pub use base::palette::{Theme, css, rules, variables};
 pub use base::scene::{Anchor, Geometry, Layer, Scene, Shape, Target, shapes};
@@ -58,7 +59,6 @@ pub use layout::bar_scale::Scale;
 pub use layout::late::load_scenes;
 pub use layout::walk::Direction;
 pub use shapes::cluster::{Cluster, cluster};
-pub use shapes::flaws::{Flaw, flaws};
 pub use shapes::illustration::{IllustrationView, illustrate};
 pub use shapes::overview::strip::{Strip, strip};
 pub use shapes::overview::{Overview, overview};

@@ -4,6 +4,7 @@
 //! decision with the placer.
 
 mod collisions;
+pub(crate) mod flaws;
 mod owners;
 mod reading;
 

@@ -44,16 +44,20 @@ fn char_width(c: char) -> u16 {
 /// A call, such as `put x 1 → ok` or `get x → 3`, has its value at the end, so it drops its first words. Any other text
 /// drops its last words for an ellipsis, but not the first word with a digit.
 pub(crate) fn wordings(text: &str) -> Vec<String> {
+    /// The most bytes of a shortened text. A line of a log can have thousands.
+    const LONGEST: usize = 200;
+
     let mut all = vec![text.to_owned()];
     let request = text.strip_suffix(" → ok").or(text.strip_suffix(" …"));
 
     if let Some(value) = request.map(str::len).or(text.rfind(" → ")) {
         let call = request.unwrap_or(text);
-        let spaces = call.match_indices(' ').filter(|&(space, _)| space <= value);
+        let spaces =
+            call.match_indices(' ').filter(|&(space, _)| space <= value && call.len() - space < LONGEST);
         all.extend(request.into_iter().chain(spaces.map(|(space, _)| &call[space + 1..])).map(str::to_owned));
     } else {
         let value = text.find(|c: char| c.is_ascii_digit()).unwrap_or(0);
-        let spaces = text.rmatch_indices(' ').filter(|&(space, _)| space > value);
+        let spaces = text.rmatch_indices(' ').filter(|&(space, _)| value < space && space < LONGEST);
         all.extend(spaces.map(|(space, _)| elided(&text[..space])));
     }
     all
@@ -63,35 +67,19 @@ fn elided(start: &str) -> String {
     format!("{}…", start.trim_end_matches([' ', ':', ',', ';']))
 }
 
-/// Truncates `text` with an ellipsis if it is wider than `room` px. Returns `None` if that leaves fewer than three
-/// characters.
+/// The longest of a text's `wordings` that fits `room` px. If none does, its beginning: whole words, or at least three
+/// letters of the first.
 pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
+    let fits = |short: &String| width(short, size) <= room;
     if width(text, size) <= room {
         return Some(text.to_owned());
     }
-    let room = room - f64::from(char_width('…')) * size / 1000.0;
-    let mut used = 0.0;
-    let fitting = text.chars().take_while(|&c| {
-        used += f64::from(char_width(c)) * size / 1000.0;
-        used <= room
-    });
-    let short: String = fitting.collect();
-    let short = short.trim_end();
-    (short.chars().count() >= 3).then(|| format!("{short}…"))
-}
-
-/// Shortens a message's label, and keeps its value: the first word with a digit. An ellipsis stands for the rest, as in
-/// `accept 1.A…` and `prep… 1.A`. Returns `None` if that saves nothing.
-pub(crate) fn short_label(label: &str) -> Option<String> {
-    let words: Vec<&str> = label.split_whitespace().collect();
-    let short = match words.iter().position(|word| word.contains(|c: char| c.is_ascii_digit())) {
-        Some(value) if value + 1 < words.len() => {
-            format!("{}…", words[..=value].join(" ").trim_end_matches([':', ',']))
-        }
-        Some(value) => format!("{}… {}", label.chars().take(4).collect::<String>().trim_end(), words[value]),
-        None => shorten(label, 1.0, 5.0)?,
-    };
-    (width(&short, 1.0) < width(label, 1.0)).then_some(short)
+    wordings(text).into_iter().find(fits).or_else(|| {
+        let words = text.match_indices(' ').map(|(space, _)| space).filter(|&space| space > 2);
+        let letters = text.char_indices().skip(3).map(|(end, _)| end);
+        let start = |end: usize| elided(&text[..end]);
+        words.map(start).take_while(fits).last().or_else(|| letters.map(start).take_while(fits).last())
+    })
 }
 
 /// Shortens a name with an ellipsis in the middle. Favours the end, where numbered hosts differ.
@@ -103,18 +91,6 @@ pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
     };
     let fitting = (1..letters.len()).map(cut).take_while(|short| width(short, size) <= room);
     fitting.last().unwrap_or_else(|| name.to_owned())
-}
-
-/// Abbreviates a word with a full stop, which is narrower than an ellipsis. Returns `None` if the whole word fits, or
-/// if fewer than three letters do.
-pub(crate) fn abbreviate(word: &str, size: f64, room: f64) -> Option<String> {
-    let count = word.chars().count();
-    let cut =
-        |letters: usize| word.chars().take(letters).chain(mark_of_cut(word).chars()).collect::<String>();
-    if width(word, size) <= room {
-        return None;
-    }
-    (3..count).rev().map(cut).find(|short| width(short, size) <= room)
 }
 
 /// The suffix of an abbreviated word. Words in `-able` keep their ending, or `committable` would read as `committed`.
@@ -228,10 +204,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shortened_label_is_marked_and_keeps_its_value() {
-        let labels = ["vote? 2", "accept 1.A coffee", "prepare 1.A", "do not transfer", "not yet"];
-        let short = ["", "accept 1.A…", "prep… 1.A", "do not tr…", ""];
-        assert_eq!(labels.map(|label| short_label(label).unwrap_or_default()), short);
+    fn shorter_wordings_drop_whole_words_and_keep_the_value() {
+        assert_eq!(wordings("propose tea …")[1..], ["propose tea", "tea"]);
+        assert_eq!(wordings("put x 1 → ok")[1..], ["put x 1", "x 1", "1"]);
+        assert_eq!(wordings("get x → 3")[1..], ["x → 3", "→ 3"]);
+        assert_eq!(wordings("accept 1.A coffee")[1..], ["accept 1.A…"]);
+        assert_eq!(wordings("do not transfer")[1..], ["do not…", "do…"]);
+        assert_eq!(wordings("prepare 1.A").len(), 1);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Places a sketch's frames, spans and clock readings.
+//! Places a sketch's frames, spans and clocks' ticks.
 
 use std::cmp::Reverse;
 
@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Anchor;
-use crate::base::text::{BOLD, width, wrap};
+use crate::base::text::{BOLD, wrap};
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 
@@ -34,12 +34,8 @@ impl Layout {
         let (mut placed, _) = self.frames(session);
         for annotation in session.annotations() {
             match annotation {
-                Annotation::Span { node, from, to, label } => {
-                    placed.extend(self.named_span(*node, (*from, *to), label))
-                }
-                Annotation::Clock { node, start, rate } => {
-                    placed.extend(self.readings(*node, (*start, *rate), window))
-                }
+                Annotation::Span { node, from, to, .. } => placed.extend(self.lane_span(*node, (*from, *to))),
+                Annotation::Clock { node, .. } => placed.extend(self.clock_ticks(*node, window)),
                 _ => {}
             }
         }
@@ -97,56 +93,35 @@ impl Layout {
         PlacedText { x, y, anchor, rotate, ..PlacedText::unplaced(content, self.view.text_px, true) }
     }
 
-    pub(crate) fn lane_span(&self, node: NodeId, times: (Ns, Ns)) -> Option<PlacedAnnotation> {
-        self.named_span(node, times, "")
+    pub(crate) fn lane_span(&self, node: NodeId, (from, to): (Ns, Ns)) -> Option<PlacedAnnotation> {
+        let half = self.view.text_px * 0.6;
+        let across = self.lanes.across(node)?;
+        let begin = at(self.x_on(node, (from, 0)) - half, across - half);
+        let end = at(self.x_on(node, (to, u32::MAX)) + half, across + half);
+        Some(PlacedAnnotation::unnamed("sketch-span", from, (begin, end)))
     }
 
+    /// A clock's ticks at whole times, as many as stay apart. The logical scale has no place for them.
     pub(crate) fn clock_ticks(&self, node: NodeId, window: (f64, f64)) -> Vec<PlacedAnnotation> {
-        self.readings(node, (0, 10), window)
-    }
-
-    fn named_span(&self, node: NodeId, (from, to): (Ns, Ns), label: &str) -> Option<PlacedAnnotation> {
-        let (text, across) = (self.view.text_px, self.lanes.across(node)?);
-        let (left, right) =
-            (self.x_on(node, (from, 0)) - text * 0.6, self.x_on(node, (to, u32::MAX)) + text * 0.6);
-        let line = |(row, content): (usize, String)| {
-            let along = (left + right - width(&content, text * BOLD)) / 2.0;
-            self.along_lanes(content, at(along.max(0.0), across - text * (1.0 + LINE * row as f64)))
-        };
-        let words = wrap(label, text * BOLD, (right - left).max(text * 8.0))
-            .into_iter()
-            .rev()
-            .enumerate()
-            .map(line)
-            .collect();
-        let corners = (at(left, across - text * 0.6), at(right, across + text * 0.6));
-        Some(PlacedAnnotation { class: "sketch-span", begins: from, corners, name: String::new(), words })
-    }
-
-    /// A clock's readings at whole times, as many as fit. The logical scale has no place for them.
-    fn readings(&self, node: NodeId, (start, rate): (u32, u32), window: (f64, f64)) -> Vec<PlacedAnnotation> {
         let across = self.lanes.across(node).filter(|_| self.view.scale != TimeScale::Logical);
         let Some(across) = across else { return Vec::new() };
-        let (text, mut taken) = (self.view.text_px, f64::NEG_INFINITY);
-        let reading = |time: u64| {
-            let (begins, tenths) = (Ns(time * STEP.0), u64::from(start) + time * u64::from(rate));
-            let content = format!("{}.{}", tenths / 10, tenths % 10).trim_end_matches(".0").to_owned();
+        let text = self.view.text_px;
+
+        let mut ticks: Vec<PlacedAnnotation> = Vec::new();
+        for time in 0..=self.time_at(window.1.min(self.event_layout.end - text)).0 / STEP.0 {
+            let begins = Ns(time * STEP.0);
             let along = self.x_on(node, (begins, 0));
-            let (x, y, anchor, half) = match self.view.flow {
-                Flow::LeftToRight => {
-                    (along, across + text * 1.7, Anchor::Middle, width(&content, text) / 2.0)
-                }
-                Flow::TopToBottom => (across + text * 0.8, along + text * 0.35, Anchor::Start, text / 2.0),
-            };
-            (along - half > taken).then(|| {
-                taken = along + half + text * 0.4;
-                let words = vec![PlacedText { x, y, anchor, ..PlacedText::unplaced(content, text, false) }];
+            if ticks.last().is_none_or(|last| along - last.corners.0.along > text) {
                 let corners = (at(along - 0.5, across), at(along + 0.5, across + text * 0.6));
-                PlacedAnnotation { class: "sketch-tick", begins, corners, name: String::new(), words }
-            })
-        };
-        (0..=self.time_at(window.1.min(self.event_layout.end - text)).0 / STEP.0)
-            .filter_map(reading)
-            .collect()
+                ticks.push(PlacedAnnotation::unnamed("sketch-tick", begins, corners));
+            }
+        }
+        ticks
+    }
+}
+
+impl PlacedAnnotation {
+    fn unnamed(class: &'static str, begins: Ns, corners: (Place, Place)) -> PlacedAnnotation {
+        PlacedAnnotation { class, begins, corners, name: String::new(), words: Vec::new() }
     }
 }

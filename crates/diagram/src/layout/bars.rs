@@ -1,19 +1,13 @@
 //! Places clients' operations as bars beside their lanes, from call to return.
 
 use lightcone_sim::ids::{EventId, OpId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::scene::Target;
-use crate::base::text::{shorten, width};
-use crate::base::view::Flow;
 use crate::content::fold::Folds;
-use crate::layout::Layout;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
-use crate::layout::room::LONGEST_LINE;
 
 /// The bounds of an operation's bar in the body, in px. `from` and `to` run along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -34,11 +28,6 @@ pub(crate) struct Bar {
     pub returned: Option<Instant>,
     pub from: f64,
     pub to: f64,
-    /// The position by which the label must end: the start of the next bar in the same row, or the end of the focus
-    /// window.
-    pub free: f64,
-    /// The focus window, if the bar overlaps it. The bar is then labelled once, inside the window.
-    pub frame: Option<(f64, f64)>,
     /// Whether there is a focus that excludes the operation and its call and return events.
     pub is_aside: bool,
     /// `near` and `far` are the bar's edges across the lanes.
@@ -84,25 +73,13 @@ pub(crate) fn bars(
             let returned = op.returned.and_then(at);
             let to =
                 op.returned.and_then(|index| event_layout.event(lane, index)).unwrap_or(event_layout.end);
-            let frame = event_layout.window.filter(|window| from < window.1 && to > window.0);
             let ends = op
                 .returned
                 .into_iter()
                 .chain([op.invoked])
                 .map(|index| Target::Event(EventId { node, index }));
             let is_aside = ends.chain([Target::Op(op.id)]).all(|target| folds.is_aside(target));
-            bars.push(Bar {
-                id: op.id,
-                called,
-                returned,
-                from,
-                to,
-                free: to,
-                frame,
-                is_aside,
-                near,
-                far: near,
-            });
+            bars.push(Bar { id: op.id, called, returned, from, to, is_aside, near, far: near });
         }
         let room = (near, room - below - text * 0.3);
         // If not all bars fit in labelled rows, reserve those rows for the bars in focus.
@@ -123,13 +100,10 @@ fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bo
     let mut thin = vec![f64::NEG_INFINITY; (((room - taken) / THIN) as usize).max(2)];
     let mut all_fit = true;
     for place in 0..bars.len() {
-        let Bar { from, to, frame, is_aside, .. } = bars[place];
-        bars[place].free = frame.map_or(f64::INFINITY, |frame| frame.1);
+        let Bar { from, to, is_aside, .. } = bars[place];
         let row = last.iter().position(|last| last.is_none_or(|last| bars[last].to <= from));
         let (down, high) = if let Some(row) = row.filter(|_| !(is_crowded && is_aside)) {
-            if let Some(before) = last[row].replace(place) {
-                bars[before].free = bars[before].free.min(from);
-            }
+            last[row] = Some(place);
             (row as f64 * (height + 2.0), height)
         } else {
             let row = thin.iter().position(|&end| end <= from).unwrap_or(place % thin.len());
@@ -198,90 +172,4 @@ pub(crate) fn words(texts: Option<&(String, Option<String>)>, open: bool) -> Str
         Some((request, _)) => format!("{request} …"),
         None => String::new(),
     }
-}
-
-/// Chooses a bar's label: the full text on the bar, else the full text beside it, else a shortened text. The bool
-/// is true if the label goes beside the bar.
-pub(crate) fn fitting(
-    texts: Option<&(String, Option<String>)>,
-    open: bool,
-    text: f64,
-    (room, beside): (f64, f64),
-) -> Option<(String, bool)> {
-    let whole = words(texts, open);
-    let wide = width(&whole, text);
-    if wide > room && wide <= beside {
-        return Some((whole, true));
-    }
-    if wide <= room {
-        return Some((whole, false));
-    }
-    let short = |room: f64| shortened(texts?, open, text, room);
-    short(room).map(|short| (short, false)).or_else(|| Some((short(beside)?, true)))
-}
-
-/// Shortens a bar's label, and keeps its value: the response, or the request's last word if the response is only `ok`.
-fn shortened(
-    (request, answer): &(String, Option<String>),
-    open: bool,
-    text: f64,
-    room: f64,
-) -> Option<String> {
-    let fits = |short: &String| width(short, text) <= room;
-    let (start, value) = match answer.as_deref().filter(|&answer| !open && answer != "ok") {
-        Some(answer) => (request.as_str(), format!(" → {answer}")),
-        None if fits(&format!("{request}…")) => return Some(format!("{request}…")),
-        None => request.rsplit_once(' ').map(|(start, value)| (start, format!(" {value}")))?,
-    };
-    let starts = start.char_indices().rev().map(|(end, _)| start[..end].trim_end());
-    let rest = room - width("…", text) - width(&value, text);
-    let start = starts
-        .filter(|start| !start.is_empty() || value.contains('→'))
-        .find(|start| width(start, text) <= rest);
-    // A response that is too long by itself keeps its beginning.
-    start.map(|start| format!("{start}…{value}")).or_else(|| {
-        let bare = format!("…{}", value.trim_start());
-        shorten(&bare, text, room)
-            .filter(|short| short.contains('→') && (*short == bare || short.chars().count() > 8))
-    })
-}
-
-impl Layout {
-    pub(crate) fn end_of_focus(&self) -> Instant {
-        (self.view.focus.as_ref().and_then(|focus| focus.to).unwrap_or(Ns::NEVER), u32::MAX)
-    }
-
-    /// The bars in focus whose whole label fits neither on them nor beside them, at the end of the focus.
-    pub(crate) fn short_bars(&self, session: &dyn Session) -> Vec<&Bar> {
-        let Some(window) = self.window() else { return Vec::new() };
-        let (text, now) = (self.view.text_px, self.end_of_focus());
-        let is_short = |bar: &&Bar| {
-            let open = bar.returned.is_none_or(|returned| returned > now);
-            let end = bar.to.min(self.horizon()).max(bar.from + text).min(bar.free);
-            let room = (end - bar.from.max(window.0)).max(bar.free - end) - text * 0.9;
-            let wide = width(&words(session.op(bar.id).as_ref(), open), text);
-            // Between vertical lanes, a whole paragraph would hide the arrows. It stays shortened on its bar.
-            wide > room && (self.view.flow == Flow::LeftToRight || wide <= LONGEST_LINE * text)
-        };
-        let has_label =
-            |bar: &&Bar| bar.frame.is_some() && !bar.is_aside && !bar.is_thin() && bar.called <= now;
-        self.bars.within(window.0, window.1).iter().filter(has_label).filter(is_short).collect()
-    }
-}
-
-/// The end of a bar along the axis, including a label beside it that fits before `to`.
-pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
-    let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
-    if bar.is_thin() {
-        return end;
-    }
-    let begin = bar.frame.map_or(bar.from, |frame| bar.from.max(frame.0));
-    let room = (end - begin - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
-    let texts = session.op(bar.id);
-    let reach = |open| match fitting(texts.as_ref(), open, text, room) {
-        Some((words, true)) => end + 2.0 * lead + width(&words, text),
-        _ => end,
-    };
-    // In a focus window, also reserve room for the label shown while the call is pending.
-    reach(bar.returned.is_none()).max(if bar.frame.is_some() { reach(true) } else { end })
 }

@@ -12,15 +12,14 @@ use crate::content::related::Related;
 use crate::content::stamps::ClockCache;
 use crate::content::status::Faults;
 use crate::layout::bar_scale::Scale;
-use crate::layout::labels::Caption;
+use crate::layout::placer::Page;
 
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
     /// Each layer's last shapes and their inputs, by (name, chunk).
     pub layers: Map<(&'static str, u32), CachedLayer>,
-    pub captions: Map<u32, Rc<Vec<Caption>>>,
-    /// The captions inside the focus window.
-    pub framed: Option<Rc<Vec<Caption>>>,
+    /// The placed pages, by the px at which they begin.
+    pub pages: Map<u32, Rc<Page>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,

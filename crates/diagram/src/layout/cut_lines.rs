@@ -1,10 +1,9 @@
-//! Places a sketch's cuts and their consistency verdicts.
+//! Places a sketch's cuts, and words their verdicts.
 
 use lightcone_sim::session::{CutLine, Session};
 
-use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::Anchor;
-use crate::base::view::{Flow, TimeScale};
+use crate::base::place::{Place, at};
+use crate::base::view::TimeScale;
 use crate::layout::Layout;
 
 pub(crate) struct PlacedCut<'a> {
@@ -14,7 +13,7 @@ pub(crate) struct PlacedCut<'a> {
     pub corners: Vec<Place>,
     /// The reason why the cut is inconsistent. `None` if it is consistent or the verdict is hidden.
     pub flaw: Option<&'a String>,
-    pub verdict: PlacedText,
+    pub verdict: String,
 }
 
 impl Layout {
@@ -28,7 +27,7 @@ impl Layout {
     }
 
     fn cut_line<'a>(&self, number: usize, cut: &'a CutLine) -> Option<PlacedCut<'a>> {
-        let (text, flow) = (self.view.text_px, self.view.flow);
+        let text = self.view.text_px;
         // On the logical scale, times after a lane's last event map to that event, so shift the line past it.
         let shift = if self.view.scale == TimeScale::Logical { text } else { 0.0 };
         let crossing = |&node| {
@@ -42,20 +41,11 @@ impl Layout {
         let asks = cut.label.ends_with('?');
         let flaw = cut.flaw.as_ref().filter(|_| !asks);
         let verdict = if flaw.is_some() { "inconsistent" } else { "consistent" };
-        let content = match cut.label.as_str() {
+        let verdict = match cut.label.as_str() {
             "" => verdict.to_owned(),
             label if asks => label.to_owned(),
             label => format!("{label}: {verdict}"),
         };
-        // Alternate the end at which the verdict appears.
-        let (x, y) = flow.xy(ends[number % 2]);
-        let (x, y, anchor) = match (flow, number % 2) {
-            (Flow::LeftToRight, 0) => (x + text * 0.4, y, Anchor::Start),
-            (Flow::LeftToRight, _) => (x + text * 0.4, y + text * 0.6, Anchor::Start),
-            (Flow::TopToBottom, 0) => (x, y - text * 0.4, Anchor::Start),
-            (Flow::TopToBottom, _) => (x, y - text * 0.4, Anchor::End),
-        };
-        let verdict = PlacedText { x, y, anchor, ..PlacedText::unplaced(content, text, true) };
         let corners = [&ends[..1], &places[..], &ends[1..]].concat();
         Some(PlacedCut { number, cut, corners, flaw, verdict })
     }

@@ -18,6 +18,7 @@ use crate::content::focus::Marks as InFocus;
 use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::{USUAL, natural_zoom, scaled};
+use crate::layout::placer::costs::{CRAMPED, FLAW, TOO_MUCH_IF_REQUIRED};
 use crate::layout::scale::Axis;
 use crate::layout::slots::{Marks, Slot, axis, collect_slots};
 use crate::layout::{Layout, longest, room};
@@ -31,6 +32,14 @@ const TIGHTEST: f64 = 0.3;
 /// If the focus window has more dimmed messages than this, none of them is drawn.
 const MOST_DIM: usize = 240;
 
+/// The number of times that a focus is laid out again to make room for cramped texts.
+const RETRIES: usize = 2;
+
+/// The number of viewports that a focus may fill. When time runs down, readers can scroll.
+pub(crate) fn most_screens(view: &View) -> f64 {
+    if view.flow == Flow::TopToBottom { 2.0 } else { 1.0 }
+}
+
 impl Layout {
     /// Builds a layout in which the view's focus fills `space.along_px`, minus the heads and state pictures. Ignores
     /// the given zoom, and uses the default focus if the view has none. `Layout::window` returns the range to show.
@@ -39,8 +48,49 @@ impl Layout {
         let view = View { focus, stretch: 1.0, overview: false, ..view.clone() };
         let plain = Layout::new(session, &view, Space { px_per_s: natural_zoom(session), ..space });
         let Some(marks) = &plain.folds.focus else { return plain };
+
+        let mut claims = Vec::new();
+        let mut best = Layout::fitted(session, &plain, marks, &claims);
+        let mut strain = best.strain(session, &mut claims);
+        for _ in 0..RETRIES {
+            if strain == 0 {
+                break;
+            }
+            let roomier = Layout::fitted(session, &plain, marks, &claims);
+            let left = roomier.strain(session, &mut claims);
+            if left < strain
+                && roomier.screens()
+                    <= best.screens().max(if strain < FLAW { 1.0 } else { most_screens(&view) })
+            {
+                (best, strain) = (roomier, left);
+            }
+        }
+        best
+    }
+
+    /// The cost of the required texts that are cramped or have no place. Adds a claim for each of them.
+    fn strain(&self, session: &dyn Session, claims: &mut Vec<Slot>) -> usize {
+        let mut strain = 0;
+        for page in self.pages(session, self.window().unwrap_or_default()) {
+            let placed = page.captions.iter().map(|caption| (&caption.text, caption.cost));
+            let all = placed.chain(page.unplaced.iter().map(|text| (text, TOO_MUCH_IF_REQUIRED)));
+            for (text, cost) in all.filter(|&(_, cost)| cost >= CRAMPED) {
+                strain += cost;
+                claims.push(room::claim_of(&text.wordings[0], text.from, &self.view));
+            }
+        }
+        strain
+    }
+
+    /// The length of the focus, in viewports.
+    fn screens(&self) -> f64 {
+        self.window().map_or(0.0, |(from, to)| (to - from - 0.5) / self.room())
+    }
+
+    /// Fits the focus of `plain` to the viewport, and keeps the room that texts claim.
+    fn fitted(session: &dyn Session, plain: &Layout, marks: &InFocus, claims: &[Slot]) -> Layout {
         let (trace, view) = (session.trace(), &plain.view);
-        let framing = Framing::new(session, &plain, marks);
+        let framing = Framing::new(session, plain, marks, claims);
         let (room, margin) =
             (plain.room(), view.text_px * if view.flow == Flow::TopToBottom { 2.2 } else { 4.0 });
         let factor = framing.factor(room, margin.min(room / 4.0));
@@ -59,7 +109,7 @@ impl Layout {
         let sized = (view.clone(), Space { px_per_s: framing.zoom(factor), ..plain.space });
         let folding = (Rc::new(folds), plain.stales.clone());
         let framed = Layout::assemble(session, sized, plain.lanes.clone(), folding, event_layout);
-        Layout { is_folded: false, tail: plain.tail, ..framed }
+        Layout { is_folded: false, tail: plain.tail.clone(), ..framed }
     }
 
     /// The range of the body that contains the focus, in px along the time axis. `None` unless built by
@@ -85,10 +135,11 @@ struct Framing<'a> {
     /// The zoom at a factor of 1.
     px_per_s: f64,
     marks: Marks,
+    claims: Vec<Slot>,
 }
 
 impl<'a> Framing<'a> {
-    fn new(session: &'a dyn Session, plain: &'a Layout, focus: &'a InFocus) -> Framing<'a> {
+    fn new(session: &'a dyn Session, plain: &'a Layout, focus: &'a InFocus, claims: &[Slot]) -> Framing<'a> {
         let (trace, view) = (session.trace(), &plain.view);
         let records =
             || focus.messages.iter().filter_map(|&id| trace.message(id)).filter(|record| !record.is_held());
@@ -117,10 +168,22 @@ impl<'a> Framing<'a> {
         // Add a slot where queueing ends, so that short work after a long wait stays visible.
         let starts = focus.stays.iter().filter(|stay| stay.served.waited.0 > 0).map(|stay| stay.times[1]);
         slots.extend(starts.filter(|at| (span.0..span.1).contains(at)).map(|at| free((at, 0), None)));
+        let claims: Vec<Slot> =
+            claims.iter().map(|claim| Slot::claim(claim.at.max((span.0, 0)), claim.room)).collect();
+        slots.extend(&claims);
         slots.sort_by_key(|slot| slot.at);
         room::claim(session, view, (&plain.lanes, &plain.folds), &mut slots);
         let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
-        Framing { session, view, space: plain.space, focus, span, px_per_s: USUAL / usual as f64, marks }
+        Framing {
+            session,
+            view,
+            space: plain.space,
+            focus,
+            span,
+            px_per_s: USUAL / usual as f64,
+            marks,
+            claims,
+        }
     }
 
     fn zoom(&self, factor: f64) -> f64 {
@@ -140,6 +203,10 @@ impl<'a> Framing<'a> {
         let mut reach = (axis.x_of((self.span.0, 0)), axis.x_of((self.span.1, u32::MAX)));
         for x in self.focus.events.iter().filter_map(|&id| x(id)) {
             reach = (reach.0.min(x), reach.1.max(x));
+        }
+        // A claim at the end of the focus has no later mark to push away.
+        for claim in &self.claims {
+            reach.1 = reach.1.max(axis.x_of(claim.at) + claim.room - 2.0 * self.view.text_px);
         }
         // Lost and held messages have no receive event, but their arrows still need room.
         for &id in &self.focus.messages {

@@ -71,11 +71,6 @@ impl Area {
         }
     }
 
-    /// The axis-aligned bounding box of several lines of text.
-    pub fn around(lines: &[PlacedText]) -> Area {
-        Area::enclosing(lines.iter().map(Area::of))
-    }
-
     /// The axis-aligned bounding box of several areas.
     pub fn enclosing(areas: impl Iterator<Item = Area>) -> Area {
         let (mut from, mut to) = ((f64::INFINITY, f64::INFINITY), (f64::NEG_INFINITY, f64::NEG_INFINITY));
@@ -99,18 +94,17 @@ impl Area {
         (self.half.0 * cos + self.half.1 * sin, self.half.0 * sin + self.half.1 * cos)
     }
 
+    /// Two rectangles overlap unless one of their four axes separates them.
     pub fn overlaps(&self, other: &Area) -> bool {
-        let between = (other.x - self.x, other.y - self.y);
-        let apart = |axis: (f64, f64)| {
-            let radius = |area: &Area| {
-                let (cos, sin) = area.turn;
-                area.half.0 * (cos * axis.0 + sin * axis.1).abs()
-                    + area.half.1 * (cos * axis.1 - sin * axis.0).abs()
-            };
-            (between.0 * axis.0 + between.1 * axis.1).abs() >= radius(self) + radius(other)
+        let (dx, dy) = (other.x - self.x, other.y - self.y);
+        let cos = (self.turn.0 * other.turn.0 + self.turn.1 * other.turn.1).abs();
+        let sin = (self.turn.0 * other.turn.1 - self.turn.1 * other.turn.0).abs();
+        let meet = |one: &Area, other: &Area| {
+            (dy * one.turn.0 - dx * one.turn.1).abs() < one.half.1 + other.half.0 * sin + other.half.1 * cos
+                && (dx * one.turn.0 + dy * one.turn.1).abs()
+                    < one.half.0 + other.half.0 * cos + other.half.1 * sin
         };
-        let axes = |area: &Area| [area.turn, (-area.turn.1, area.turn.0)];
-        !axes(self).into_iter().chain(axes(other)).any(apart)
+        meet(self, other) && meet(other, self)
     }
 
     /// A line as an area without height.
@@ -127,40 +121,49 @@ impl Area {
 
     pub fn distance(&self, (x, y): (f64, f64)) -> f64 {
         let ((cos, sin), dx, dy) = (self.turn, x - self.x, y - self.y);
-        let beyond = ((dx * cos + dy * sin).abs() - self.half.0, (dy * cos - dx * sin).abs() - self.half.1);
-        beyond.0.max(0.0).hypot(beyond.1.max(0.0))
+        let along = ((dx * cos + dy * sin).abs() - self.half.0).max(0.0);
+        let across = ((dy * cos - dx * sin).abs() - self.half.1).max(0.0);
+        (along * along + across * across).sqrt()
+    }
+
+    pub fn distance_to(&self, other: &Area) -> f64 {
+        let from_corners = |one: &Area, other: &Area| {
+            let Area { x, y, half: (wide, high), turn: (cos, sin) } = *one;
+            let corner =
+                |dx: f64, dy: f64| other.distance((x + dx * cos - dy * sin, y + dx * sin + dy * cos));
+            corner(wide, high).min(corner(wide, -high)).min(corner(-wide, high)).min(corner(-wide, -high))
+        };
+        if self.overlaps(other) { 0.0 } else { from_corners(self, other).min(from_corners(other, self)) }
     }
 
     pub fn distance_to_line(&self, line: Line) -> f64 {
-        if self.is_crossed(line.from, line.to) {
-            return 0.0;
-        }
-        let ((cos, sin), (wide, high), thin) = (self.turn, self.half, Area::along(line));
-        let corners = [(wide, high), (wide, -high), (-wide, high), (-wide, -high)];
-        let away = corners
-            .map(|(dx, dy)| thin.distance((self.x + dx * cos - dy * sin, self.y + dx * sin + dy * cos)));
-        away.into_iter().fold(self.distance(line.from).min(self.distance(line.to)), f64::min)
+        self.distance_to(&Area::along(line))
     }
 
     pub fn is_crossed(&self, from: (f64, f64), to: (f64, f64)) -> bool {
+        self.clip(Line { from, to }).is_some()
+    }
+
+    /// The part of a line that lies within the area.
+    pub fn clip(&self, line: Line) -> Option<Line> {
         let (cos, sin) = self.turn;
         let own = |(x, y): (f64, f64)| {
             let (dx, dy) = (x - self.x, y - self.y);
             (dx * cos + dy * sin, dy * cos - dx * sin)
         };
-        let (a, b) = (own(from), own(to));
+        let (a, b) = (own(line.from), own(line.to));
         let mut span = (0.0_f64, 1.0_f64);
         for (start, delta, half) in [(a.0, b.0 - a.0, self.half.0), (a.1, b.1 - a.1, self.half.1)] {
             if delta.abs() < 1e-12 {
                 if start.abs() >= half {
-                    return false;
+                    return None;
                 }
                 continue;
             }
             let (enter, leave) = ((-half - start) / delta, (half - start) / delta);
             span = (span.0.max(enter.min(leave)), span.1.min(enter.max(leave)));
         }
-        span.0 < span.1
+        (span.0 < span.1).then(|| Line { from: line.point(span.0), to: line.point(span.1) })
     }
 }
 
@@ -184,5 +187,21 @@ impl Line {
     /// The point at the fraction `part` of the line.
     pub fn point(self, part: f64) -> (f64, f64) {
         (self.from.0 + (self.to.0 - self.from.0) * part, self.from.1 + (self.to.1 - self.from.1) * part)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn areas_overlap_as_they_do_on_paper() {
+        let one = Area::upright(0.0, 0.0, 10.0, 2.0);
+        assert!(one.overlaps(&Area::upright(15.0, 0.0, 6.0, 2.0)));
+        assert!(!one.overlaps(&Area::upright(17.0, 0.0, 6.0, 2.0)));
+        let turned = Area { turn: (0.0, 1.0), ..one };
+        assert!(!turned.overlaps(&Area::upright(15.0, 0.0, 6.0, 2.0)));
+        assert!(turned.overlaps(&Area::upright(0.0, 9.0, 6.0, 2.0)));
+        assert_eq!(turned.distance_to(&Area::upright(11.0, 16.0, 6.0, 2.0)), 5.0);
     }
 }

@@ -3,7 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
-use crate::base::text::width;
+use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, View};
 use crate::content::status::{tells_clocks, words_of};
 use crate::layout::lanes::Lanes;
@@ -45,7 +45,7 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
             let corrected = lane.corrections.first().map(|_| 888_800_000);
             let states =
                 lane.clock.segments().iter().map(|segment| words_of(segment, segment.from, corrected));
-            states.map(|words| width(&words, text)).fold(0.0, f64::max)
+            states.map(|words| bold_width(&words, text)).fold(0.0, f64::max)
         });
         name.max(clock).max(roles(session, node).map(|role| width(&role, text)).fold(0.0, f64::max))
     });

@@ -31,6 +31,9 @@ const GROUPS_APART: f64 = 0.35;
 /// Extra space after the last client for its call bars, in lane gaps.
 const CALLS: f64 = 0.3;
 
+/// The least distance between vertical lanes at which a call's bar and the word `down` fit, in em.
+const CLOSEST: f64 = 2.9;
+
 /// The height of a thin client lane in em, enough for its head and one row of calls.
 const THIN: f64 = 3.4;
 
@@ -68,7 +71,11 @@ impl Lanes {
         let calls = if shown.last().is_some_and(|node| node.is_client()) { CALLS } else { 0.0 };
         let steps = shown.len() as f64 + groups as f64 * GROUPS_APART + calls;
         let room = (space.across_px - before - after).max(0.0);
-        let least = least_gap(view, shown.len(), is_log);
+        let mut least = least_gap(view, shown.len(), is_log);
+        // Vertical lanes move a little closer if all of them then fit a phone.
+        if view.flow == Flow::TopToBottom && room >= steps * view.text_px * CLOSEST {
+            least = least.min(view.text_px * CLOSEST);
+        }
         // The maximum gap, which is smaller for vertical lanes.
         let most = view.text_px * if view.flow == Flow::TopToBottom { 16.0 } else { 24.0 };
         let most = most.max(least).max(view.lane_gap_px);

@@ -1,29 +1,20 @@
-//! The lazily linked layout steps for the focus. See `LazyFn`.
+//! The lazily linked search for a focus. See `LazyFn`.
 
 use lightcone_sim::session::Session;
 
 use crate::base::late::LazyFn;
 use crate::base::view::Focus;
-use crate::content::focus::{Marks, NotFound, gather};
-use crate::layout::captions::writer::Writer;
+use crate::content::focus::{self, Marks, NotFound};
 
-#[derive(Clone, Copy)]
-pub(crate) struct Steps {
-    pub gather: fn(&dyn Session, &Focus) -> (Marks, Option<NotFound>),
-    pub reasons: fn(&mut Writer<'_>),
-}
+type Gather = fn(&dyn Session, &Focus) -> (Marks, Option<NotFound>);
 
-static STEPS: LazyFn<Steps> = LazyFn::new();
-
-fn linked() -> Steps {
-    Steps { gather, reasons: |writer| writer.reasons() }
-}
+static GATHER: LazyFn<Gather> = LazyFn::new();
 
 /// Enables a view's focus. Needed only with the feature `split`.
 pub fn load_scenes() {
-    STEPS.load(linked());
+    GATHER.load(focus::gather);
 }
 
-pub(crate) fn steps() -> Option<Steps> {
-    STEPS.or_linked(linked)
+pub(crate) fn gather() -> Option<Gather> {
+    GATHER.or_linked(|| focus::gather)
 }

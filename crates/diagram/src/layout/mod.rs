@@ -6,15 +6,13 @@ pub(crate) mod bands;
 pub(crate) mod bar_scale;
 pub(crate) mod bars;
 pub(crate) mod cache;
-pub(crate) mod captions;
 pub(crate) mod cluster;
 pub(crate) mod cut_lines;
 pub(crate) mod edge;
 pub(crate) mod event_layout;
-mod framing;
+pub(crate) mod framing;
 pub(crate) mod geometry;
 pub(crate) mod gutter;
-pub(crate) mod labels;
 pub(crate) mod lane_spans;
 pub(crate) mod lanes;
 pub(crate) mod late;
@@ -25,7 +23,7 @@ mod nearest;
 mod numbers;
 pub(crate) mod overlay;
 pub(crate) mod pages;
-pub(crate) mod proposals;
+pub(crate) mod placer;
 pub(crate) mod pulses;
 mod room;
 mod scale;
@@ -157,11 +155,8 @@ impl Layout {
         let folds = match known.filter(|known| known.folds_as(&view)) {
             Some(known) => known.folds.clone(),
             None => {
-                let marks = view
-                    .focus
-                    .as_ref()
-                    .zip(late::steps())
-                    .map(|(focus, steps)| (steps.gather)(session, focus).0);
+                let marks =
+                    view.focus.as_ref().zip(late::gather()).map(|(focus, gather)| gather(session, focus).0);
                 Rc::new(fold(session, &view, marks, earlier))
             }
         };

@@ -1,6 +1,7 @@
-//! Arranges the lanes' names so that they are whole in a sketch and in a focus.
+//! Arranges the lanes' names so that they are whole.
 
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 
 use crate::base::text::{BOLD, bold_width, widest, wrap, wrap_into};
@@ -23,8 +24,9 @@ pub(crate) fn name_at(session: &dyn Session, lanes: &Lanes, node: NodeId) -> Str
     }
 }
 
+/// Only the hosts of a log may have names that are too long for any gutter.
 pub(crate) fn are_whole(session: &dyn Session, view: &View) -> bool {
-    session.trace().is_sketch() || view.focus.is_some()
+    !is_recorded(session.scenario()) || session.trace().is_sketch() || view.focus.is_some()
 }
 
 /// The lines of a name. Only a sketch wraps names, since its heads hold little else.
@@ -39,8 +41,7 @@ pub(crate) fn lines(session: &dyn Session, lanes: &Lanes, view: &View, name: &st
 
 /// The width of the widest name beside horizontal lanes, in px.
 pub(crate) fn width(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
-    let names =
-        lanes.shown().iter().map(|&node| lines(session, lanes, view, &name_of(session.scenario(), node)));
+    let names = lanes.shown().iter().map(|&node| lines(session, lanes, view, &name_at(session, lanes, node)));
     names.map(|lines| widest(&lines)).fold(0.0, f64::max) * BOLD * LARGE * view.text_px
 }
 
@@ -49,12 +50,12 @@ pub(crate) fn middle(lanes: &Lanes, x: f64, wide: f64) -> f64 {
     x.min(lanes.size - wide / 2.0).max(wide / 2.0)
 }
 
-/// The number of rows of names above vertical lanes. A sketch wraps its names, and a focus staggers them.
+/// The number of rows of names above vertical lanes. A sketch wraps its names, and a run staggers them.
 pub(crate) fn rows(session: &dyn Session, lanes: &Lanes, view: &View) -> usize {
     if view.flow == Flow::LeftToRight || !are_whole(session, view) {
         return 1;
     }
-    let names = lanes.shown().iter().map(|&node| (node, name_of(session.scenario(), node)));
+    let names = lanes.shown().iter().map(|&node| (node, name_at(session, lanes, node)));
     if session.trace().is_sketch() {
         return names.map(|(_, name)| lines(session, lanes, view, &name).len()).fold(1, usize::max);
     }

@@ -1,9 +1,10 @@
-//! Makes room for the words of a sketch before they are placed. Each text claims a stretch of the time axis in which
-//! nothing else happens, and the lanes move apart until the wrapped text fits between two of them.
+//! Makes room for required texts before they are placed. A text claims a stretch of the time axis in which nothing else
+//! happens. All texts of a sketch do so, and its lanes move apart until each wrapped text fits between two of them. In a
+//! run, violations and notes do. A focus has a fixed length to share out, so only the texts that were cramped claim some.
 
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
+use lightcone_sim::session::{Annotation, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Trace};
 
@@ -30,7 +31,7 @@ const LINES: usize = 5;
 pub(crate) const LONGEST_LINE: f64 = 32.0;
 
 /// A message's label, an event's name or a note.
-struct Text {
+struct Claimant {
     content: String,
     target: Target,
     /// The beginning and the end of the text's mark.
@@ -39,20 +40,20 @@ struct Text {
 }
 
 /// The texts of a sketch's visible lanes. Empty for any other run.
-fn texts(session: &dyn Session, view: &View, lanes: &Lanes) -> Vec<Text> {
+fn texts(session: &dyn Session, view: &View, lanes: &Lanes) -> Vec<Claimant> {
     let (trace, mut texts) = (session.trace(), Vec::new());
     if !trace.is_sketch() {
         return texts;
     }
     let at_event = |id: EventId, content: &str| {
         let point = (id.node, trace.event(id)?.key.instant());
-        Some(Text { content: content.to_owned(), target: Target::Event(id), from: point, to: point })
+        Some(Claimant { content: content.to_owned(), target: Target::Event(id), from: point, to: point })
     };
     if view.labels != Labels::None {
         texts.extend(trace.order().iter().filter_map(|&id| at_event(id, session.caption(id)?)));
         texts.extend(trace.messages().filter_map(|(id, record)| {
             let (from, to) = ((id.node, record.sent), (record.to, record.fate.at));
-            Some(Text { content: session.message(id)?.label, target: Target::Message(id), from, to })
+            Some(Claimant { content: session.message(id)?.label, target: Target::Message(id), from, to })
         }));
     }
     texts.extend(session.scenario().script.iter().filter_map(|entry| match &entry.action {
@@ -65,7 +66,7 @@ fn texts(session: &dyn Session, view: &View, lanes: &Lanes) -> Vec<Text> {
     texts
 }
 
-impl Text {
+impl Claimant {
     /// The number of gaps between lanes that the text may use.
     fn gaps(&self, lanes: &Lanes, flow: Flow) -> f64 {
         let [from, to] = [self.from.0, self.to.0].map(|node| lanes.across(node).unwrap_or_default());
@@ -97,7 +98,7 @@ impl Text {
 
 /// Moves a sketch's lanes apart as far as its texts and names need.
 pub(crate) fn spread(lanes: Lanes, session: &dyn Session, view: &View) -> Lanes {
-    let need = |text: &Text| {
+    let need = |text: &Claimant| {
         let across = match view.flow {
             Flow::LeftToRight => {
                 text.content.lines().map(|line| (width(line, 1.0) / COLUMN).ceil()).sum::<f64>() * LEADING
@@ -138,18 +139,60 @@ fn instant(trace: &Trace, node: NodeId, index: u32) -> Option<Instant> {
     Some(trace.event(EventId { node, index })?.key.instant())
 }
 
-/// Adds the claims of a sketch's texts and bars to `slots`, which are sorted by time.
+/// The claim of a run's text at the instant `at`. It does not depend on the lanes, so resizing them moves no mark.
+pub(crate) fn claim_of(content: &str, at: Instant, view: &View) -> Slot {
+    let lines = (width(content, BOLD) / COLUMN).ceil().min(2.0 * LINES as f64);
+    let length = match view.flow {
+        Flow::LeftToRight => (widest(&wrap_into(content, lines as usize)) * BOLD).min(LONGEST_LINE),
+        Flow::TopToBottom => lines * LEADING,
+    };
+    Slot::claim(at, (length + AROUND) * view.text_px)
+}
+
+/// The claims of a run's notes, and of each invariant's first violation.
+fn claims_of_run(session: &dyn Session, view: &View) -> Vec<Slot> {
+    let mut broken = Vec::new();
+    let mut sentences = Vec::new();
+    for violation in session.trace().violations() {
+        if !broken.contains(&&violation.monitor) {
+            broken.push(&violation.monitor);
+            sentences.push((violation.event, &violation.text));
+        }
+    }
+    for entry in &session.scenario().script {
+        if let Action::Note { event, text } = &entry.action {
+            sentences.push((*event, text));
+        }
+    }
+
+    let claim = |(id, text): (EventId, &String)| {
+        Some(claim_of(text, instant(session.trace(), id.node, id.index)?, view))
+    };
+    sentences.into_iter().filter_map(claim).collect()
+}
+
+/// A sketch's frame is at least as long as the longest word of its name.
+fn claim_of_frame(annotation: &Annotation, view: &View) -> Option<Slot> {
+    let Annotation::Frame { kind, from, label, .. } = annotation else { return None };
+    let word = widest(&wrap_into(&format!("{kind}: {label}"), label.len().max(1)));
+    Some(Slot::claim((*from, 0), word * BOLD * view.text_px))
+}
+
+/// Adds the claims of texts and bars to `slots`, which are sorted by time.
 pub(crate) fn claim(
     session: &dyn Session,
     view: &View,
     (lanes, folds): (&Lanes, &Folds),
     slots: &mut Vec<Slot>,
 ) {
-    if !session.trace().is_sketch() {
-        return;
+    let mut claims: Vec<Slot> =
+        session.annotations().iter().filter_map(|it| claim_of_frame(it, view)).collect();
+    if session.trace().is_sketch() {
+        claim_for_bars(session, view, folds, slots);
+    } else if view.focus.is_none() {
+        claims.extend(claims_of_run(session, view));
     }
-    claim_for_bars(session, view, folds, slots);
-    let mut claims: Vec<Slot> = Vec::new();
+
     for text in texts(session, view, lanes).iter().filter(|text| !folds.is_aside(text.target)) {
         // When time runs down, a message's label stands above its arrow, as in a sequence diagram.
         let at = if view.flow == Flow::TopToBottom && text.from.0 != text.to.0 {
@@ -158,17 +201,12 @@ pub(crate) fn claim(
         } else {
             text.to.1
         };
-        claims.push(Slot {
-            at,
-            lane: usize::MAX,
-            owner: None,
-            room: text.length(lanes, view),
-            drawn: false,
-            cause: None,
-        });
+        claims.push(Slot::claim(at, text.length(lanes, view)));
     }
-    slots.append(&mut claims);
-    slots.sort_by_key(|slot| slot.at);
+    if !claims.is_empty() {
+        slots.append(&mut claims);
+        slots.sort_by_key(|slot| slot.at);
+    }
 }
 
 /// The length of a column at which a sketch's words fit, in px. The logical scale cannot stretch single moments.

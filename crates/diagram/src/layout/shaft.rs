@@ -3,6 +3,7 @@
 use crate::base::place::{Place, at};
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
+use crate::layout::geometry::Line;
 use crate::layout::lanes::Lanes;
 
 #[derive(Clone, Copy, Debug)]
@@ -48,6 +49,25 @@ impl Shaft {
 }
 
 impl Layout {
+    /// The straight pieces of an arrow as it is drawn, on the screen.
+    pub(crate) fn path(&self, arrow: &Arrow) -> Vec<Line> {
+        let Some(shaft) = Shaft::of(arrow, &self.lanes) else { return Vec::new() };
+        let flow = self.view.flow;
+        let up_to = |part: f64| Line { from: flow.xy(shaft.from), to: flow.xy(shaft.after(part)) };
+        if arrow.from == arrow.to {
+            let control = at((arrow.x0 + arrow.x1) / 2.0, shaft.from.across - self.lanes.gap * 0.5);
+            return up_to(1.0).bent(flow.xy(control)).into();
+        }
+
+        // The rest of a held message's path is drawn too. An arrowhead stops short of its dot.
+        let part = if arrow.held && !self.view.hide_future {
+            arrow.wall.unwrap_or(1.0).max(0.3)
+        } else {
+            self.seen_part(arrow)
+        };
+        vec![up_to(part.min(1.0 - shaft.part(self.view.text_px * 0.4)))]
+    }
+
     /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
     pub(crate) fn seen_part(&self, arrow: &Arrow) -> f64 {
         let end = self.horizon().min(self.window().map_or(f64::INFINITY, |window| window.1));

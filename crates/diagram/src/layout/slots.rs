@@ -59,6 +59,7 @@ pub(super) fn axis(
 pub(crate) type Owner = Option<(usize, u32)>;
 
 /// A request for a position on the axis. Becomes a `Mark` once its cause is resolved.
+#[derive(Clone, Copy)]
 pub(crate) struct Slot {
     pub at: Instant,
     pub lane: usize,
@@ -66,6 +67,13 @@ pub(crate) struct Slot {
     pub room: f64,
     pub drawn: bool,
     pub cause: Option<MsgId>,
+}
+
+impl Slot {
+    /// Keeps `room` px after `at` free on all lanes.
+    pub fn claim(at: Instant, room: f64) -> Slot {
+        Slot { at, lane: usize::MAX, owner: None, room, drawn: false, cause: None }
+    }
 }
 
 /// The values of `Lanes::shown` and `Lanes::rows`.

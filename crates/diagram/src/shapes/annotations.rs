@@ -1,8 +1,7 @@
-//! Draws captions, violation rings and note flags.
+//! Decides which captions, violation rings and note flags a moment shows, and whether they lie above the playhead's line.
 //!
 //! Captions of future events are grey but drawn above the veil that fades the future, so they stay readable. Captions
-//! of past events keep their colour even where they extend past the playhead. The playhead's line never crosses a
-//! caption.
+//! of past events keep their colour even where they extend past the playhead. The playhead's line passes behind them.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Action;
@@ -11,11 +10,11 @@ use lightcone_sim::trace::Instant;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
-use crate::layout::labels::{Area, Caption, CaptionTarget, REMARK};
 use crate::layout::measures::CHUNK;
-use crate::shapes::arrows::refusal;
+use crate::layout::placer::Caption;
+use crate::layout::texts::{About, Topic};
 use crate::shapes::axis::present;
-use crate::shapes::last_event::LastEvent;
+use crate::shapes::captions;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{FLAG, Pen};
 
@@ -27,8 +26,6 @@ pub(crate) enum Depth {
     Below,
     /// Drawn over both the veil and the playhead's line.
     Above,
-    /// Hidden, because the line or the last message's label would cross it.
-    Gone,
 }
 
 /// The playhead's line, used to decide the `Depth` of annotations.
@@ -36,7 +33,8 @@ pub(crate) struct PresentLine<'a> {
     layout: &'a Layout,
     moment: &'a Moment<'a>,
     line: Vec<Place>,
-    last: Option<&'a LastEvent>,
+    /// The captions of the last event, in a view that draws it strongest.
+    last: Option<&'a [Caption]>,
 }
 
 impl<'a> PresentLine<'a> {
@@ -44,8 +42,8 @@ impl<'a> PresentLine<'a> {
         PresentLine { layout, moment, line: present(layout, moment.now), last: None }
     }
 
-    /// Makes the captions give way to the label of the last event's message.
-    pub fn around(self, last: Option<&'a LastEvent>) -> PresentLine<'a> {
+    /// Makes optional captions give way to those of the last event.
+    pub fn around(self, last: Option<&'a [Caption]>) -> PresentLine<'a> {
         PresentLine { last, ..self }
     }
 
@@ -53,13 +51,25 @@ impl<'a> PresentLine<'a> {
     /// Both may affect the chunk's annotations.
     pub fn touches(&self, chunk: usize) -> bool {
         let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+        let begin = |last: &Caption| {
+            let own = last.area.corners(self.layout.view.flow).0.along;
+            let About::Arrow(place) = last.text.about else { return own };
+            own.min(self.layout.event_layout.arrows[place as usize].x0)
+        };
         self.line.iter().any(|place| place.along >= from - CHUNK && place.along < to)
-            || self.last.is_some_and(|last| last.begin() < to && !self.is_before(chunk))
+            || self.last.into_iter().flatten().any(|last| begin(last) < to && !self.is_before(chunk))
     }
 
     /// Whether the playhead's line lies entirely before the chunk.
     pub fn is_before(&self, chunk: usize) -> bool {
         self.line.iter().all(|place| place.along < chunk as f64 * CHUNK)
+    }
+
+    pub fn has_open_op(&self, chunk: usize) -> bool {
+        let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+        let now = self.moment.now.instant();
+        let here = self.layout.bars.within(from, to).iter().filter(|bar| bar.to >= from);
+        here.into_iter().any(|bar| bar.called <= now && bar.returned.is_none_or(|returned| returned >= now))
     }
 
     /// The line's position along the axis at the coordinate `across`.
@@ -69,27 +79,64 @@ impl<'a> PresentLine<'a> {
     }
 
     fn depth_of_words(&self, caption: &Caption) -> Depth {
-        if self.last.is_some_and(|last| last.displaces(caption)) {
-            return Depth::Gone;
-        }
         let flow = self.layout.view.flow;
-        let area = caption.area().padded(3.0, 3.0);
+        let area = caption.area.padded(3.0, 3.0);
         let is_crossed = self.line.windows(2).any(|pair| area.is_crossed(flow.xy(pair[0]), flow.xy(pair[1])));
         let middle = flow.place(area.x, area.y);
         let is_beyond =
-            !matches!(caption.about, CaptionTarget::Other) && middle.along > self.along(middle.across);
+            middle.along > self.along(middle.across) && caption.text.from <= self.moment.now.instant();
+        if is_crossed || is_beyond { Depth::Above } else { Depth::Below }
+    }
+
+    /// Whether an optional caption is hidden for this moment, by the last event's captions or by waiting messages.
+    fn gives_way(&self, caption: &Caption) -> bool {
+        let Some(last) = self.last.filter(|_| !caption.text.is_required()) else { return false };
+        // The last message is drawn even if it is folded, and no place was kept free for it.
+        let is_crossed_by = |place: u32| {
+            let arrow = &self.layout.event_layout.arrows[place as usize];
+            arrow.folded
+                && self.layout.path(arrow).iter().any(|&line| caption.area.distance_to_line(line) < 4.0)
+        };
+        let takes_its_place = |last: &Caption| {
+            last.text.key == caption.text.key
+                || caption.labels_an_arrow_of(&last.text)
+                || last.area.padded(3.0, 1.0).overlaps(&caption.area)
+                || matches!(last.text.about, About::Arrow(place) if is_crossed_by(place))
+        };
+        last.iter().any(takes_its_place) || self.hides_waiting_messages(caption)
+    }
+
+    /// While the reader chooses the next message, the waiting ones stand after the line. A role would cover them, and
+    /// the lane's head tells it too.
+    fn hides_waiting_messages(&self, caption: &Caption) -> bool {
         let now = self.moment.now.instant();
-        let is_held = || self.moment.trace.held_spans().iter().any(|&(from, to)| from <= now && now < to);
-        // Waiting messages stand after the line, and the lane's head tells the role too.
-        if (is_crossed || is_beyond) && self.last.is_some() && caption.class == "role-word" && is_held() {
-            return Depth::Gone;
-        }
-        match (caption.from <= now, is_crossed) {
-            (true, true) => Depth::Above,
-            (true, false) if is_beyond => Depth::Above,
-            (false, true) if caption.class == REMARK => Depth::Above,
-            (false, true) => Depth::Gone,
-            _ => Depth::Below,
+        caption.text.topic == Topic::Role
+            && self.moment.trace.held_spans().iter().any(|&(from, to)| from <= now && now < to)
+            && self.depth_of_words(caption) == Depth::Above
+    }
+
+    /// False if the caption would tell of a hidden future, or float there without its mark.
+    fn is_due(&self, caption: &Caption) -> bool {
+        let moment = self.moment;
+        let text = &caption.text;
+        let known = self.layout.event_layout.axis.x_of(moment.now.instant());
+        let (from, to) = caption.area.corners(self.layout.view.flow);
+        match text.about {
+            // Counts and durations would be unreadable beside their faded marks.
+            About::Event(_, id) if text.topic == Topic::Count => moment.has_happened(id),
+            _ if text.topic == Topic::Duration && !text.is_required() => text.from <= moment.now.instant(),
+            _ if !moment.hides_future => true,
+            About::Event(_, id) => moment.shows_event(id),
+            About::Arrow(place) => {
+                let arrow = &self.layout.event_layout.arrows[place as usize];
+                let is_drawn =
+                    known >= self.layout.horizon() || text.is_required() && moment.shows(arrow.over);
+                moment.shows_arrow(arrow) && (is_drawn || to.along <= known)
+            }
+            _ => {
+                moment.shows(text.from)
+                    && (text.is_required() || text.topic == Topic::Call || from.along <= known)
+            }
         }
     }
 
@@ -100,72 +147,28 @@ impl<'a> PresentLine<'a> {
         if is_here && happened <= self.moment.now.instant() { Depth::Above } else { Depth::Below }
     }
 
-    /// Draws a chunk's captions at `depth`. A caption is dimmed if its subject is.
+    /// Draws the captions that end in a chunk and lie at `depth`.
     pub fn labels(&self, pen: &mut Pen, chunk: usize, depth: Depth) {
-        let (layout, moment) = (self.layout, self.moment);
-        let known = layout.event_layout.axis.x_of(moment.now.instant());
-        // Omit captions in the hidden future: a span's label would float alone, and a message's label would reveal its
-        // path.
-        let floats = |caption: &Caption| {
-            let (area, flow) = (caption.area(), layout.view.flow);
-            let along = match caption.about {
-                CaptionTarget::Event(..) | CaptionTarget::Call { .. } => return false,
-                // The playhead has reached the end of the focus, so the labelled part of the arrow is visible.
-                CaptionTarget::Arrow(_) if known >= layout.horizon() => return false,
-                // The whole arrow is drawn, so its label reveals nothing.
-                CaptionTarget::Arrow(place)
-                    if moment.trace.is_sketch()
-                        && moment.shows(layout.event_layout.arrows[place as usize].over) =>
-                {
-                    return false;
-                }
-                CaptionTarget::Other => flow.place(caption.words.x, caption.words.y).along,
-                CaptionTarget::Arrow(_) => {
-                    let (dx, dy) = area.reach();
-                    flow.place(area.x + dx, area.y + dy).along
-                }
-            };
-            moment.hides_future && along > known
-        };
+        let span = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
         let touches = self.touches(chunk);
-        let here = |caption: &&Caption| {
-            let own = if touches { self.depth_of_words(caption) } else { Depth::Below };
-            let is_known = match caption.about {
-                CaptionTarget::Event(_, id) => moment.shows_event(id),
-                CaptionTarget::Arrow(place) => {
-                    moment.shows_arrow(&layout.event_layout.arrows[place as usize])
-                }
-                CaptionTarget::Call { .. } => caption.names_call(moment.now.instant()),
-                CaptionTarget::Other => true,
-            };
-            own == depth && is_known && moment.shows(caption.from) && !floats(caption)
-        };
-        for caption in layout.captions(moment.session, chunk).iter().filter(here) {
-            let dim = match caption.about {
-                CaptionTarget::Event(lane, id) => moment.dim_event(lane, id),
-                CaptionTarget::Arrow(place) => moment.dim_arrow(&layout.event_layout.arrows[place as usize]),
-                CaptionTarget::Call { .. } | CaptionTarget::Other => "",
-            };
-            if let Some(line) = caption.leader {
-                let (from, to) =
-                    (pen.flow.place(line.from.0, line.from.1), pen.flow.place(line.to.0, line.to.1));
-                let kind = if caption.class == "violation-text" { caption.class } else { "tie" };
-                let class = format!("leader {kind}{dim}");
-                pen.line(format!("{}~leader", caption.key), class, from, to);
+        for caption in self.layout.pages(self.moment.session, span).iter().flat_map(|page| &page.captions) {
+            let is_here = (span.0..span.1).contains(&caption.area.corners(pen.flow).1.along)
+                && depth == if touches { self.depth_of_words(caption) } else { Depth::Below };
+            if is_here && self.is_due(caption) && !(touches && self.gives_way(caption)) {
+                let is_ahead = if touches {
+                    caption.text.from > self.moment.now.instant()
+                } else {
+                    self.is_before(chunk)
+                };
+                captions::draw(pen, self.layout, self.moment, caption, is_ahead);
             }
-            let is_ahead = if touches { caption.from > moment.now.instant() } else { self.is_before(chunk) };
-            let is_role = caption.class == "role-word";
-            let is_message = matches!(caption.about, CaptionTarget::Arrow(_));
-            let refusal = if is_role || is_message { refusal(moment, &caption.words.content) } else { "" };
-            if is_role && layout.view.is_live() && !is_ahead {
-                tag(pen, caption, format!("role-tag{refusal}{dim}"));
-            }
-            let class = format!("{}{refusal}{dim}{}", caption.class, if is_ahead { " ahead" } else { "" });
-            let shape = pen.words(&caption.key, class, &caption.words).hue(caption.hue);
-            shape.target = caption.target;
-            if let Some((_, whole)) = &caption.block {
-                shape.title(&**whole);
-            }
+        }
+    }
+
+    pub fn last_labels(&self, pen: &mut Pen) {
+        for caption in self.last.into_iter().flatten().filter(|caption| !self.hides_waiting_messages(caption))
+        {
+            captions::draw(pen, self.layout, self.moment, caption, false);
         }
     }
 
@@ -185,7 +188,7 @@ impl<'a> PresentLine<'a> {
         };
         for (number, violation) in moment.trace.violations().iter().enumerate() {
             if let Some(place) = here(violation.event) {
-                pen.circle(format!("violation-{number}"), "violation", place, 10.0 * unit)
+                pen.circle(format!("ring-{number}"), "violation", place, 10.0 * unit)
                     .target(Target::Event(violation.event))
                     .title(format!("{} is broken: {}", violation.monitor, violation.text));
             }
@@ -194,19 +197,10 @@ impl<'a> PresentLine<'a> {
             let Action::Note { event, text } = &entry.action else { continue };
             if let Some(place) = here(*event) {
                 let way = pen.way().glyph(place, FLAG, unit);
-                pen.path(format!("note-{}", entry.id), "note", way)
+                pen.path(format!("flag-{}", entry.id), "note", way)
                     .target(Target::Entry(entry.id))
                     .title(text.as_str());
             }
         }
     }
-}
-
-/// Frames a role, which tells it from the labels of messages.
-fn tag(pen: &mut Pen, caption: &Caption, class: String) {
-    let size = caption.words.size;
-    let area = Area::of(&caption.words).padded(size * 0.3, size * 0.12);
-    let (dx, dy) = area.reach();
-    let (one, other) = (pen.flow.place(area.x - dx, area.y - dy), pen.flow.place(area.x + dx, area.y + dy));
-    pen.rect(format!("{}~tag", caption.key), class, one, other, size * 0.3).hue(caption.hue);
 }

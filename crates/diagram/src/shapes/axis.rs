@@ -9,6 +9,7 @@ use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 use crate::layout::edge::{columns, idle, left_out};
+use crate::layout::geometry::Area;
 use crate::layout::measures::{CHUNK, LEAD};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
@@ -172,37 +173,37 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     now_along(pen, layout, moment, &present(layout, moment.now));
 }
 
+/// The area and the text of the playhead's time label, for a line that begins at `along`.
+pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, String) {
+    let text = layout.view.text_px;
+    let content =
+        if moment.trace.is_timed() { pill_time(moment.now.at) } else { moment.trace.when(moment.now.at) };
+    let air = if layout.view.flow == Flow::LeftToRight { 1.6 } else { 0.9 };
+    let half = ((bold_width(&content, text) + text * air) / 2.0, text * 0.95);
+
+    // The label stays entirely inside or entirely outside the focus window.
+    let (least, most) = match layout.window() {
+        Some((from, _)) if along < from => (f64::NEG_INFINITY, from),
+        Some((_, to)) if along > to => (to, layout.event_layout.length),
+        window => window.unwrap_or((0.0, layout.event_layout.length)),
+    };
+    let within = |half: f64| along.min(most - half - 1.0).max(least + half + 1.0);
+    let (x, y) = match layout.view.flow {
+        Flow::LeftToRight => (within(half.0), 4.0 + half.1),
+        // A long label is wider than the margin, and must stay off the left edge.
+        Flow::TopToBottom => ((layout.axis_across() - 2.0 - half.0).max(half.0 + 2.0), within(half.1)),
+    };
+    (Area::upright(x, y, half.0, half.1), content)
+}
+
 /// Draws the playhead's time label, and its line through `places`.
 pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
     let text = layout.view.text_px;
-    let (now, trace) = (moment.now.at, moment.trace);
-    let content = if trace.is_timed() { pill_time(now) } else { trace.when(now) };
-    let air = if layout.view.flow == Flow::LeftToRight { 1.6 } else { 1.2 };
-    let wide = bold_width(&content, text) + text * air;
-    let high = text * 1.9;
     let (start, end) = (places[0], places[places.len() - 1]);
-    let mut way = pen.way();
-    // Keep the time label entirely inside or entirely outside the focus window.
-    let (least, most) = match layout.window() {
-        Some((from, _)) if start.along < from => (f64::NEG_INFINITY, from),
-        Some((_, to)) if start.along > to => (to, layout.event_layout.length),
-        window => window.unwrap_or((0.0, layout.event_layout.length)),
-    };
-    let (centre, from, to) = match layout.view.flow {
-        Flow::LeftToRight => {
-            let x = start.along.min(most - wide / 2.0 - 1.0).max(least + wide / 2.0 + 1.0);
-            way = way.to(at(start.along, 4.0 + high));
-            ((x, 4.0 + high / 2.0), at(x - wide / 2.0, 4.0), at(x + wide / 2.0, 4.0 + high))
-        }
-        Flow::TopToBottom => {
-            // A long time label is wider than the margin, so keep it off the left edge.
-            let right = (layout.axis_across() - 2.0).max(wide + 4.0);
-            way = way.to(at(start.along, right));
-            let (x, y) =
-                (right - wide / 2.0, start.along.min(most - high / 2.0 - 1.0).max(least + high / 2.0 + 1.0));
-            ((x, y), at(y - high / 2.0, right - wide), at(y + high / 2.0, right))
-        }
-    };
+    let (pill, content) = pill(layout, moment, start.along);
+    let (from, to) = pill.corners(pen.flow);
+
+    let mut way = pen.way().to(at(start.along, to.across));
     for &place in places {
         way = way.line(place);
     }
@@ -214,12 +215,12 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     pen.path("line", "now-line", way)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
-    pen.rect("pill", "now-pill", from, to, high / 2.0)
+    pen.rect("pill", "now-pill", from, to, pill.half.1)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
     let words = PlacedText {
-        x: centre.0,
-        y: centre.1 + text * 0.36,
+        x: pill.x,
+        y: pill.y + text * 0.36,
         anchor: Anchor::Middle,
         rotate: 0.0,
         size: text,

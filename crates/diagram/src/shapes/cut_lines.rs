@@ -1,4 +1,4 @@
-//! The marks that only a sketch has: cuts with their verdicts, frames, spans and clock readings.
+//! The marks that only a sketch has: cuts, frames, spans and the ticks of clocks.
 
 use crate::layout::Layout;
 use crate::layout::cut_lines::PlacedCut;
@@ -12,10 +12,8 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             continue;
         }
         let way = corners[1..].iter().fold(pen.way().to(corners[0]), |way, &place| way.line(place));
-        let (class, word_class) =
-            if flaw.is_some() { ("cut-line flawed", "fault-word") } else { ("cut-line", "role-word") };
-        pen.path(number.to_string(), class, way).title(flaw.unwrap_or(&verdict.content));
-        pen.words(format!("{number}-verdict"), word_class, &verdict);
+        let class = if flaw.is_some() { "cut-line flawed" } else { "cut-line" };
+        pen.path(number.to_string(), class, way).title(flaw.unwrap_or(&verdict));
     }
 }
 
@@ -24,11 +22,7 @@ pub(crate) fn annotations(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, w
     for (number, annotation) in all.iter().enumerate().filter(|(_, it)| moment.shows((it.begins, 0))) {
         pen.rect(number.to_string(), annotation.class, annotation.corners.0, annotation.corners.1, 3.0);
         for (row, words) in annotation.words.iter().enumerate() {
-            pen.words(
-                format!("{number}-name~{row}"),
-                if words.bold { "role-word" } else { "tick-number" },
-                words,
-            );
+            pen.words(format!("{number}-name~{row}"), "role-word", words);
         }
     }
 }

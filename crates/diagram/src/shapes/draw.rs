@@ -9,20 +9,20 @@ use lightcone_sim::trace::{Cause, EventKind};
 
 use crate::base::place::at;
 use crate::base::scene::{Geometry, Layer, Scene, Target};
-use crate::base::view::{Frame, Selected};
+use crate::base::view::{Flow, Frame, Selected};
 use crate::content::related::Related;
 use crate::content::titles;
 use crate::layout::Layout;
 use crate::layout::cache::LayerInputs;
+use crate::layout::geometry::Area;
 use crate::layout::measures::CHUNK;
 use crate::layout::shaft::Shaft;
 use crate::shapes::annotations::{Depth, PresentLine};
-use crate::shapes::last_event::LastEvent;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, cut_lines, describe, edges, heads, intervals, lengths, marks, ops, state,
-    through, worldlines,
+    arrows, axis, bands, cones, cut_lines, describe, edges, heads, intervals, last_event, lengths, marks,
+    ops, state, through, worldlines,
 };
 
 impl Layout {
@@ -47,7 +47,10 @@ impl Layout {
         }
         let mut painter =
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
-        painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
+        painter.now("heads", &|pen| {
+            heads::heads(pen, self, session, frame.now);
+            heads::left_out(pen, self, &self.unplaced(session, frame));
+        });
         let mut heads = painter.layers;
         heads.extend(self.state_of(session, frame));
         let (width, height) = self.view.flow.xy(at(self.event_layout.length, self.lanes.size));
@@ -80,8 +83,9 @@ impl Painter<'_> {
         let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
         let chunks = layout.chunks_in(self.window);
         let hides = moment.hides_future;
-        let last = LastEvent::new(layout, moment);
-        let present = PresentLine::new(layout, moment).around(last.as_ref());
+        let last = layout.last_event(moment.session, self.frame);
+        let last_captions = last.map(|id| layout.captions_of_last(moment.session, id));
+        let present = PresentLine::new(layout, moment).around(last_captions.as_deref());
         // The position along the axis at which drawing stops.
         let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let marked = self.layout.view.marked.map(Selected::Event);
@@ -91,7 +95,7 @@ impl Painter<'_> {
             }
         });
         for chunk in chunks.clone() {
-            self.still("axis", chunk, hides, false, &|pen| axis::numbers(pen, layout, (chunk, known)));
+            self.on_axis("axis", chunk, &|pen| axis::numbers(pen, layout, (chunk, known)));
             self.still("bands", chunk, hides, false, &|pen| {
                 bands::draw(pen, moment, &layout.bands, event_layout, chunk)
             });
@@ -114,7 +118,7 @@ impl Painter<'_> {
         }
         self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
         for chunk in chunks.clone() {
-            self.bars(chunk, chunk == chunks.start, known);
+            self.bars(chunk, chunk == chunks.start, known, &present);
         }
         for chunk in event_layout.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
@@ -137,29 +141,27 @@ impl Painter<'_> {
         self.timers();
         self.now("intervals", &|pen| intervals::draw(pen, layout, moment));
         self.now("current", &|pen| {
-            last.iter().for_each(|last| last.emphasize(pen, layout));
+            last.iter().for_each(|&id| last_event::emphasize(pen, layout, moment, id));
             current(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
         self.now("now", &|pen| axis::now(pen, layout, moment));
-        self.now("reasons", &|pen| state::lanes::reasons(pen, layout, moment));
         self.now("said", &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {
                 present.faults(pen, chunk, Depth::Above);
                 present.labels(pen, chunk, Depth::Above);
             }
-            last.iter().for_each(|last| last.write(pen));
+            present.last_labels(pen);
         });
     }
 
     /// Draws a chunk's bars, which lie below the arrows. The first visible chunk also draws those that start before it.
-    fn bars(&mut self, chunk: usize, is_first: bool, known: f64) {
+    fn bars(&mut self, chunk: usize, is_first: bool, known: f64, present: &PresentLine<'_>) {
         let (layout, moment) = (self.layout, self.moment);
         let hides = moment.hides_future;
-        let now = layout.event_layout.axis.x_of(self.frame.now.instant());
-        let viewport = ops::Viewport { known, now, text: layout.view.text_px };
-        self.still("breaks", chunk, hides, false, &|pen| axis::breaks(pen, layout, (chunk, known)));
-        let open = hides || self.has_open_op(chunk);
+        let viewport = ops::Viewport { known, text: layout.view.text_px };
+        self.on_axis("breaks", chunk, &|pen| axis::breaks(pen, layout, (chunk, known)));
+        let open = hides || present.has_open_op(chunk);
         if !layout.strips.is_empty() {
             self.with_words(["lengths", "length-words"], chunk, hides, &|pen| {
                 lengths::chunk(pen, moment, &layout.strips, chunk, known, layout.view.text_px);
@@ -170,14 +172,7 @@ impl Painter<'_> {
                 ops::reaching(pen, moment, &layout.bars, chunk, viewport);
             });
         }
-        let captions = layout.framed_captions(moment.session);
-        let has_calls = captions.iter().any(|caption| matches!(caption.target, Some(Target::Op(_))));
-        self.with_words(["ops", "op-words"], chunk, open || has_calls, &|pen| {
-            ops::chunk(pen, moment, &layout.bars, chunk, viewport);
-            for caption in captions.iter().filter(|caption| caption.names_call(moment.now.instant())) {
-                pen.shapes.retain(|shape| shape.key != caption.key);
-            }
-        });
+        self.still("ops", chunk, open, false, &|pen| ops::chunk(pen, moment, &layout.bars, chunk, viewport));
     }
 
     /// Draws a chunk's marks and labels.
@@ -190,11 +185,25 @@ impl Painter<'_> {
         });
         let changes = hides || present.touches(chunk);
         self.still("faults", chunk, changes, false, &|pen| present.faults(pen, chunk, Depth::Below));
-        // Away from the playhead's line, labels depend only on whether they are before or after it.
+        // Away from the playhead's line and from pending calls, labels depend only on whether they are before or after
+        // the line. In a focus, a label may stand in another chunk than its mark.
+        let changes = changes || present.has_open_op(chunk) || layout.window().is_some();
         let now = if changes { Some(self.frame.now) } else { present.is_before(chunk).then_some(Key::START) };
         let inputs = LayerInputs { now, selected: self.frame.selected };
         self.cached("labels", chunk, inputs, &|pen| present.labels(pen, chunk, Depth::Below));
         self.words.extend(self.layers.pop());
+    }
+
+    /// Adds a layer with labels of the axis. When time runs down, the playhead's time takes the place of those under it.
+    fn on_axis(&mut self, name: &'static str, chunk: usize, draw: &dyn Fn(&mut Pen)) {
+        let (layout, moment) = (self.layout, self.moment);
+        let pill = axis::pill(layout, moment, axis::present(layout, moment.now)[0].along).0;
+        let is_near =
+            layout.view.flow == Flow::TopToBottom && (pill.y - (chunk as f64 + 0.5) * CHUNK).abs() < CHUNK;
+        self.still(name, chunk, moment.hides_future || is_near, false, &|pen| {
+            draw(pen);
+            pen.shapes.retain(|shape| shape.words().is_none_or(|words| !Area::of(&words).overlaps(&pill)));
+        });
     }
 
     /// Splits the output of `draw` into a shape layer and a deferred text layer.
@@ -256,13 +265,6 @@ impl Painter<'_> {
     fn is_split(&self, chunk: usize) -> bool {
         let now = self.frame.now.instant();
         self.layout.event_layout.chunks[chunk].times.is_some_and(|(first, last)| first <= now && now <= last)
-    }
-
-    fn has_open_op(&self, chunk: usize) -> bool {
-        let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
-        let now = self.frame.now.instant();
-        let here = self.layout.bars.within(from, to).iter().filter(|bar| bar.to >= from);
-        here.into_iter().any(|bar| bar.called <= now && bar.returned.is_none_or(|returned| returned >= now))
     }
 
     fn glow(&mut self) {

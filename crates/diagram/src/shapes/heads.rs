@@ -2,14 +2,13 @@
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::base::palette::hue;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
-use crate::base::text::{BOLD, abbreviate, bold_width, shorten, shorten_middle, width};
+use crate::base::text::{BOLD, bold_width, shorten, shorten_middle, width};
 use crate::base::view::{Flow, Stamps};
 use crate::content::names::name_of;
 use crate::content::stale::Stale;
@@ -31,6 +30,26 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
             Flow::LeftToRight => beside(pen, layout, session, node, now),
             Flow::TopToBottom => above(pen, layout, session, (node, place), rows, now),
         }
+    }
+}
+
+/// Says in the picture's corner how many required texts found no place. The tooltip has them.
+pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
+    let count = match texts.len() {
+        0 => return,
+        1 => "1 text".to_owned(),
+        count => format!("{count} texts"),
+    };
+    let em = layout.view.text_px;
+    let top = if pen.flow == Flow::LeftToRight { em } else { layout.gutter - em * 1.8 };
+    for (row, line) in [count.as_str(), "left out"].into_iter().enumerate() {
+        let words = PlacedText {
+            x: em * 0.4,
+            y: top + row as f64 * LINE * em,
+            ..PlacedText::unplaced(line, em, true)
+        };
+        pen.words(format!("left-out~{row}"), "head-condition left-out", &words)
+            .title(format!("There is no room for: {}", texts.join("; ")));
     }
 }
 
@@ -80,16 +99,18 @@ struct Summary {
     clock: String,
 }
 
-/// Shortens a host's name in the middle if cutting off its end would make it read like another host's.
-fn distinct(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
-    if !is_recorded(session.scenario()) || bold_width(&name, size) <= room {
+/// Shortens the name of a log's host to `room` px: in the middle, if its beginning alone would read like another host's.
+fn fitted(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
+    if names::are_whole(session, &layout.view) || bold_width(&name, size) <= room {
         return name;
     }
-    let cut = shorten(&name, size * BOLD, room).unwrap_or_else(|| name.chars().take(3).collect());
-    let start = cut.trim_end_matches('…');
-    let mut others = layout.lanes.shown().iter().map(|&node| name_of(session.scenario(), node));
-    let is_shared = others.any(|other| other != name && other.starts_with(start));
-    if is_shared { shorten_middle(&name, size * BOLD, room) } else { name }
+    let is_distinct = |short: &String| {
+        let mut others = layout.lanes.shown().iter().map(|&node| name_of(session.scenario(), node));
+        !others.any(|other| other != name && other.starts_with(short.trim_end_matches('…')))
+    };
+    shorten(&name, size * BOLD, room)
+        .filter(is_distinct)
+        .unwrap_or_else(|| shorten_middle(&name, size * BOLD, room))
 }
 
 fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
@@ -123,10 +144,10 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let title = title(&name, &summary);
     let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
     let mut upper = names::lines(session, &layout.lanes, &layout.view, &name);
-    let name = distinct(layout, session, upper.pop().unwrap_or_default(), text * 1.25, room);
+    let name = fitted(layout, session, upper.pop().unwrap_or_default(), text * 1.25, room);
     pen.shapes.push(hit(layout, node, y));
     let put = |pen: &mut Pen, key: &str, class: &str, x: f64, y: f64, size: f64, room: f64, content: &str| {
-        let wide = if class == "head-name" { size * BOLD } else { size };
+        let wide = if class == "head-role" { size } else { size * BOLD };
         let Some(content) = shorten(content, wide, room) else { return };
         let words = PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
         let epoch = if class.contains("role") { summary.hue } else { None };
@@ -139,14 +160,18 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let lines = ((layout.lanes.gap - text * 0.4) / (text * 1.25)).floor();
     let state = [summary.role.as_str(), summary.condition, &summary.clock];
     let classes = ["head-role", "head-condition", "head-clock"];
-    let below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
+    let mut below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
     if lines >= 3.0 {
         if let Some(upper) = upper.first() {
             put(pen, "name~upper", "head-name", x, y - text * 1.5, size, room, upper);
         }
         put(pen, "name", "head-name", x, y - text * 0.1, size, room, &name);
-        let fitting = below.len().min(lines as usize - 1);
+        // A client's lane may be thinner than the others. A fault matters more than the role.
+        let fitting = ((layout.lanes.gap_of(node) - text * 0.4) / (text * 1.25)) as usize - 1;
+        if below.len() > fitting && (node.is_client() || !summary.condition.is_empty()) {
+            below.retain(|&(_, class)| class != "head-role");
+        }
         for (place, (words, class)) in below.iter().take(fitting).enumerate() {
             put(pen, class, class, x, y + text * (1.2 + 1.2 * place as f64), text, room, words);
         }
@@ -208,10 +233,8 @@ fn above(
         ("head-clock", if last.is_empty() { short_clock } else { "" }, text, last_y),
     ];
     for (line, (class, content, size, y)) in (1..).zip(lines) {
-        let room = if line == 1 { role_room } else { room };
-        let fitting = abbreviate(content, size, room)
-            .filter(|_| class == "head-role")
-            .or_else(|| shorten(content, size, room));
+        let room = if line == 1 { role_room } else { layout.lanes.gap - 1.0 };
+        let fitting = shorten(content, if class == "head-role" { size } else { size * BOLD }, room);
         let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
         // The outer lanes' roles stay within the picture.
         let half = width(&content, size) / 2.0;
@@ -235,13 +258,8 @@ fn name_above(
 ) -> Vec<PlacedText> {
     let (lanes, text) = (&layout.lanes, layout.view.text_px);
     let (room, large) = (lanes.gap - text * APART, text * names::LARGE);
-    let (size, lines) = if names::are_whole(session, &layout.view) && layout.view.groups.is_empty() {
-        let size = if rows == 1 && bold_width(&name, large) <= room { large } else { text };
-        (size, names::lines(session, lanes, &layout.view, &name))
-    } else {
-        let (size, name) = name_within(&distinct(layout, session, name, text, room), large, text, room);
-        (size, Vec::from_iter(name))
-    };
+    let size = if rows == 1 && bold_width(&name, large) <= room { large } else { text };
+    let lines = names::lines(session, lanes, &layout.view, &fitted(layout, session, name, size, room));
     let first = if session.trace().is_sketch() { rows.saturating_sub(lines.len()) } else { place % rows };
     let line = |(row, content): (usize, String)| PlacedText {
         x: names::middle(lanes, x, bold_width(&content, size)),
@@ -250,26 +268,6 @@ fn name_above(
         ..PlacedText::unplaced(content, size, true)
     };
     (first..).zip(lines).map(line).collect()
-}
-
-/// Fits a name into `room` px by shrinking the font first, then shortening the name. Returns (font size, text).
-fn name_within(name: &str, large: f64, small: f64, room: f64) -> (f64, Option<String>) {
-    let is_whole = |size: &f64| bold_width(name, *size) <= room;
-    if let Some(size) = [large, small].into_iter().find(is_whole) {
-        return (size, Some(name.to_owned()));
-    }
-    // Keep a trailing number, since the servers of a tier differ only in that.
-    let numbered =
-        name.rsplit_once(' ').filter(|(_, number)| number.bytes().all(|byte| byte.is_ascii_digit()));
-    let short = numbered.and_then(|(stem, number)| {
-        let mut shorter = (1..=stem.len()).rev().filter_map(|end| {
-            Some([stem.get(..end)?, if end < stem.len() { "…" } else { "" }, number].concat())
-        });
-        shorter.find(|short| bold_width(short, small) <= room)
-    });
-    let cut =
-        short.or_else(|| shorten(name, small * BOLD, room)).or_else(|| abbreviate(name, small * BOLD, room));
-    (small, cut.or_else(|| Some(name.chars().take(1).chain(['…']).collect())))
 }
 
 fn title(name: &str, summary: &Summary) -> String {

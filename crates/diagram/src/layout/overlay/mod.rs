@@ -79,6 +79,7 @@ impl Overlay {
         second.gutter = first.gutter;
         let bands = part_bands(&mut first, &mut second);
         let bars = part_bars(traces, &common, [&first, &second]);
+        second.bars = bars[Side::Second as usize].filter_map(|bar| Some(bar.clone()));
         second.pulses.retain(|pulse| !common.has(first_of(pulse)));
         for (layout, side) in [(&mut first, Side::First), (&mut second, Side::Second)] {
             let own = layout.pulses.iter_mut().filter(|pulse| !common.has(first_of(pulse)));

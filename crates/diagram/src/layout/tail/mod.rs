@@ -25,7 +25,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, PlacedPiece, height_of, length, wanted};
+use crate::layout::tail::cells::{LINE, height_of, length, wanted};
 use crate::layout::tail::columns::{Column, divide, progress_widths};
 
 /// A node's pictures after each of its events.
@@ -49,7 +49,7 @@ const STRIP: f64 = 1.6;
 const ABREAST: usize = 3;
 
 /// The layout of the state pictures. Lengths are in em, from the tail's top left corner.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Tail {
     pub survey: Rc<Survey>,
     /// The length along the time axis, in px.
@@ -76,17 +76,6 @@ pub(crate) struct Tail {
     pub spans: RefCell<PicturesByEvent>,
     /// The quorum counts to show at events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
-    /// The `decisions` that have been placed, by (event, picture name).
-    pub reasons: RefCell<Map<(EventId, &'static str), Reason>>,
-}
-
-/// A quorum count placed beside an event.
-#[derive(Debug)]
-pub(crate) struct Reason {
-    /// The left edge and vertical centre, in px of the body.
-    pub at: (f64, f64),
-    pub placed: Vec<PlacedPiece>,
-    pub title: String,
 }
 
 /// An event count, and the node's picture for each subject after that many events.

@@ -5,10 +5,9 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::session::Session;
 
-use crate::base::text::bold_width;
 use crate::content::state::after;
 use crate::layout::Layout;
 
@@ -31,10 +30,6 @@ pub(crate) struct Span {
     pub from: f64,
     pub to: f64,
     pub middle: f64,
-    /// The label and its start position, if it fits.
-    pub text: Option<(String, f64)>,
-    /// The end along the axis, including the label.
-    pub reach: f64,
 }
 
 impl Layout {
@@ -59,16 +54,12 @@ impl Layout {
             let lane = self.nodes.index(node).unwrap_or(0);
             let known = until.map_or(self.event_layout.end, |until| self.frontier(lane, until));
             let mut spans = self.spans_of(session, node, events);
-            for place in 0..spans.len() {
-                let next = spans[place + 1..].iter().find(|next| next.level == spans[place].level);
-                let limit = next.map_or(window.1, |next| next.from.min(window.1));
-                let span = &mut spans[place];
+            for span in &mut spans {
                 span.to = span
                     .end
                     .and_then(|end| self.event_layout.event(lane, end))
                     .unwrap_or(known)
                     .max(span.from + 2.0);
-                self.label(session, span, (window.0, limit));
             }
             all.extend(spans.into_iter().filter(|span| span.to > window.0));
         }
@@ -99,17 +90,7 @@ impl Layout {
                 // Offset the bar so that it does not hide the lane's events.
                 let middle = across - self.view.text_px * (1.05 + 1.5 * level as f64);
                 let picture = picture.clone();
-                spans.push(Span {
-                    picture,
-                    begin,
-                    end: None,
-                    level,
-                    from,
-                    to: from,
-                    middle,
-                    text: None,
-                    reach: from,
-                });
+                spans.push(Span { picture, begin, end: None, level, from, to: from, middle });
             }
         }
         spans
@@ -123,15 +104,5 @@ impl Layout {
         let mut pictures = session.pictures(node, after(session.trace(), node, index));
         pictures.retain(|picture| self.tail.survey.spans.contains(&picture.name));
         known.get_or_insert((node, index), Rc::new(pictures)).clone()
-    }
-
-    /// Places a span's label inside its bar, or else after it, within the range `first..last`.
-    fn label(&self, session: &dyn Session, span: &mut Span, (first, last): (f64, f64)) {
-        let Form::Span(words) = &span.picture.form else { return };
-        let (words, text) = (session.scenario().named_of_all(words.clone()), self.view.text_px);
-        let (start, wide) = (span.from.max(first) + text * 0.4, bold_width(&words, text));
-        let start = if start + wide <= span.to { start } else { span.to + text * 0.4 };
-        span.text = (start + wide <= last).then_some((words, start));
-        span.reach = if span.text.is_some() { span.to.max(start + wide) } else { span.to };
     }
 }

@@ -190,10 +190,10 @@ impl Layout {
         collector.texts
     }
 
-    /// The texts that are required while `event` is the last one: its message's label, and the role that it takes.
+    /// The texts that are required while `event` is the last one: the role that it takes, and its message's label.
     pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
         let collector = Collector::new(self, session, (0.0, f64::INFINITY));
-        let texts = [collector.last_message(event), collector.role(event)].into_iter().flatten();
+        let texts = [collector.role(event), collector.last_message(event)].into_iter().flatten();
         texts.map(|text| Text { need: Need::Required, ..text }).collect()
     }
 

@@ -49,13 +49,7 @@ impl Collector<'_> {
                 need: Need::Required,
                 is_bold: true,
                 from: (cut.cut.times.iter().copied().max().unwrap_or_default(), 0),
-                ..Text::new(
-                    format!("{}-verdict", cut.number),
-                    class,
-                    Topic::Fault,
-                    cut.verdict.content,
-                    owner,
-                )
+                ..Text::new(format!("{}-verdict", cut.number), class, Topic::Fault, cut.verdict, owner)
             });
         }
     }

@@ -21,8 +21,9 @@ use crate::content::table::title;
 use crate::layout::cluster::cuts;
 use crate::layout::cluster::cuts::{Cut, Form, cuts, meets};
 use crate::layout::cluster::places::Places;
-use crate::layout::labels::{Area, Line, Occupancy};
+use crate::layout::geometry::{Area, Line};
 use crate::layout::lanes;
+use crate::layout::placer::occupancy::Occupancy;
 use crate::layout::shaft::Shaft;
 use crate::shapes::arrows::head;
 use crate::shapes::describe;
@@ -75,7 +76,8 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
             flight.part = flight.part.min(flight.reach);
         }
     }
-    let occupancy = Occupancy::new((2.0, 2.0, room.0 - 2.0, room.1 - 2.0));
+    let occupancy =
+        Occupancy::new(Area::upright(room.0 / 2.0, room.1 / 2.0, room.0 / 2.0 - 2.0, room.1 / 2.0 - 2.0));
     let mut painter = Painter { session, view, frame, room, places, occupancy, layers: Vec::new() };
     painter.layer("cuts", |painter, pen| painter.cuts(pen, &cuts));
     painter.layer("flights", |painter, pen| painter.flights(pen, &flights));
@@ -304,7 +306,9 @@ impl Painter<'_> {
                 if content.routine != routine {
                     continue;
                 }
-                if let Some(words) = self.occupancy.place(beside(track, label, text), 2) {
+                let is_free = |words: &PlacedText| self.occupancy.crossings(&Area::of(words)) == Some(0);
+                if let Some(words) = beside(track, label, text).into_iter().find(is_free) {
+                    self.occupancy.take(Area::of(&words).padded(text * 0.5, text * 0.25));
                     let client = flight.id.node.is_client() || flight.to.is_client();
                     let class = if client { "label client" } else { "label" };
                     pen.words(format!("{}l", flight.id), class, &words)

@@ -13,7 +13,7 @@ use crate::base::view::Selected;
 use crate::content::names::{abbreviation, name_of};
 use crate::content::stale::has_ordered_epoch;
 use crate::content::status::{clock_words, condition};
-use crate::layout::labels::Area;
+use crate::layout::geometry::Area;
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::{CROSS, PAUSE, Pen};
 

@@ -7,7 +7,7 @@ use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, grouped};
 use crate::content::names::name_of;
-use crate::layout::labels::Area;
+use crate::layout::geometry::Area;
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
 

@@ -11,7 +11,7 @@ use crate::base::text::width;
 use crate::base::view::View;
 use crate::content::state::cells::{Cell, call, cell};
 use crate::content::state::chosen;
-use crate::layout::labels::Area;
+use crate::layout::geometry::Area;
 use crate::layout::tail::cells::{GAP, LINE, PlacedPiece, arrange};
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;

@@ -11,9 +11,9 @@ use crate::base::text::grouped;
 use crate::base::view::{Flow, Frame, Selected};
 use crate::content::two::{RunPair, Side};
 use crate::layout::bands::Band;
-use crate::layout::captions::captions_of_two;
 use crate::layout::event_layout::{Arrow, Chunk, events_in};
 use crate::layout::overlay::{Overlay, first_of, lift};
+use crate::layout::pages::place_overlaid;
 use crate::layout::pulses::pulses_in;
 use crate::layout::shaft::Shaft;
 use crate::shapes::annotations::{Depth, PresentLine};
@@ -156,8 +156,10 @@ impl Context<'_> {
         let line = self.present();
         stack.layer("veil", 0, true, &|pen| axis::veil_behind(pen, layout, moment, &line));
         for chunk in chunks.clone() {
-            let changes =
-                hides || presents.iter().any(|present| present.touches(chunk) || present.is_before(chunk));
+            let changes = hides
+                || presents.iter().any(|present| {
+                    present.touches(chunk) || present.is_before(chunk) || present.has_open_op(chunk)
+                });
             stack.sides(Part::Labels, chunk, changes, &|pen, side| {
                 self.labels(pen, side, &presents, chunk, Depth::Below);
             });
@@ -179,8 +181,7 @@ impl Context<'_> {
         let overlay = self.overlay;
         let layout = &*overlay.first;
         let hides = self.moments[0].hides_future;
-        let now = layout.event_layout.axis.x_of(self.frame.now.instant());
-        let viewport = ops::Viewport { known, now, text: layout.view.text_px };
+        let viewport = ops::Viewport { known, text: layout.view.text_px };
         stack.layer("breaks", chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
         // Always redraw: whether a bar is open depends on the playhead.
         stack.sides(Part::Ops, chunk, true, &|pen, side| {
@@ -306,16 +307,11 @@ impl Context<'_> {
         present.faults(&mut all, chunk, depth);
         present.labels(&mut all, chunk, depth);
         let from = if side == Side::Second { Side::Second } else { Side::First };
-        let mut last = Side::Both;
-        for shape in all.shapes {
-            // A shape without a target, such as a leader line, takes the side of the previous shape.
-            let own = match shape.target {
-                Some(target) => self.side_of(from, target),
-                None => last,
-            };
-            last = own;
-            if own == side {
-                pen.shapes.push(shape);
+        // A leader line has no target, and takes the side of its text.
+        for parts in all.shapes.chunk_by(|one, next| one.text_key() == next.text_key()) {
+            let target = parts.iter().find_map(|part| part.target);
+            if target.map_or(from, |target| self.side_of(from, target)) == side {
+                pen.shapes.extend_from_slice(parts);
             }
         }
     }
@@ -336,20 +332,16 @@ impl Context<'_> {
                 let both = &self.overlay.first.bands[..self.overlay.bands];
                 if both.iter().any(|band| band.entry == id) { Side::Both } else { from }
             }
+            Target::Op(id) if self.overlay.bars[Side::Both as usize].all().iter().any(|bar| bar.id == id) => {
+                Side::Both
+            }
             Target::Lane(_) | Target::Timer(_) | Target::Op(_) | Target::Now => from,
         }
     }
 
     fn place_words(&self, chunk: usize) {
-        let (first, second) = (&*self.overlay.first, &*self.overlay.second);
-        if first.cache.borrow().captions.get(&(chunk as u32)).is_some() {
-            return;
-        }
-        let has_caption = |event: EventId| self.overlay.common.has(event);
-        let runs = ((first, self.two.first), (second, self.two.second));
-        let [mine, theirs] = captions_of_two(runs.0, runs.1, &has_caption, chunk);
-        first.cache.borrow_mut().captions.insert(chunk as u32, Rc::new(mine));
-        second.cache.borrow_mut().captions.insert(chunk as u32, Rc::new(theirs));
+        let runs = [(&*self.overlay.first, self.two.first), (&*self.overlay.second, self.two.second)];
+        place_overlaid(runs, &|event: EventId| self.overlay.common.has(event), chunk);
     }
 
     /// The playhead's line. On the logical scale it passes through the first run's position on each lane, then the

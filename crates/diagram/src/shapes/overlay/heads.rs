@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
-use crate::base::text::{abbreviate, shorten, width};
+use crate::base::text::{shorten, width};
 use crate::base::view::Flow;
 use crate::content::names::name_of;
 use crate::content::status::condition;
@@ -81,7 +81,6 @@ fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &
     let content = whole
         .into_iter()
         .find(|content| width(content, size) <= room)
-        .or_else(|| abbreviate(content, size, room))
         .or_else(|| shorten(content, size, room))?;
     let fits = layout.view.flow == Flow::TopToBottom || layout.lanes.gap > text * 1.2 * (place + 1) as f64;
     fits.then_some(PlacedText { x, y, anchor, rotate: 0.0, size, bold: false, content })

@@ -1,10 +1,9 @@
 //! Draws a call's time at a server: a hollow, dashed bar while queued, a solid bar during service, and a line while the
 //! server waits for other servers.
 
-use crate::base::place::{PlacedText, at};
+use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, brief};
-use crate::base::view::Flow;
 use crate::content::focus::Stay;
 use crate::content::names::name_of;
 use crate::layout::Layout;
@@ -30,25 +29,6 @@ pub(crate) fn bars(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             pen.rect(key, class, at(from, middle - half), at(to, middle + half), 2.0)
                 .target(Target::Op(stay.call))
                 .title(title(moment, stay));
-        }
-    }
-}
-
-/// Draws the bars' labels above the arrows. Omits labels of the future.
-pub(crate) fn words(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
-    let text = layout.view.text_px;
-    for PlacedStay { stay, middle, labels, .. } in layout.stays() {
-        for (place, label) in labels.into_iter().enumerate().filter(|(_, label)| label.known <= moment.now.at)
-        {
-            let (x, y) = pen.flow.xy(at(label.start, middle));
-            let (x, y, rotate) = match pen.flow {
-                Flow::LeftToRight => (x, y + text * 0.36, 0.0),
-                Flow::TopToBottom => (x - text * 0.36, y, 90.0),
-            };
-            let class = if label.is_on_work { "stay-text on-work" } else { "stay-text" };
-            let words = PlacedText { x, y, rotate, ..PlacedText::unplaced(label.text, text, true) };
-            pen.words(format!("{}-{}-t{place}", stay.begin, stay.end.index), class, &words)
-                .target(Target::Op(stay.call));
         }
     }
 }

@@ -1,0 +1,25 @@
+//! What a text's place can cost, all on one scale. A point is about as bad as standing one em farther away.
+
+/// Another mark is nearly as near as the text's own.
+pub const CLOSE_RIVAL: usize = 2;
+/// The text covers a thin line across its way, such as a vertical lane.
+pub const OVER_RULE: usize = 2;
+/// An optional text is left out rather than cost this much.
+pub const TOO_MUCH_IF_OPTIONAL: usize = 6;
+/// The last event's label hides an optional text.
+pub const HIDES_TEXT: usize = 5;
+/// A protocol's label takes one more line. Such labels are short, and read best in one.
+pub const WRAPPED: usize = 6;
+/// The text covers a horizontal lane, and so a long piece of it.
+pub const OVER_LANE: usize = 6;
+pub const OVER_OWN_ARROW: usize = 8;
+/// The text needs a leader line. Its length comes on top.
+pub const TIED: usize = 10;
+pub const LEADER_THROUGH_TEXT: usize = 14;
+pub const TOO_MUCH_IF_WANTED: usize = 19;
+/// From here on, a framed layout tries to make more room for the text.
+pub const CRAMPED: usize = 30;
+/// The text is hard to read or misleads: it covers a mark or another arrow, or stands nearer to one.
+pub const FLAW: usize = 80;
+/// A required text is left out rather than cost this much, since it would hide more than it tells.
+pub const TOO_MUCH_IF_REQUIRED: usize = 5 * FLAW;

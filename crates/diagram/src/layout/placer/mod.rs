@@ -1,0 +1,218 @@
+//! Places all texts of a page in one pass, by priority, and returns the required ones that found no place.
+
+pub(crate) mod costs;
+mod obstacles;
+pub(crate) mod occupancy;
+mod search;
+mod spots;
+
+use std::rc::Rc;
+
+use lightcone_sim::session::Session;
+
+use crate::base::place::{PlacedText, at};
+use crate::base::scene::Anchor;
+use crate::base::text::LEADING;
+use crate::base::view::Flow;
+use crate::layout::Layout;
+use crate::layout::geometry::{Area, Line};
+use crate::layout::placer::costs::{TIED, TOO_MUCH_IF_OPTIONAL, TOO_MUCH_IF_REQUIRED, TOO_MUCH_IF_WANTED};
+use crate::layout::placer::occupancy::{Kind, Occupancy};
+use crate::layout::placer::search::{Placement, Search};
+use crate::layout::texts::{About, Need, Owner, Text, Topic};
+
+/// The padding along and across a text, in em, so that two texts do not read as one.
+const AIR: (f64, f64) = (0.4, 0.2);
+
+/// A text with its place.
+#[derive(Clone, Debug)]
+pub(crate) struct Caption {
+    pub text: Text,
+    /// The index of the wording that fits.
+    pub wording: usize,
+    pub lines: Vec<PlacedText>,
+    pub area: Area,
+    pub leader: Option<Line>,
+    /// Whether the text stands in its own bar.
+    pub is_inside: bool,
+    pub cost: usize,
+}
+
+#[derive(Debug)]
+pub(crate) struct Page {
+    pub captions: Vec<Caption>,
+    /// The required texts that found no place.
+    pub unplaced: Vec<Text>,
+    occupancy: Rc<Occupancy>,
+}
+
+/// Places the page `span` of one run, or of several that are drawn over each other. Each text comes with the index of
+/// its run. Returns a page for each run.
+pub(crate) fn place(
+    runs: &[(&Layout, &dyn Session)],
+    texts: &[(usize, Text)],
+    span: (f64, f64),
+) -> Vec<Page> {
+    let Layout { view, lanes, .. } = runs[0].0;
+    // The margins hold the axis and the playhead's time, which is wide when time runs down.
+    let [near, far] =
+        if view.flow == Flow::LeftToRight { [0.0, 0.3] } else { [0.2, 0.6] }.map(|em| em * view.text_px);
+    let bounds =
+        Area::between(view.flow, at(span.0 + 2.0, lanes.from + near), at(span.1 - 2.0, lanes.to + far));
+    let mut placer =
+        Placer { runs, occupancy: Occupancy::new(bounds), captions: vec![Vec::new(); runs.len()] };
+    for &(layout, session) in runs {
+        obstacles::enter(&mut placer.occupancy, layout, session, span);
+    }
+
+    // A label with few arrows has few spots to choose from.
+    let choice = |text: &Text| match &text.owner {
+        Owner::Arrows(places) if text.is_required() => places.len(),
+        _ => 0,
+    };
+    let mut order: Vec<usize> = (0..texts.len()).collect();
+    order.sort_by_key(|&index| (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1)));
+
+    // A text that needs a leader line can stand anywhere, so it waits for those that can stand right at their marks.
+    order.retain(|&index| !(texts[index].1.is_required() && placer.put(&texts[index], 1, TIED)));
+    order.retain(|&index| !placer.put(&texts[index], usize::MAX, limit(&texts[index].1)));
+
+    let mut unplaced = vec![Vec::new(); runs.len()];
+    for (run, text) in order.into_iter().map(|index| &texts[index]).filter(|(_, text)| text.is_required()) {
+        unplaced[*run].push(text.clone());
+    }
+    let occupancy = Rc::new(placer.occupancy);
+    let pages = placer.captions.into_iter().zip(unplaced);
+    pages.map(|(captions, unplaced)| Page { captions, unplaced, occupancy: occupancy.clone() }).collect()
+}
+
+/// A text's place must cost less than this.
+fn limit(text: &Text) -> usize {
+    match text.need {
+        Need::Required => TOO_MUCH_IF_REQUIRED,
+        Need::Wanted => TOO_MUCH_IF_WANTED,
+        Need::Optional if text.topic == Topic::Repeat => 1,
+        Need::Optional if text.topic == Topic::Clock => 3,
+        Need::Optional => TOO_MUCH_IF_OPTIONAL,
+    }
+}
+
+struct Placer<'a> {
+    runs: &'a [(&'a Layout, &'a dyn Session)],
+    occupancy: Occupancy,
+    /// By run.
+    captions: Vec<Vec<Caption>>,
+}
+
+impl Placer<'_> {
+    /// Places the longest of a text's first `wordings` that costs less than `limit`. Returns whether one did.
+    fn put(&mut self, &(run, ref text): &(usize, Text), wordings: usize, limit: usize) -> bool {
+        let (layout, session) = self.runs[run];
+        let em = layout.view.text_px;
+        let placed = &mut self.captions[run];
+        if placed.iter().any(|caption| caption.labels_an_arrow_of(text)) {
+            return true;
+        }
+
+        let mut shunned = Vec::new();
+        if let Some((series, apart)) = text.series.as_ref().filter(|_| !text.is_required()) {
+            let is_alike =
+                |caption: &&Caption| caption.text.series.as_ref().is_some_and(|(other, _)| other == series);
+            shunned.extend(
+                placed.iter().filter(is_alike).map(|caption| caption.area.padded(apart * em, apart * em)),
+            );
+        }
+
+        let is_sketch = session.trace().is_sketch();
+        let mut search = Search {
+            layout,
+            occupancy: &self.occupancy,
+            text,
+            is_sketch,
+            sight: None,
+            shunned,
+            limit,
+            best: None,
+        };
+        let found =
+            (0..text.wordings.len().min(wordings)).find_map(|wording| Some((wording, search.find(wording)?)));
+        let Some((wording, placement)) = found else { return false };
+
+        let caption = Caption::new(layout, text.clone(), wording, placement);
+        let kind = if text.is_required() { Kind::Text } else { Kind::OptionalText };
+        self.occupancy.add(kind, caption.with_air(em), caption.text.target);
+        if let Some(leader) = caption.leader {
+            self.occupancy.add(Kind::Leader, Area::along(leader), None);
+        }
+        placed.push(caption);
+        true
+    }
+}
+
+impl Page {
+    /// Finds a place for a text of the last event, preferably within `sight`. It may hide optional texts, but nothing in
+    /// `taken`. The page itself stays as it is.
+    pub fn squeeze_in(
+        &self,
+        layout: &Layout,
+        text: &Text,
+        sight: (f64, f64),
+        taken: Vec<Area>,
+        limit: usize,
+    ) -> Option<Caption> {
+        let occupancy = &self.occupancy;
+        let mut search = Search {
+            layout,
+            occupancy,
+            text,
+            is_sketch: false,
+            sight: Some(sight),
+            shunned: taken,
+            limit,
+            best: None,
+        };
+        Some(Caption::new(layout, text.clone(), 0, search.find(0)?))
+    }
+}
+
+impl Caption {
+    /// Sets the lines into their area, flush with the side that faces the mark.
+    fn new(
+        layout: &Layout,
+        text: Text,
+        wording: usize,
+        Placement { spot, lines, leader, arrow }: Placement,
+    ) -> Caption {
+        let area = spot.area;
+        let (cos, sin) = area.turn;
+        let (along, anchor) =
+            match ((area.x - spot.foot.0) * cos + (area.y - spot.foot.1) * sin) / area.half.0 {
+                0.8.. => (-area.half.0, Anchor::Start),
+                ..-0.8 => (area.half.0, Anchor::End),
+                _ => (0.0, Anchor::Middle),
+            };
+
+        let size = text.size * layout.view.text_px;
+        let line = |(row, content): (usize, String)| {
+            let down = size * (0.86 + LEADING * row as f64) - area.half.1;
+            PlacedText {
+                x: area.x + along * cos - down * sin,
+                y: area.y + along * sin + down * cos,
+                anchor,
+                rotate: sin.atan2(cos).to_degrees(),
+                ..PlacedText::unplaced(content, size, text.is_bold)
+            }
+        };
+        let lines = lines.into_iter().enumerate().map(line).collect();
+        let text = arrow.into_iter().fold(text, |text, place| text.on_arrow(layout, place));
+        Caption { text, wording, lines, area, leader, is_inside: spot.is_inside, cost: spot.cost }
+    }
+
+    pub fn with_air(&self, em: f64) -> Area {
+        self.area.padded(AIR.0 * em, AIR.1 * em)
+    }
+
+    pub fn labels_an_arrow_of(&self, text: &Text) -> bool {
+        matches!((&self.text.about, &text.owner), (About::Arrow(place), Owner::Arrows(places)) if places.contains(place))
+    }
+}

@@ -1,0 +1,357 @@
+//! Finds the cheapest place for one text: next to its mark, or farther off and tied to it by a leader line.
+
+use crate::base::place::{Place, at};
+use crate::base::scene::Target;
+use crate::base::text::{BOLD, LEADING, widest, wrap_into};
+use crate::base::view::Flow;
+use crate::layout::Layout;
+use crate::layout::geometry::{Area, Line};
+use crate::layout::placer::costs::{
+    CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, WRAPPED,
+};
+use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
+use crate::layout::placer::spots::{Spot, Spots};
+use crate::layout::room::LONGEST_LINE;
+use crate::layout::tail::cells::BOX;
+use crate::layout::texts::{About, Owner, Text, Topic};
+
+const MOST_LINES: usize = 10;
+/// A sentence is wrapped rather than get wider than this, in em. It must be in sight together with its mark.
+const COLUMN: f64 = 20.0;
+/// The number of a group's arrows at which its label is tried.
+const MOST_ARROWS: usize = 24;
+/// The number of points at which a leader line is tried.
+const MOST_FEET: usize = 12;
+/// The amount by which any other mark must be farther from a text than its own, in px.
+const MARGIN: f64 = 0.8;
+/// The clearance between the ends of a text and anything else, in px.
+const CLEAR: f64 = 1.5;
+
+/// A wording, wrapped in one way.
+struct Form {
+    lines: Vec<String>,
+    size: Area,
+    cost: usize,
+}
+
+pub(super) struct Placement {
+    /// Its cost includes everything.
+    pub spot: Spot,
+    pub lines: Vec<String>,
+    pub leader: Option<Line>,
+    /// The arrow that carries a label.
+    pub arrow: Option<u32>,
+}
+
+pub(super) struct Search<'a> {
+    pub layout: &'a Layout,
+    pub occupancy: &'a Occupancy,
+    pub text: &'a Text,
+    pub is_sketch: bool,
+    /// For a text of the last event: the range of the axis that is surely in sight. Such a text may hide optional ones.
+    pub sight: Option<(f64, f64)>,
+    /// The surroundings of other texts in the same series.
+    pub shunned: Vec<Area>,
+    /// A place must cost less than this.
+    pub limit: usize,
+    pub best: Option<Placement>,
+}
+
+impl Search<'_> {
+    /// The cheapest place for one of the text's wordings.
+    pub fn find(&mut self, wording: usize) -> Option<Placement> {
+        let mut forms: Vec<Form> = Vec::new();
+        for count in 1..=MOST_LINES {
+            if forms.last().is_some_and(|_| forms.len() * self.per_line() >= self.limit) {
+                break;
+            }
+            let is_narrower =
+                |form: &Form| forms.last().is_none_or(|last| form.size.half.0 < last.size.half.0);
+            if let Some(form) = self.form(wording, count, forms.len()).filter(is_narrower) {
+                self.beside(&form);
+                forms.push(form);
+            }
+        }
+        if self.limit > TIED {
+            self.tied(&forms);
+        }
+        self.best.take()
+    }
+
+    fn em(&self) -> f64 {
+        self.layout.view.text_px
+    }
+
+    fn per_line(&self) -> usize {
+        match self.text.topic {
+            Topic::Stamp | Topic::Count | Topic::Clock => FLAW,
+            _ if self.is_sketch => 1,
+            Topic::Sentence => 2,
+            _ => WRAPPED,
+        }
+    }
+
+    /// A wording in at most `count` lines. `wider` forms come before it.
+    fn form(&self, wording: usize, count: usize, wider: usize) -> Option<Form> {
+        let half = self.text.size * self.em() / 2.0;
+        if let Some((wide, _)) = self.text.figures.get(wording) {
+            return Some(Form {
+                lines: Vec::new(),
+                size: Area::upright(0.0, 0.0, wide * half, BOX * half),
+                cost: 0,
+            });
+        }
+
+        let lines = wrap_into(&self.text.wordings[wording], count);
+        let wide =
+            Some(widest(&lines)).filter(|&wide| wide < LONGEST_LINE || self.text.topic != Topic::Sentence)?;
+        let high = (lines.len() as f64 - 1.0) * LEADING + 1.04;
+        let weight = if self.text.is_bold { BOLD } else { 1.0 };
+        let excess = if self.text.topic == Topic::Sentence { (wide - COLUMN) as usize } else { 0 };
+        let size = Area::upright(0.0, 0.0, wide * weight * half, high * half);
+        Some(Form { lines, size, cost: wider * self.per_line() + excess })
+    }
+
+    /// Up to `most` of the arrows, each with the pieces of its path that lie on the page.
+    fn paths(&self, places: &[u32], most: usize) -> Vec<(u32, Vec<Line>)> {
+        let flow = self.layout.view.flow;
+        let (from, to) = self.occupancy.bounds.corners(flow);
+        let from = self.sight.map_or(from, |sight| at(sight.0.max(from.along), from.across));
+        let page = Area::between(flow, from, to);
+        let path = |&place: &u32| {
+            let lines = self.layout.path(&self.layout.event_layout.arrows[place as usize]);
+            (place, lines.into_iter().filter_map(|line| page.clip(line)).collect())
+        };
+        places.iter().step_by(places.len().div_ceil(most)).map(path).collect()
+    }
+
+    fn beside(&mut self, form: &Form) {
+        let flow = self.layout.view.flow;
+        let mut spots =
+            Spots { layout: self.layout, size: form.size, may_turn: form.lines.len() == 1, list: Vec::new() };
+        let point = |place: Place| Area::point(flow.xy(place));
+        match &self.text.owner {
+            &Owner::Dot(dot) => {
+                spots.at_dot(dot);
+                self.try_all(form, &mut spots, &[point(dot)], None);
+            }
+            &Owner::Tick(tick) => {
+                match self.text.topic {
+                    Topic::Clock => spots.at_clock(tick),
+                    _ => spots.at_stamp(tick),
+                }
+                self.try_all(form, &mut spots, &[point(tick)], None);
+            }
+            &Owner::Lane { from, until } => {
+                spots.along_lane(from, until);
+                let end = at(until.min(self.occupancy.bounds.corners(flow).1.along), from.across);
+                self.try_all(form, &mut spots, &[Area::between(flow, from, end)], None);
+            }
+            Owner::Bars(bars) => {
+                for &(one, other) in bars {
+                    spots.at_bar((one, other));
+                    self.try_all(form, &mut spots, &[Area::between(flow, one, other)], None);
+                }
+            }
+            Owner::Arrows(places) => {
+                for (place, path) in self.paths(places, MOST_ARROWS) {
+                    if form.cost >= self.limit {
+                        return;
+                    }
+                    // A bow's label prefers the top.
+                    path.iter()
+                        .cycle()
+                        .skip(path.len() / 2)
+                        .take(path.len())
+                        .for_each(|&line| spots.at_line(line));
+                    path.iter().for_each(|line| spots.at_tip(line.to));
+                    let mark: Vec<Area> = path.into_iter().map(Area::along).collect();
+                    self.try_all(form, &mut spots, &mark, Some(place));
+                }
+            }
+        }
+    }
+
+    /// Takes the spots out of their list, and keeps the best so far.
+    fn try_all(&mut self, form: &Form, spots: &mut Spots<'_>, mark: &[Area], arrow: Option<u32>) {
+        for spot in spots.list.drain(..) {
+            let Some(cost) = self.cost(&spot, form.cost) else { continue };
+            let cost = cost + if spot.is_inside { 0 } else { self.confusion(&spot.area, mark) };
+            self.keep(form, Spot { cost, ..spot }, None, arrow);
+        }
+    }
+
+    fn keep(&mut self, form: &Form, spot: Spot, leader: Option<Line>, arrow: Option<u32>) {
+        if spot.cost < self.limit {
+            self.limit = spot.cost;
+            self.best = Some(Placement { spot, lines: form.lines.clone(), leader, arrow });
+        }
+    }
+
+    fn is_own(&self, obstacle: &Obstacle) -> bool {
+        let Owner::Arrows(places) = &self.text.owner else { return obstacle.target == self.text.target };
+        let target = |&place: &u32| Some(Target::Message(self.layout.event_layout.arrows[place as usize].id));
+        places.iter().any(|place| target(place) == obstacle.target)
+    }
+
+    /// The cost of a spot and all that it covers, plus `more`. `None` if it is no better than the best so far.
+    fn cost(&self, spot: &Spot, more: usize) -> Option<usize> {
+        let flow = self.layout.view.flow;
+        let hidden = self.sight.map_or(0.0, |(first, last)| {
+            let (from, to) = spot.area.corners(flow);
+            (first - from.along).max(to.along - last)
+        });
+        let cost = spot.cost + more + (hidden / self.em()).ceil() as usize;
+        if cost >= self.limit
+            || !self.occupancy.bounds.holds(&spot.area)
+            || self.shunned.iter().any(|shunned| shunned.overlaps(&spot.area))
+        {
+            return None;
+        }
+
+        let cost_of = |obstacle: &Obstacle| match obstacle.kind {
+            Kind::Lane if self.is_sketch || flow == Flow::LeftToRight || spot.area.turn.0 < 0.5 => OVER_LANE,
+            Kind::Rule if spot.is_inside => 0,
+            Kind::Rule if flow == Flow::TopToBottom && spot.area.turn.0 > 0.9 => 2 * OVER_RULE,
+            Kind::Lane | Kind::Rule => OVER_RULE,
+            Kind::Leader => LEADER_THROUGH_TEXT,
+            Kind::Arrow if obstacle.target.is_some() && self.is_own(obstacle) => OVER_OWN_ARROW,
+            Kind::Bar if spot.is_inside && self.is_own(obstacle) => 0,
+            Kind::Arrow | Kind::Bar | Kind::Dot | Kind::Mark => FLAW,
+            Kind::OptionalText if self.sight.is_some() => HIDES_TEXT * usize::from(!self.is_own(obstacle)),
+            Kind::OptionalText | Kind::Text => usize::MAX,
+        };
+        Some(cost + self.occupancy.cost(&spot.area.padded(CLEAR, 0.0), self.limit - cost, &cost_of)?)
+    }
+
+    /// The cost of other marks that a reader could take for the text's own `mark`.
+    fn confusion(&self, area: &Area, mark: &[Area]) -> usize {
+        let is_rivalled = |area: &Area, margin: f64| {
+            let own = mark.iter().map(|piece| area.distance_to(piece)).fold(f64::INFINITY, f64::min);
+            self.has_rival(area, own + margin)
+        };
+        // Readers match a timestamp to a dot by its middle.
+        if self.text.topic == Topic::Stamp && is_rivalled(&Area::point((area.x, area.y)), MARGIN) {
+            FLAW
+        } else if !is_rivalled(area, self.em() * 0.6) {
+            0
+        } else if is_rivalled(area, MARGIN) {
+            FLAW
+        } else {
+            CLOSE_RIVAL
+        }
+    }
+
+    fn has_rival(&self, area: &Area, reach: f64) -> bool {
+        let is_near =
+            |obstacle: &Obstacle| self.rival(obstacle).is_some_and(|rival| area.distance_to(&rival) < reach);
+        self.occupancy.any(&area.padded(reach, reach), &is_near)
+    }
+
+    /// The part of an obstacle to measure from, if it is another mark of the owner's kind.
+    fn rival(&self, obstacle: &Obstacle) -> Option<Area> {
+        let flow = self.layout.view.flow;
+        let area = obstacle.area;
+        let middle = flow.place(area.x, area.y);
+        let is_rival = match (obstacle.kind, &self.text.owner, &self.text.about) {
+            (Kind::Arrow, Owner::Arrows(_), _) | (Kind::Bar, Owner::Bars(_), _) => !self.is_own(obstacle),
+            (Kind::Dot, &Owner::Dot(dot) | &Owner::Tick(dot), About::Event(..)) => dot != middle,
+            (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => from.across != middle.across,
+            (Kind::Lane, Owner::Lane { from, .. } | Owner::Tick(from), _) => {
+                flow == Flow::LeftToRight && (from.across - middle.across).abs() > self.layout.lanes.gap / 2.0
+            }
+            _ => false,
+        };
+        is_rival.then_some(if obstacle.kind == Kind::Dot { Area::point((area.x, area.y)) } else { area })
+    }
+
+    /// The points at which a leader line could begin, each with its arrow and its cost.
+    fn feet(&self) -> Vec<((f64, f64), Option<u32>, usize)> {
+        let flow = self.layout.view.flow;
+        let lines: Vec<(Line, Option<u32>)> = match &self.text.owner {
+            &Owner::Dot(from) | &Owner::Tick(from) | &Owner::Lane { from, .. } => {
+                return vec![(flow.xy(from), None, 0)];
+            }
+            Owner::Bars(bars) => {
+                let spine = |&(one, other): &(Place, Place)| {
+                    let [from, to] =
+                        [one, other].map(|end| flow.xy(at(end.along, (one.across + other.across) / 2.0)));
+                    (Line { from, to }, None)
+                };
+                bars.iter().map(spine).collect()
+            }
+            Owner::Arrows(places) => {
+                let paths = self.paths(places, MOST_FEET / 2).into_iter();
+                paths
+                    .filter_map(|(place, path)| {
+                        Some((*path.get(path.len().checked_sub(1)? / 2)?, Some(place)))
+                    })
+                    .collect()
+            }
+        };
+
+        // A foot is clearest where nothing else is near.
+        let crowding = |foot: (f64, f64)| {
+            let point = Area::point(foot);
+            let rivals =
+                [0.15, 0.4, 0.8].into_iter().filter(|em| self.has_rival(&point, em * self.em())).count();
+            3 * (rivals + usize::from(self.occupancy.any(&point, &|obstacle| !self.is_own(obstacle))))
+        };
+        let feet = [0.55, 0.3, 0.75, 0.15, 0.42, 0.86].into_iter().flat_map(|part| {
+            lines.iter().map(move |&(line, arrow)| (line.point(part), arrow, crowding(line.point(part))))
+        });
+        feet.take(MOST_FEET).collect()
+    }
+
+    /// Searches in growing squares around each foot.
+    fn tied(&mut self, forms: &[Form]) {
+        let feet = self.feet();
+        let (wide, high) = self.occupancy.bounds.half;
+        let farthest = ((2.0 * wide.max(high) / self.em()) as i32).min(50);
+        for ring in 2..farthest {
+            let steps = (-ring..ring).step_by(1 + ring as usize * feet.len() / 24);
+            for (dx, dy) in steps.flat_map(|n| [(n, -ring), (ring, n), (-n, ring), (-ring, -n)]) {
+                if TIED + ring as usize >= self.limit {
+                    return;
+                }
+                let [dx, dy, ring] = [dx, dy, ring].map(f64::from);
+                let length = TIED + (dx * dx + dy * dy).sqrt().ceil() as usize;
+                for form in forms {
+                    for &(foot, arrow, crowding) in &feet {
+                        let x = foot.0 + dx * (self.em() * 0.8 + form.size.half.0 / ring);
+                        let y = foot.1 + dy * (self.em() * 0.8 + form.size.half.1 / ring);
+                        let spot = Spot {
+                            area: Area { x, y, ..form.size },
+                            foot,
+                            cost: length + crowding,
+                            is_inside: false,
+                        };
+                        self.try_tied(form, spot, arrow);
+                    }
+                }
+            }
+        }
+    }
+
+    fn try_tied(&mut self, form: &Form, spot: Spot, arrow: Option<u32>) {
+        let Some(cost) = self.cost(&spot, form.cost) else { return };
+        let Area { x, y, half, .. } = spot.area.padded(2.0, 1.0);
+        let to = (spot.foot.0.clamp(x - half.0, x + half.0), spot.foot.1.clamp(y - half.1, y + half.1));
+        let leader = Line { from: spot.foot, to };
+
+        let cost_of = |obstacle: &Obstacle| match obstacle.kind {
+            Kind::Text | Kind::OptionalText => LEADER_THROUGH_TEXT,
+            _ if obstacle.area.distance(spot.foot) < 1.0 => 0,
+            Kind::Dot | Kind::Leader => 3,
+            Kind::Arrow | Kind::Bar => 1,
+            _ => 0,
+        };
+        // A leader that runs along a lane is hard to see.
+        let way = self.layout.view.flow.place(to.0 - spot.foot.0, to.1 - spot.foot.1);
+        let is_on_lane = way.across.abs() < self.em() / 2.0 && matches!(self.text.about, About::Event(..));
+        if let Some(crossed) = self.occupancy.cost(&Area::along(leader), self.limit - cost, &cost_of) {
+            let cost = cost + crossed + usize::from(is_on_lane) * OVER_LANE;
+            self.keep(form, Spot { cost, ..spot }, Some(leader), arrow);
+        }
+    }
+}
