@@ -306,6 +306,9 @@ pub(crate) enum LabCommand {
         /// Also fail if a picture is crowded or hard to read, an answer is visible too soon, or a challenge opens too late.
         #[arg(long)]
         strict: bool,
+        /// Like --strict, and also fail on the findings about a picture's texts that --strict only warns of.
+        #[arg(long)]
+        audit: bool,
         /// Also try every single crash and isolation on each task, and list those that solve it.
         #[arg(long)]
         single_faults: bool,

@@ -45,6 +45,17 @@ pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
     checked(lab, registry, true)
 }
 
+/// Audits every text of a lab's diagrams, at a desk and on a phone. Returns a failing claim for each finding.
+pub fn audit(lab: &Lab, registry: &[ProtocolEntry]) -> Vec<Claim> {
+    let scenes = Scenes::new(lab, registry);
+    let mut claims = Vec::new();
+    for (place, step) in lab.steps.iter().enumerate() {
+        let claim = |text| Claim { step: step.title.clone(), line: step.line, text, holds: false };
+        claims.extend(scenes.findings(place).into_iter().map(claim));
+    }
+    claims
+}
+
 fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckReport {
     let scenes = Scenes::new(lab, registry);
     let mut checked = CheckReport::default();

@@ -63,7 +63,7 @@ pub use catalog::{CHAPTERS, SHORT_COURSE, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};
 pub use chart::StepChart;
-pub use check::{CheckReport, Claim, check, check_strictly, right};
+pub use check::{CheckReport, Claim, audit, check, check_strictly, right};
 pub use choosing::continued;
 pub use control::{Control, Report, Setting};
 pub use error::BadLab;

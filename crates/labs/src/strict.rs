@@ -1,7 +1,7 @@
 //! Checks that the subjects in a step's scenes exist, and applies the strict presentation rules.
 
 use lightcone_diagram::focus::{MOST_GROUPS, find};
-use lightcone_diagram::{Focus, IllustrationView, flaws, state_names};
+use lightcone_diagram::{Focus, IllustrationView, audit, flaws, state_names};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -29,10 +29,7 @@ impl Scenes<'_> {
         let mut faults = Vec::new();
         for (block, scene) in &scenes {
             let mut wrong: Vec<String> = not_found(scene).into_iter().collect();
-            if is_strict
-                && wrong.is_empty()
-                && step.look.view.as_ref().is_none_or(|view| view == "space-time")
-            {
+            if is_strict && wrong.is_empty() && shows_diagram(step) {
                 let aimed = &self.lab.steps[self.aimed(place)];
                 let may_be_crowded = step.look.crowded.is_some() || aimed.look.crowded.is_some();
                 wrong.extend(crowd(scene).filter(|_| !may_be_crowded));
@@ -51,6 +48,21 @@ impl Scenes<'_> {
             faults.extend(self.opens_late(place));
         }
         faults
+    }
+
+    /// Returns one sentence for each finding of the audit in a step's diagrams.
+    pub(crate) fn findings(&self, place: usize) -> Vec<String> {
+        let step = &self.lab.steps[place];
+        let mut findings = Vec::new();
+        for (block, scene) in self.named(place).iter().filter(|_| shows_diagram(step)) {
+            for (screen, room) in screens(step) {
+                let (layout, frame) = scene.framed(room);
+                let report = audit::diagram(&layout.scene(&*scene.run, &frame), &layout, &*scene.run, &frame);
+                findings
+                    .extend(report.findings.iter().map(|finding| format!("{block}: at {screen}, {finding}")));
+            }
+        }
+        findings
     }
 
     /// Returns a step's scenes. Skips those that fail to build, since the claim check reports them.
@@ -187,6 +199,14 @@ fn crowd(scene: &Scene) -> Option<String> {
     })
 }
 
+fn shows_diagram(step: &Step) -> bool {
+    step.look.view.as_ref().is_none_or(|view| view == "space-time")
+}
+
+fn screens(step: &Step) -> [(&'static str, Room); 2] {
+    [("1280×720", step.desk()), ("390×844", step.phone())]
+}
+
 fn flawed(step: &Step, scene: &Scene) -> Vec<String> {
     let in_room = |(screen, room): (&str, Room)| {
         let (layout, frame) = scene.framed(room);
@@ -204,5 +224,5 @@ fn flawed(step: &Step, scene: &Scene) -> Vec<String> {
             )
         })
     };
-    [("1280×720", step.desk()), ("390×844", step.phone())].into_iter().filter_map(in_room).collect()
+    screens(step).into_iter().filter_map(in_room).collect()
 }

@@ -66,7 +66,10 @@ fn scenario(entry: &ProtocolEntry, seed: u64) -> Scenario {
     let usual = (entry.scenario)(None);
     let mut scenario = Scenario { seed, until: usual.until.min(Ns::s(3)), script: Vec::new(), ..usual };
     let calm = run(&scenario);
-    Random::new(seed).add_faults(&mut scenario, &*calm, entry.ops);
+    let mut random = Random::new(seed);
+    while scenario.script.is_empty() {
+        random.add_faults(&mut scenario, &*calm, entry.ops);
+    }
 
     let at = scenario.script[0].at;
     if let Some(event) = run(&scenario).trace().last_event(Key::end_of(at)) {

@@ -31,11 +31,26 @@ pub(super) fn run(
             streams.out.write_all(labs::TEMPLATE.as_bytes())?;
             Ok(Code::Fine)
         }
-        LabCommand::Check { labs, quiet, strict, single_faults } => {
+        LabCommand::Check { labs, quiet, strict, audit, single_faults } => {
             let mut code = Code::Fine;
             for source in labs {
                 let lab = open(registry, source, streams)?;
-                if !check(registry, source, &lab, (*quiet, *strict), streams)? {
+                let check = if *strict || *audit { labs::check_strictly } else { labs::check };
+                let mut checked = check(&lab, registry);
+                if *audit {
+                    checked.claims.extend(labs::audit(&lab, registry));
+                } else if *strict {
+                    for finding in labs::audit(&lab, registry) {
+                        writeln!(
+                            streams.err,
+                            "lightcone: warning: {source}:{}: {}",
+                            finding.line, finding.text
+                        )?;
+                    }
+                }
+
+                print_claims(source, &checked, *quiet, streams)?;
+                if !checked.holds() {
                     code = Code::Violated;
                 }
                 if *single_faults {
@@ -83,14 +98,12 @@ pub(super) fn open(
     labs::read(source, &text, registry).map_err(bad)
 }
 
-fn check(
-    registry: &[ProtocolEntry],
+fn print_claims(
     source: &str,
-    lab: &labs::Lab,
-    (quiet, is_strict): (bool, bool),
+    checked: &labs::CheckReport,
+    quiet: bool,
     streams: &mut Streams<'_>,
-) -> Result<bool, Failure> {
-    let checked = if is_strict { labs::check_strictly(lab, registry) } else { labs::check(lab, registry) };
+) -> Result<(), Failure> {
     let mut step = "";
     for claim in checked.claims.iter().filter(|claim| !quiet || !claim.holds) {
         if claim.step != step {
@@ -102,7 +115,7 @@ fn check(
     }
     let (hold, all) = (checked.claims.iter().filter(|claim| claim.holds).count(), checked.claims.len());
     writeln!(streams.out, "{source}: {hold} of {all} claims hold")?;
-    Ok(checked.holds())
+    Ok(())
 }
 
 fn list_solving_faults(

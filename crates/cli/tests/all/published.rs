@@ -131,3 +131,30 @@ fn an_address_that_leads_nowhere_is_refused() {
         assert!(said.code == 2 && said.err.contains("--address"), "{address}: {}", said.err);
     }
 }
+
+#[test]
+fn a_text_without_room_is_a_warning_and_fails_only_the_audit() {
+    let folder = Folder::new("audited");
+    let file = format!("{}/mine.md", folder.path());
+    fs::create_dir_all(folder.path()).expect("a folder");
+    let template = printed(&["lab", "new"]);
+    fs::write(&file, &template).expect("a file");
+    printed(&["lab", "check", "--audit", &file]);
+
+    let note = format!(
+        r#"{{ at = "0s", do = "note", event = "C:2", text = "{}" }},"#,
+        "a very long note ".repeat(55)
+    );
+    fs::write(&file, template.replacen("script = [\n", &format!("script = [\n{note}\n"), 1)).expect("a file");
+    let strict = lightcone(&["lab", "check", "--strict", &file]);
+    assert_eq!(strict.code, 0, "{}", strict.out);
+    assert!(
+        strict.err.contains(&format!("warning: {file}:")) && strict.err.contains("is left out"),
+        "{}",
+        strict.err
+    );
+
+    let audited = lightcone(&["lab", "check", "--audit", "--quiet", &file]);
+    assert_eq!(audited.code, 1);
+    assert!(audited.out.contains("at 390×844, \"a very long note"), "{}", audited.out);
+}

@@ -57,7 +57,7 @@ impl fmt::Display for Flaw {
 /// length.
 pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw> {
     let window = frame.window.or(layout.window()).unwrap_or((0.0, layout.length()));
-    let frame = Frame { window: Some(window), ..frame.clone() };
+    let frame = Frame { window: Some(window), selected: None, ..frame.clone() };
     let findings = diagram(&layout.scene(session, &frame), layout, session, &frame).findings;
 
     let pages = layout.pages(session, window);

@@ -76,7 +76,10 @@ pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
     }
     wordings(text).into_iter().find(fits).or_else(|| {
         let words = text.match_indices(' ').map(|(space, _)| space).filter(|&space| space > 2);
-        let letters = text.char_indices().skip(3).map(|(end, _)| end);
+        // A number that is cut would read as another.
+        let in_number =
+            |end: usize| text[..end].ends_with(char::is_numeric) && text[end..].starts_with(char::is_numeric);
+        let letters = text.char_indices().skip(3).map(|(end, _)| end).filter(|&end| !in_number(end));
         let start = |end: usize| elided(&text[..end]);
         words.map(start).take_while(fits).last().or_else(|| letters.map(start).take_while(fits).last())
     })

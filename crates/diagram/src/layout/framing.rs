@@ -18,7 +18,7 @@ use crate::content::focus::Marks as InFocus;
 use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::{USUAL, natural_zoom, scaled};
-use crate::layout::placer::costs::{CRAMPED, FLAW, TOO_MUCH_IF_REQUIRED};
+use crate::layout::placer::costs::{FLAW, TOO_MUCH_IF_REQUIRED};
 use crate::layout::scale::Axis;
 use crate::layout::slots::{Marks, Slot, axis, collect_slots};
 use crate::layout::{Layout, longest, room};
@@ -51,35 +51,37 @@ impl Layout {
 
         let mut claims = Vec::new();
         let mut best = Layout::fitted(session, &plain, marks, &claims);
-        let mut strain = best.strain(session, &mut claims);
+        let (mut least, mut more) = best.strain(session);
         for _ in 0..RETRIES {
-            if strain == 0 {
+            if more.is_empty() {
                 break;
             }
+            claims.append(&mut more);
             let roomier = Layout::fitted(session, &plain, marks, &claims);
-            let left = roomier.strain(session, &mut claims);
-            if left < strain
-                && roomier.screens()
-                    <= best.screens().max(if strain < FLAW { 1.0 } else { most_screens(&view) })
-            {
-                (best, strain) = (roomier, left);
+            let cost;
+            (cost, more) = roomier.strain(session);
+            if cost < least && roomier.screens() <= best.screens().max(most_screens(&view)) {
+                best = roomier;
+                least = cost;
             }
         }
         best
     }
 
-    /// The cost of the required texts that are cramped or have no place. Adds a claim for each of them.
-    fn strain(&self, session: &dyn Session, claims: &mut Vec<Slot>) -> usize {
-        let mut strain = 0;
+    /// What the places of the required texts cost in all, and a claim for each that is hard to read or has no place.
+    fn strain(&self, session: &dyn Session) -> (usize, Vec<Slot>) {
+        let mut sum = 0;
+        let mut claims = Vec::new();
         for page in self.pages(session, self.window().unwrap_or_default()) {
             let placed = page.captions.iter().map(|caption| (&caption.text, caption.cost));
             let all = placed.chain(page.unplaced.iter().map(|text| (text, TOO_MUCH_IF_REQUIRED)));
-            for (text, cost) in all.filter(|&(_, cost)| cost >= CRAMPED) {
-                strain += cost;
-                claims.push(room::claim_of(&text.wordings[0], text.from, &self.view));
+            for (text, cost) in all.filter(|(text, _)| text.is_required()) {
+                sum += cost;
+                claims
+                    .extend((cost >= FLAW).then(|| room::claim_of(&text.wordings[0], text.from, &self.view)));
             }
         }
-        strain
+        (sum, claims)
     }
 
     /// The length of the focus, in viewports.
@@ -168,8 +170,10 @@ impl<'a> Framing<'a> {
         // Add a slot where queueing ends, so that short work after a long wait stays visible.
         let starts = focus.stays.iter().filter(|stay| stay.served.waited.0 > 0).map(|stay| stay.times[1]);
         slots.extend(starts.filter(|at| (span.0..span.1).contains(at)).map(|at| free((at, 0), None)));
+        // Only the warped scale can stretch a single moment. The others get room at the end.
+        let earliest = if view.scale == TimeScale::Warped { span.0 } else { span.1 };
         let claims: Vec<Slot> =
-            claims.iter().map(|claim| Slot::claim(claim.at.max((span.0, 0)), claim.room)).collect();
+            claims.iter().map(|claim| Slot::claim(claim.at.max((earliest, 0)), claim.room)).collect();
         slots.extend(&claims);
         slots.sort_by_key(|slot| slot.at);
         room::claim(session, view, (&plain.lanes, &plain.folds), &mut slots);
@@ -225,12 +229,19 @@ impl<'a> Framing<'a> {
     /// The scale factor at which the focus fills `room` minus two margins, clamped so that the diagram stays readable.
     fn factor(&self, room: f64, margin: f64) -> f64 {
         let wanted = room - 2.0 * margin;
+        // Where readers can scroll, claims lengthen the picture, and do not squeeze the rest.
+        let claimed = self
+            .claims
+            .iter()
+            .map(|claim| claim.room)
+            .sum::<f64>()
+            .min(room * (most_screens(self.view) - 1.0));
         match (self.view.scale, self.view.flow) {
-            (TimeScale::True, _) if self.span.0 < self.span.1 => self.solve(wanted, (1e-6, 1e4)),
+            (TimeScale::True, _) if self.span.0 < self.span.1 => self.solve(wanted + claimed, (1e-6, 1e4)),
             (_, Flow::LeftToRight) => self.solve(wanted, (TIGHTEST, 12.0)),
             // When time runs down, labels need more room and readers can scroll, so allow up to two screens.
             (_, Flow::TopToBottom) => {
-                let fitting = self.solve(wanted, (TIGHTEST, 5.0));
+                let fitting = self.solve(wanted + claimed, (TIGHTEST, 5.0));
                 if fitting >= 0.7 { fitting } else { self.solve(wanted + room, (TIGHTEST, 0.7)) }
             }
         }

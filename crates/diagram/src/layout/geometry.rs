@@ -176,12 +176,12 @@ pub(crate) struct Line {
 
 impl Line {
     /// Straight pieces that follow the quadratic curve between the line's ends.
-    pub fn bent(self, control: (f64, f64)) -> [Line; 4] {
+    pub fn bent(self, control: (f64, f64)) -> [Line; 5] {
         let point = |part: f64| {
             let from = Line { to: control, ..self }.point(part);
             Line { from, to: Line { from: control, ..self }.point(part) }.point(part)
         };
-        [0.0, 0.25, 0.5, 0.75].map(|part| Line { from: point(part), to: point(part + 0.25) })
+        [0.0, 0.2, 0.4, 0.6, 0.8].map(|part| Line { from: point(part), to: point(part + 0.2) })
     }
 
     /// The point at the fraction `part` of the line.

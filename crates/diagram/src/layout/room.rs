@@ -141,12 +141,12 @@ fn instant(trace: &Trace, node: NodeId, index: u32) -> Option<Instant> {
 
 /// The claim of a run's text at the instant `at`. It does not depend on the lanes, so resizing them moves no mark.
 pub(crate) fn claim_of(content: &str, at: Instant, view: &View) -> Slot {
-    let lines = (width(content, BOLD) / COLUMN).ceil().min(2.0 * LINES as f64);
+    let wide = width(content, BOLD);
     let length = match view.flow {
-        Flow::LeftToRight => (widest(&wrap_into(content, lines as usize)) * BOLD).min(LONGEST_LINE),
-        Flow::TopToBottom => lines * LEADING,
+        Flow::LeftToRight => (wide / 3.0).max(wide.min(SHORT)),
+        Flow::TopToBottom => (wide / COLUMN).ceil() * LEADING,
     };
-    Slot::claim(at, (length + AROUND) * view.text_px)
+    Slot::claim(at, (length.min(COLUMN) + AROUND) * view.text_px)
 }
 
 /// The claims of a run's notes, and of each invariant's first violation.

@@ -36,9 +36,15 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
                 content,
             },
             Flow::TopToBottom => {
-                // The margin has no room for `event 1234`, and the playhead's label already shows the unit.
-                let content = content.trim_start_matches("event ").to_owned();
+                // The margin has no room for `event 1234` or `12.0250 s`, and the playhead's label already shows the unit.
                 let x_end = layout.axis_across() - text * 0.4;
+                let number = content.trim_start_matches("event ");
+                let content = if width(number, text) > x_end {
+                    number.trim_end_matches([' ', 'm', 's'])
+                } else {
+                    number
+                }
+                .to_owned();
                 PlacedText {
                     x: x_end,
                     y: x + text * 0.35,
@@ -191,7 +197,7 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
     let (x, y) = match layout.view.flow {
         Flow::LeftToRight => (within(half.0), 4.0 + half.1),
         // A long label is wider than the margin, and must stay off the left edge.
-        Flow::TopToBottom => ((layout.axis_across() - 2.0 - half.0).max(half.0 + 2.0), within(half.1)),
+        Flow::TopToBottom => ((layout.axis_across() - 2.0 - half.0).max(half.0 + 4.0), within(half.1)),
     };
     (Area::upright(x, y, half.0, half.1), content)
 }

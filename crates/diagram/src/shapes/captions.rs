@@ -33,6 +33,8 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let refusal = if may_refuse { refusal(moment, whole) } else { "" };
     if text.topic == Topic::Role && layout.view.is_live() && !is_ahead {
         tag(pen, caption, format!("role-tag{refusal}{dim}"), layout.view.text_px);
+    } else if !is_ahead && dim != " dim" {
+        clear_lanes(pen, layout, caption);
     }
 
     let outside = if matches!(text.owner, Owner::Bars(_)) && !caption.is_inside { " outside" } else { "" };
@@ -58,6 +60,15 @@ fn reworded(caption: &Caption, pending: &str) -> Vec<PlacedText> {
         _ => Vec::from_iter(shorten(pending, size, room + 0.1)),
     };
     caption.lines.iter().zip(contents).map(|(line, content)| PlacedText { content, ..*line }).collect()
+}
+
+/// Fades the lanes behind an upright text. They would show between its words, and look like letters.
+fn clear_lanes(pen: &mut Pen, layout: &Layout, caption: &Caption) {
+    let (one, other) = caption.area.padded(1.0, 1.0).corners(pen.flow);
+    let mut lanes = layout.lanes.shown().iter().filter_map(|&node| layout.lanes.across(node));
+    if caption.area.turn.1 == 0.0 && lanes.any(|lane| (one.across..other.across).contains(&lane)) {
+        pen.rect(format!("{}~ground", caption.text.key), "text-ground", one, other, 3.0);
+    }
 }
 
 /// Frames a role, which tells it from the labels of messages.

@@ -177,17 +177,20 @@ fn warped_time_keeps_neighbours_apart_and_breaks_idle_spans() {
 
 /// The geometry of every shape by (layer, key), except for layers that follow the playhead.
 fn marks(scene: &Scene) -> BTreeMap<(String, String), Geometry> {
-    let moving =
-        ["now", "said", "veil", "under-way", "timers", "current", "selection", "glow", "ops", "op-words"];
+    let moving = ["now", "said", "veil", "under-way", "timers", "current", "selection", "glow", "ops"];
     let layers = scene.layers.iter().filter(|layer| !moving.contains(&layer.name));
-    layers
-        .flat_map(|layer| {
-            layer
-                .shapes
-                .iter()
-                .map(|shape| ((layer.name.to_owned(), shape.key.clone()), shape.geometry.clone()))
-        })
-        .collect()
+    let mut marks = BTreeMap::new();
+    for (layer, shape) in layers.flat_map(|layer| layer.shapes.iter().map(move |shape| (layer, shape))) {
+        let mut geometry = shape.geometry.clone();
+        // A call's label gains its answer, in the same place.
+        if let Geometry::Text { content, .. } = &mut geometry
+            && is(shape, "op-text")
+        {
+            content.clear();
+        }
+        marks.insert((layer.name.to_owned(), shape.key.clone()), geometry);
+    }
+    marks
 }
 
 #[test]

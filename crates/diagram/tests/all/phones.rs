@@ -65,9 +65,12 @@ fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(100))));
     let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
     let names: Vec<_> = heads.filter(|shape| is(shape, "head-name")).filter_map(level).collect();
-    assert_eq!(names.len(), 6, "five servers and a client: {names:?}");
-    for pair in names.windows(2) {
-        assert!(pair[0].1 + 3.0 <= pair[1].0, "{pair:?}");
+    let whole: Vec<&str> = names.iter().map(|name| &*name.3).collect();
+    assert_eq!(whole, ["x SF", "Madrid", "x Madrid", "WW WW", "y M", "c1"]);
+    for (place, one) in names.iter().enumerate() {
+        for other in names[place + 1..].iter().filter(|other| (other.2 - one.2).abs() < 12.0) {
+            assert!(one.1 + 3.0 <= other.0, "{one:?} and {other:?}");
+        }
     }
 }
 

@@ -196,8 +196,10 @@ fn a_long_operation_says_what_it_is_wherever_one_looks() {
         let window = Some((begin, begin + 700.0));
         let scene = layout.scene(&*session, &Frame { window, ..Frame::at(Key::end_of(Ns::s(10))) });
         let bars = lightcone_diagram::shapes(&scene).filter(|shape| shape.target == Some(Target::Op(op.id)));
-        assert_eq!(bars.count(), 1, "the bar itself, from {begin}");
-        let mut words = layer(&scene, "op-words").filter_map(level);
+        assert_eq!(bars.filter(|shape| is(shape, "op")).count(), 1, "the bar itself, from {begin}");
+        let mut words = lightcone_diagram::shapes(&scene)
+            .filter(|shape| shape.class.starts_with("op-text"))
+            .filter_map(level);
         assert!(
             words.any(|(left, right, ..)| left >= begin && right <= begin + 700.0),
             "no words from {begin}"

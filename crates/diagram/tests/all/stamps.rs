@@ -71,6 +71,12 @@ fn no_clock_stands_where_it_would_be_read_as_another_events() {
                 continue;
             };
             let Some((_, own)) = marks.iter().find(|(mark, _)| mark == event) else { continue };
+            let leader = shapes().find(|other| other.key == format!("{}~leader", shape.key));
+            let x = if let Some(Geometry::Line { x1, .. }) = leader.map(|leader| &leader.geometry) {
+                x1
+            } else {
+                x
+            };
             assert!((x - own).abs() < 12.0, "{protocol}: {event}'s clock stands {} px from it", x - own);
             seen += 1;
         }

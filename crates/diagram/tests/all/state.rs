@@ -80,6 +80,15 @@ fn order(session: &dyn Session, view: &View) -> String {
     lane_order(session, view).iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
 }
 
+/// The tooltips of the quorum counts beside events.
+fn counts(scene: &Scene) -> Vec<&str> {
+    let mut counts = titles(
+        layer(scene, "labels").chain(layer(scene, "said")).filter(|shape| shape.class == "state-cell"),
+    );
+    counts.sort_unstable();
+    counts
+}
+
 #[test]
 fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let session = minority();
@@ -100,17 +109,17 @@ fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     middles.dedup();
     assert!(middles.len() == 2 && middles[0] > middles[1], "x=2 has index 3, and x=1 index 2: {middles:?}");
     let reasons = ["B, copies: 3 of 5, needs 3, a majority", "E, copies: 2 of 5, needs 3, too few"];
-    assert_eq!(titles(layer(&scene, "reasons")), reasons);
+    assert_eq!(counts(&scene), reasons);
 
     // After C's answer, B is one copy short of a quorum. That count is shown only if B is still short at the playhead.
     let one_answer = framed(&*session, &about(&["from C to B"], 1_240, 1_290), SPACE, 1_290);
-    assert_eq!(titles(layer(&one_answer, "reasons")), [""; 0]);
+    assert_eq!(counts(&one_answer), [""; 0]);
     let sooner = framed(&*session, &about(&["from C to B"], 1_240, 1_265), SPACE, 1_265);
-    assert_eq!(titles(layer(&sooner, "reasons")), ["B, copies: 2 of 5, needs 3, too few"]);
+    assert_eq!(counts(&sooner), ["B, copies: 2 of 5, needs 3, too few"]);
 
     // Before the writes, no picture reveals them.
     let before = framed(&*session, &View { hide_future: true, ..view }, SPACE, 1_210);
-    assert_eq!(titles(layer(&before, "reasons")), [""; 0]);
+    assert_eq!(counts(&before), [""; 0]);
     assert!(titles(tail(&before)).iter().all(|title| !title.contains('x')));
 }
 
@@ -125,7 +134,7 @@ fn an_idle_leader_that_is_cut_off_names_the_entry_that_it_counts() {
 fn an_election_shows_its_votes_where_it_is_won() {
     let session = minority();
     let scene = framed(&*session, &about(&["all"], 1_000, 1_200), SPACE, 1_200);
-    assert!(titles(layer(&scene, "reasons")).contains(&"B, votes: 3 of 5, needs 3, a majority"));
+    assert!(counts(&scene).contains(&"B, votes: 3 of 5, needs 3, a majority"));
 }
 
 #[test]
@@ -320,6 +329,7 @@ fn a_live_view_labels_the_last_message_once_at_every_step() {
             let all = scene.layers.iter().flat_map(|layer| layer.shapes.iter());
             let labels: Vec<_> = all
                 .filter(|shape| is(shape, "label") && shape.target == Some(Target::Message(message)))
+                .filter(|line| !line.key.contains('~'))
                 .collect();
             assert!(labels.len() == 1 && is(labels[0], "last"), "{id}: {labels:?}");
         }

@@ -10,15 +10,15 @@ pub const TOO_MUCH_IF_OPTIONAL: usize = 6;
 pub const HIDES_TEXT: usize = 5;
 /// A protocol's label takes one more line. Such labels are short, and read best in one.
 pub const WRAPPED: usize = 6;
-/// The text covers a horizontal lane, and so a long piece of it.
+/// The text lies across a lane, although there is room between the lanes.
 pub const OVER_LANE: usize = 6;
-pub const OVER_OWN_ARROW: usize = 8;
 /// The text needs a leader line. Its length comes on top.
 pub const TIED: usize = 10;
+pub const OVER_OWN_ARROW: usize = 11;
+/// The text lies along a lane, or is about one node and covers the lane of another.
+pub const ON_LANE: usize = 13;
 pub const LEADER_THROUGH_TEXT: usize = 14;
-pub const TOO_MUCH_IF_WANTED: usize = 19;
-/// From here on, a framed layout tries to make more room for the text.
-pub const CRAMPED: usize = 30;
+pub const TOO_MUCH_IF_WANTED: usize = 21;
 /// The text is hard to read or misleads: it covers a mark or another arrow, or stands nearer to one.
 pub const FLAW: usize = 80;
 /// A required text is left out rather than cost this much, since it would hide more than it tells.

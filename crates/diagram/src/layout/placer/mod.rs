@@ -1,4 +1,4 @@
-//! Places all texts of a page in one pass, by priority, and returns the required ones that found no place.
+//! Places all texts of a page by priority, each once, and returns the required ones that found no place.
 
 pub(crate) mod costs;
 mod obstacles;
@@ -16,13 +16,28 @@ use crate::base::text::LEADING;
 use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
-use crate::layout::placer::costs::{TIED, TOO_MUCH_IF_OPTIONAL, TOO_MUCH_IF_REQUIRED, TOO_MUCH_IF_WANTED};
+use crate::layout::placer::costs::{
+    FLAW, TIED, TOO_MUCH_IF_OPTIONAL, TOO_MUCH_IF_REQUIRED, TOO_MUCH_IF_WANTED,
+};
 use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::layout::placer::search::{Placement, Search};
 use crate::layout::texts::{About, Need, Owner, Text, Topic};
 
 /// The padding along and across a text, in em, so that two texts do not read as one.
 const AIR: (f64, f64) = (0.4, 0.2);
+
+/// The number of wordings to try, and the cost that a place must stay under.
+type Effort = (usize, usize);
+
+/// Each round gives some of the remaining texts their turn. A text that needs a leader line can stand anywhere, so it
+/// waits for those that can stand right at their marks. Sentences need the largest gaps, and cannot wait for long.
+const ROUNDS: [fn(&Text) -> Option<Effort>; 5] = [
+    |text| (text.class == "violation-text").then_some((1, 3 * TIED)),
+    |text| text.is_required().then_some((1, TIED)),
+    |text| (text.topic == Topic::Sentence).then_some((1, FLAW)),
+    |text| (text.need == Need::Wanted).then_some((2, TIED)),
+    |text| Some((usize::MAX, limit(text))),
+];
 
 /// A text with its place.
 #[derive(Clone, Debug)]
@@ -56,7 +71,7 @@ pub(crate) fn place(
     let Layout { view, lanes, .. } = runs[0].0;
     // The margins hold the axis and the playhead's time, which is wide when time runs down.
     let [near, far] =
-        if view.flow == Flow::LeftToRight { [0.0, 0.3] } else { [0.2, 0.6] }.map(|em| em * view.text_px);
+        if view.flow == Flow::LeftToRight { [-0.3, 0.3] } else { [0.2, 0.6] }.map(|em| em * view.text_px);
     let bounds =
         Area::between(view.flow, at(span.0 + 2.0, lanes.from + near), at(span.1 - 2.0, lanes.to + far));
     let mut placer =
@@ -73,9 +88,10 @@ pub(crate) fn place(
     let mut order: Vec<usize> = (0..texts.len()).collect();
     order.sort_by_key(|&index| (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1)));
 
-    // A text that needs a leader line can stand anywhere, so it waits for those that can stand right at their marks.
-    order.retain(|&index| !(texts[index].1.is_required() && placer.put(&texts[index], 1, TIED)));
-    order.retain(|&index| !placer.put(&texts[index], usize::MAX, limit(&texts[index].1)));
+    for round in ROUNDS {
+        order
+            .retain(|&index| !round(&texts[index].1).is_some_and(|effort| placer.put(&texts[index], effort)));
+    }
 
     let mut unplaced = vec![Vec::new(); runs.len()];
     for (run, text) in order.into_iter().map(|index| &texts[index]).filter(|(_, text)| text.is_required()) {
@@ -106,7 +122,7 @@ struct Placer<'a> {
 
 impl Placer<'_> {
     /// Places the longest of a text's first `wordings` that costs less than `limit`. Returns whether one did.
-    fn put(&mut self, &(run, ref text): &(usize, Text), wordings: usize, limit: usize) -> bool {
+    fn put(&mut self, &(run, ref text): &(usize, Text), (wordings, limit): Effort) -> bool {
         let (layout, session) = self.runs[run];
         let em = layout.view.text_px;
         let placed = &mut self.captions[run];

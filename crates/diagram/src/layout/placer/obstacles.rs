@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Weight;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::EventKind;
@@ -63,6 +64,18 @@ impl Survey<'_> {
         }
 
         for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
+            // A text's halo does not hide a thick lane, so that costs extra.
+            let known =
+                line.statuses.iter().take_while(|&&(index, _)| self.dot(EventId { node, index }).is_some());
+            let is_thick = known.filter_map(|&(_, status)| status).any(|it| it.weight == Weight::Thick);
+            if let Some(across) = layout.lanes.across_at(lane).filter(|_| is_thick) {
+                self.rectangle(
+                    Kind::Rule,
+                    at(self.span.0, across - half),
+                    at(self.span.1, across + half),
+                    None,
+                );
+            }
             for index in events_between(&layout.event_layout, lane, self.span) {
                 let id = EventId { node, index };
                 let kind = line.events[index as usize - 1].kind;
@@ -72,8 +85,13 @@ impl Survey<'_> {
                     continue;
                 }
                 let Some(dot) = self.dot(id) else { continue };
-                let is_small = kind.is_activation() && layout.folds.bunch(lane, index).is_none();
-                self.square(Kind::Dot, dot, (0.0, 0.0), if is_small { 5.5 } else { 7.5 });
+                let half = match kind {
+                    _ if layout.folds.bunch(lane, index).is_some() => 8.5,
+                    _ if kind.is_activation() => 5.5,
+                    EventKind::Pause | EventKind::Resume if layout.folds.focus.is_some() => 8.5,
+                    _ => 7.5,
+                };
+                self.square(Kind::Dot, dot, (0.0, 0.0), half);
                 if kind == EventKind::Clock {
                     self.square(Kind::Mark, dot, (0.0, 8.0), 5.5);
                 }
@@ -94,6 +112,9 @@ impl Survey<'_> {
     }
 
     fn rings_and_flags(&mut self) {
+        if let Some(dot) = self.layout.view.marked.and_then(|id| self.dot(id)) {
+            self.square(Kind::Dot, dot, (0.0, 0.0), 7.0);
+        }
         for violation in self.session.trace().violations() {
             if let Some(dot) = self.dot(violation.event) {
                 self.square(Kind::Mark, dot, (0.0, 0.0), 11.0);
@@ -180,7 +201,14 @@ impl Survey<'_> {
         for &place in chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows) {
             let arrow = &layout.event_layout.arrows[place as usize];
             let is_strong = !arrow.folded && !layout.folds.is_aside(Target::Message(arrow.id));
-            if is_strong && arrow.x0 < self.span.1 && arrow.x1 > self.span.0 {
+            // A lab selects the event that decides its question, which unfolds that event's messages.
+            let ends = [(arrow.from, arrow.event), (arrow.to, arrow.landed)];
+            let is_marked =
+                |(lane, index)| layout.view.marked == Some(EventId { node: layout.nodes.at(lane), index });
+            if (is_strong || arrow.folded && ends.into_iter().any(is_marked))
+                && arrow.x0 < self.span.1
+                && arrow.x1 > self.span.0
+            {
                 self.arrow(arrow);
             }
         }
@@ -202,6 +230,6 @@ impl Survey<'_> {
         let Some(shaft) = Shaft::of(arrow, &layout.lanes).filter(|_| arrow.from != arrow.to) else { return };
         let part = layout.seen_part(arrow);
         let end = shaft.after(if part < 1.0 { part } else { 1.0 - shaft.part(layout.view.text_px * 0.9) });
-        self.square(Kind::Mark, layout.view.flow.xy(end), (0.0, 0.0), if arrow.held { 7.5 } else { 5.5 });
+        self.square(Kind::Mark, layout.view.flow.xy(end), (0.0, 0.0), if arrow.held { 7.5 } else { 6.0 });
     }
 }

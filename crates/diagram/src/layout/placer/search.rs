@@ -7,7 +7,8 @@ use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::costs::{
-    CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, WRAPPED,
+    CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, ON_LANE, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED,
+    WRAPPED,
 };
 use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 use crate::layout::placer::spots::{Spot, Spots};
@@ -84,7 +85,8 @@ impl Search<'_> {
 
     fn per_line(&self) -> usize {
         match self.text.topic {
-            Topic::Stamp | Topic::Count | Topic::Clock => FLAW,
+            Topic::Stamp | Topic::Role | Topic::Count | Topic::Clock => FLAW,
+            _ if self.sight.is_some() => 3 * WRAPPED,
             _ if self.is_sketch => 1,
             Topic::Sentence => 2,
             _ => WRAPPED,
@@ -178,6 +180,12 @@ impl Search<'_> {
             let Some(cost) = self.cost(&spot, form.cost) else { continue };
             let cost = cost + if spot.is_inside { 0 } else { self.confusion(&spot.area, mark) };
             self.keep(form, Spot { cost, ..spot }, None, arrow);
+            if cost >= FLAW
+                && self.text.topic == Topic::Sentence
+                && spot.area.distance(spot.foot) >= self.em()
+            {
+                self.try_tied(form, Spot { cost: spot.cost + TIED + 3, ..spot }, arrow);
+            }
         }
     }
 
@@ -210,10 +218,10 @@ impl Search<'_> {
         }
 
         let cost_of = |obstacle: &Obstacle| match obstacle.kind {
-            Kind::Lane if self.is_sketch || flow == Flow::LeftToRight || spot.area.turn.0 < 0.5 => OVER_LANE,
+            Kind::Lane => self.cost_of_lane(&spot.area),
             Kind::Rule if spot.is_inside => 0,
             Kind::Rule if flow == Flow::TopToBottom && spot.area.turn.0 > 0.9 => 2 * OVER_RULE,
-            Kind::Lane | Kind::Rule => OVER_RULE,
+            Kind::Rule => OVER_RULE,
             Kind::Leader => LEADER_THROUGH_TEXT,
             Kind::Arrow if obstacle.target.is_some() && self.is_own(obstacle) => OVER_OWN_ARROW,
             Kind::Bar if spot.is_inside && self.is_own(obstacle) => 0,
@@ -222,6 +230,20 @@ impl Search<'_> {
             Kind::OptionalText | Kind::Text => usize::MAX,
         };
         Some(cost + self.occupancy.cost(&spot.area.padded(CLEAR, 0.0), self.limit - cost, &cost_of)?)
+    }
+
+    fn cost_of_lane(&self, area: &Area) -> usize {
+        let flow = self.layout.view.flow;
+        let is_parallel = flow.place(area.turn.0, area.turn.1).along.abs() > 0.95;
+        // Hardly any word fits between the lanes of a phone.
+        let are_narrow =
+            flow == Flow::TopToBottom && self.layout.lanes.gap < 6.5 * self.em() && !self.is_sketch;
+        match self.text.owner {
+            _ if is_parallel => ON_LANE,
+            _ if are_narrow => OVER_RULE,
+            Owner::Lane { .. } => ON_LANE,
+            _ => OVER_LANE,
+        }
     }
 
     /// The cost of other marks that a reader could take for the text's own `mark`.
@@ -233,7 +255,7 @@ impl Search<'_> {
         // Readers match a timestamp to a dot by its middle.
         if self.text.topic == Topic::Stamp && is_rivalled(&Area::point((area.x, area.y)), MARGIN) {
             FLAW
-        } else if !is_rivalled(area, self.em() * 0.6) {
+        } else if !is_rivalled(area, self.em() * if self.text.topic == Topic::Message { 1.1 } else { 0.6 }) {
             0
         } else if is_rivalled(area, MARGIN) {
             FLAW
@@ -257,7 +279,9 @@ impl Search<'_> {
             (Kind::Arrow, Owner::Arrows(_), _) | (Kind::Bar, Owner::Bars(_), _) => !self.is_own(obstacle),
             (Kind::Dot, &Owner::Dot(dot) | &Owner::Tick(dot), About::Event(..)) => dot != middle,
             (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => from.across != middle.across,
-            (Kind::Lane, Owner::Lane { from, .. } | Owner::Tick(from), _) => {
+            (Kind::Lane, Owner::Lane { from, .. } | Owner::Tick(from), _)
+                if self.text.topic != Topic::Count =>
+            {
                 flow == Flow::LeftToRight && (from.across - middle.across).abs() > self.layout.lanes.gap / 2.0
             }
             _ => false,
@@ -343,6 +367,7 @@ impl Search<'_> {
             Kind::Text | Kind::OptionalText => LEADER_THROUGH_TEXT,
             _ if obstacle.area.distance(spot.foot) < 1.0 => 0,
             Kind::Dot | Kind::Leader => 3,
+            Kind::Lane if matches!(self.text.topic, Topic::Fault | Topic::Role) => OVER_LANE,
             Kind::Arrow | Kind::Bar => 1,
             _ => 0,
         };

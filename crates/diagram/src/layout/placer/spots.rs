@@ -63,9 +63,18 @@ impl Spots<'_> {
         let half = self.half(shape);
         let side = if flow == Flow::LeftToRight { -side } else { side };
         let near = if flow == Flow::LeftToRight { 0.65 } else { 0.8 };
-        let is_nearest_lane = |away: f64| away <= near || away * self.em() < self.layout.lanes.gap * 0.45;
+        let is_nearest_lane = |away: f64| {
+            flow == Flow::LeftToRight || away <= near || away * self.em() < self.layout.lanes.gap * 0.45
+        };
         // The distances from the point along and across in em, and their cost.
-        let mut rows = vec![(0.35, near, 0), (1.0, near, 1), (0.35, 1.3, 1), (1.7, near, 3), (0.35, 2.0, 3)];
+        let mut rows = vec![
+            (0.35, near, 0),
+            (1.0, near, 1),
+            (0.35, 1.3, 1),
+            (1.7, near, 3),
+            (0.35, 2.0, 3),
+            (2.6, near, 6),
+        ];
         rows.retain(|&(_, away, _)| is_nearest_lane(away));
 
         for (aside, away, cost) in rows {
@@ -80,12 +89,15 @@ impl Spots<'_> {
     }
 
     pub fn at_dot(&mut self, dot: Place) {
-        self.around(self.size, dot, 1.0, &[(0.0, 0), (1.0, 0), (-1.0, 0)]);
+        self.around(self.size, dot, 1.0, &[(0.0, 0), (1.0, 0), (-1.0, 0), (0.5, 2), (-0.5, 2)]);
     }
 
     /// Timestamps take the side opposite to names. In one row, it would be unclear which name goes with which.
     pub fn at_stamp(&mut self, dot: Place) {
         self.around(self.size, dot, -1.0, &[(0.0, 0), (1.0, 3), (-1.0, 3)]);
+        let flow = self.flow();
+        let reach = self.half(self.size).along + self.em() / 2.0;
+        self.list.retain(|spot| (flow.place(spot.area.x, spot.area.y).along - dot.along).abs() < reach);
     }
 
     /// A clock's reading stands at the end of its tick, which points away from the first lane.
@@ -106,7 +118,7 @@ impl Spots<'_> {
         let is_short = self.size.half.0 < self.em() * 3.5;
         match self.flow() {
             Flow::LeftToRight => {
-                self.around(self.size, from, 1.0, &[(1.0, 0), (-1.0, 1), (0.0, if is_short { 1 } else { 6 })])
+                self.around(self.size, from, 1.0, &[(1.0, 0), (-1.0, 1), (0.0, if is_short { 2 } else { 6 })])
             }
             Flow::TopToBottom => {
                 self.at_dot(from);
@@ -148,7 +160,13 @@ impl Spots<'_> {
         let first = if flow == Flow::LeftToRight { 1.0 } else { -1.0 };
         for sides in [&[first, -first][..], &[0.0]] {
             for (x, y) in parts.iter().map(|&part| line.point(part)) {
-                sides.iter().for_each(|side| self.add(self.size, (x + side * dx, y + side * dy), (x, y), 0));
+                for middle in sides.iter().map(|side| (x + side * dx, y + side * dy)) {
+                    // Beyond the arrow's own lanes, a label looks like an event's name.
+                    let across = flow.place(middle.0, middle.1).across;
+                    let is_beyond =
+                        wide > lanes.gap / 2.0 && (across - from.across) * (across - to.across) > 0.0;
+                    self.add(self.size, middle, (x, y), if is_beyond { 9 } else { 0 });
+                }
             }
         }
     }
@@ -177,7 +195,7 @@ impl Spots<'_> {
 
     /// At an arrow's tip, a label may be taken for the event's name. A stub has no better spot.
     pub fn at_tip(&mut self, (x, y): (f64, f64)) {
-        self.around(self.size, self.flow().place(x, y), 1.0, &[(0.0, 7), (1.0, 7), (-1.0, 7)]);
+        self.around(self.size, self.flow().place(x, y), 1.0, &[(0.0, 9), (1.0, 9), (-1.0, 9)]);
     }
 
     /// Spots inside a bar, then at its ends, then at its sides.

@@ -206,8 +206,11 @@ impl Collector<'_> {
         if !epoch.is_empty() && (!is_same || layout.view.flow == Flow::LeftToRight) {
             text.wordings.push(if is_same { epoch } else { after.role }.to_owned());
         }
-        let need =
-            if focus.is_some() || after.weight != Weight::Thin { Need::Wanted } else { Need::Optional };
+        let need = match (focus, after.weight) {
+            (Some(_), Weight::Thick) if !is_same => Need::Required,
+            (None, Weight::Thin) => Need::Optional,
+            _ => Need::Wanted,
+        };
         Some(Text { need, is_bold: true, hue: after.epoch.map(hue), ..text })
     }
 
@@ -250,7 +253,7 @@ impl Collector<'_> {
         Some(Text {
             wordings: vec![stamp],
             owner: Owner::Tick(dot),
-            need: Need::required_if(self.is_figure),
+            need: if self.is_figure { Need::Required } else { Need::Wanted },
             ..text
         })
     }
@@ -330,7 +333,10 @@ impl Collector<'_> {
             for chunk in layout.chunks_in((self.span.0, self.span.1 - 0.1)) {
                 let (ticks, step) =
                     ticks_of(line, &layout.event_layout, (&layout.view, layout.space.px_per_s), chunk);
-                for tick in ticks.iter().filter(|tick| tick.is_long || is_named) {
+                for tick in ticks
+                    .iter()
+                    .filter(|tick| (tick.is_long || is_named) && tick.x <= layout.event_layout.end)
+                {
                     let reading = match is_named {
                         true => format!("{name}'s clock: {}", seconds_text(tick.local, digits_of(step))),
                         false => seconds_text(tick.local, digits_of(step * 5.0)),

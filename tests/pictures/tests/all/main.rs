@@ -1,0 +1,3 @@
+//! The integration tests share one binary.
+
+mod readable;

@@ -1,0 +1,33 @@
+//! No required text is lost in silence, and nearly all pictures have no finding at all.
+
+use lightcone_diagram::audit::Kind;
+use lightcone_pictures::{SOURCES, Tally};
+
+fn audit_every(nth: usize) {
+    let mut tally = Tally::default();
+    let mut lost = Vec::new();
+    for (_, draw) in SOURCES {
+        draw(nth, &mut |picture| {
+            tally.add(&picture.report);
+            let findings = picture.report.findings.iter();
+            let silent = findings.filter(|finding| matches!(finding.kind, Kind::Missing | Kind::TooSmall));
+            lost.extend(silent.map(|finding| format!("{}, {}: {finding}", picture.name, picture.size)));
+        });
+    }
+
+    assert_eq!(lost, [""; 0]);
+    assert!(tally.pictures * nth > 5_000, "{tally}");
+    assert!(tally.clean * 100 >= tally.pictures * 98, "{tally}");
+    // A picture without its optional texts would be clean too easily.
+    assert!(tally.optional_shown * 100 >= tally.optional * 90, "{tally}");
+}
+
+#[test]
+fn a_sample_of_the_pictures_is_readable() {
+    audit_every(7);
+}
+
+#[test]
+fn heavy_all_pictures_are_readable() {
+    audit_every(1);
+}
