@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
-use crate::base::text::{bold_width, width};
+use crate::base::text::{bold_width, brief, width};
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 use crate::layout::edge::{columns, idle, left_out};
@@ -182,8 +182,16 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 /// The area and the text of the playhead's time label, for a line that begins at `along`.
 pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, String) {
     let text = layout.view.text_px;
-    let content =
-        if moment.trace.is_timed() { pill_time(moment.now.at) } else { moment.trace.when(moment.now.at) };
+    let now = moment.now.at;
+    let mut content = if moment.trace.is_timed() { pill_time(now) } else { moment.trace.when(now) };
+    // Beside vertical lanes, the label must stay out of the lanes' texts. Its tooltip has the whole time.
+    if layout.view.flow == Flow::TopToBottom && bold_width(&content, text) > layout.lanes.from - text * 0.6 {
+        content = match content.split_once(' ') {
+            Some((_, number)) if !moment.trace.is_timed() => number.to_owned(),
+            _ => brief(now),
+        };
+    }
+
     let air = if layout.view.flow == Flow::LeftToRight { 1.6 } else { 0.9 };
     let half = ((bold_width(&content, text) + text * air) / 2.0, text * 0.95);
 
