@@ -17,9 +17,8 @@ pub(crate) fn is_cut(flow: Flow, area: &Area, window: (f64, f64)) -> bool {
 
 /// Removes the labels and numbers that the window's edges would cut.
 pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
-    let has_words = |layer: &&mut Layer| {
-        matches!(layer.name, "labels" | "said" | "length-words" | "axis" | "breaks")
-    };
+    let has_words =
+        |layer: &&mut Layer| matches!(layer.name, "labels" | "said" | "length-words" | "axis" | "breaks");
 
     for layer in layers.iter_mut().filter(has_words) {
         layer.drop_cut_words(flow, window);
