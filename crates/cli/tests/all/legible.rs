@@ -79,6 +79,12 @@ fn each_of_thirteen_lanes_is_drawn_or_named_at_the_foot() {
 }
 
 #[test]
+fn lanes_that_fill_their_room_exactly_stay_on_one_slide() {
+    let slides = legible_deck("exact", "", &["draw", "raft/learners"]);
+    assert!(slides.iter().any(|slide| slide.title == "It learns first"));
+}
+
+#[test]
 fn a_long_rule_keeps_its_verdict_and_counts_the_lines_that_it_leaves_out() {
     let slides = legible_deck("rule", "", &["draw", "raft/election"]);
     assert!(slides.iter().any(|slide| slide.shows("majority(B, C, E) is true") && slide.shows("Not shown:")));

@@ -20,6 +20,8 @@ const NEARER: f64 = 6.0;
 const SMALLER: f64 = 12.0;
 /// The margin at both ends of the selected time range.
 const MARGIN_PX: f64 = 14.0;
+/// A scene's height is rounded up, so lanes that fill their room exactly could exceed it by a whole px.
+const SLACK_PX: f64 = 1e-6;
 
 /// A picture's time range. `None` means the start or the end of the run.
 pub(super) type Span = (Option<Ns>, Option<Ns>);
@@ -53,7 +55,7 @@ pub(super) fn framed(
 ) -> Layout {
     let (along_px, across_px) = match room {
         Some(((wide, high), _)) if is_down(view) => (high, wide),
-        Some(((wide, high), fills)) => (wide, if fills { high } else { 0.0 }),
+        Some(((wide, high), fills)) => (wide, if fills { high - SLACK_PX } else { 0.0 }),
         None => (width.unwrap_or(if is_down(view) { DOWN_PX } else { FRAMED_PX }), ACROSS_PX),
     };
     Layout::framed(session, view, Space { along_px, across_px, px_per_s: Layout::natural_zoom(session) })
@@ -72,7 +74,7 @@ pub(super) fn within(
         let (wide, high) = (room.0 * scale, room.1 * scale);
         let (along_px, across_px) = match is_down(view) {
             true => (high, wide),
-            false => (wide, if fills { high } else { 0.0 }),
+            false => (wide, if fills { high - SLACK_PX } else { 0.0 }),
         };
         Space { along_px, across_px, px_per_s }
     };
