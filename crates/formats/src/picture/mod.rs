@@ -224,10 +224,21 @@ impl PictureLayout {
         (scene, part)
     }
 
-    fn diagram(&self, session: &dyn Session, now: Key) -> Scene {
+    fn frame(&self, now: Key) -> Frame {
         let is_part = self.part != (0.0, self.layout.length()) && !self.layout.is_overview();
-        let frame =
-            Frame { window: is_part.then_some(self.part), selected: self.extras.selected, ..Frame::at(now) };
+        Frame { window: is_part.then_some(self.part), selected: self.extras.selected, ..Frame::at(now) }
+    }
+
+    /// The required texts for which the diagram has no room at `now`.
+    pub fn unplaced(&self, session: &dyn Session, now: Key) -> Vec<String> {
+        if self.extras.view.is_some() || self.layout.is_overview() {
+            return Vec::new();
+        }
+        self.layout.unplaced(session, &self.frame(self.extras.latest.map_or(now, |latest| latest.min(now))))
+    }
+
+    fn diagram(&self, session: &dyn Session, now: Key) -> Scene {
+        let frame = self.frame(now);
         let mut scene = if self.layout.is_overview() {
             overview(&self.layout, session, &frame).scene(&self.layout, session)
         } else {
@@ -261,9 +272,20 @@ impl PictureLayout {
         self.layout.view().text_px / if self.extras.view.is_some() { 1.0 } else { self.scale() }
     }
 
-    /// A sentence, if the picture at `now` had to shrink its smallest text below 12 px, or below 14 pt on a slide.
+    /// A sentence, if a picture of a fixed size has type that is too small at `now`, or lacks a required text.
     pub fn warning(&self, session: &dyn Session, now: Key) -> Option<String> {
-        let (scene, sheet) = self.sheet.map(|_| self.shapes(session, now))?;
+        let unplaced = self.sheet.map(|_| self.unplaced(session, now))?;
+        let lack =
+            (!unplaced.is_empty()).then(|| format!("it has no room for {}", slides::quoted(&unplaced)));
+        match (self.small_type(session, now), lack) {
+            (Some(small), Some(lack)) => Some(format!("{small}, and {lack}")),
+            (small, lack) => small.or(lack.map(|lack| format!("{TOO_FULL}: {lack}"))),
+        }
+    }
+
+    /// A sentence, if the smallest text is below 12 px, or below 14 pt on a slide.
+    fn small_type(&self, session: &dyn Session, now: Key) -> Option<String> {
+        let (scene, sheet) = self.shapes(session, now);
         let sizes = shapes(&scene).filter_map(|shape| match shape.geometry {
             Geometry::Text { size, .. } => Some(size),
             _ => None,

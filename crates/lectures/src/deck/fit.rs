@@ -69,7 +69,10 @@ impl Group<'_> {
             let (arrangement, text_px) = too_large.into_iter().min_by_key(|(_, px)| -(*px as i64))?;
             Some(self.draw(arrangement, self.lay(arrangement, arrangement.text_px / text_px)))
         };
-        flawed.into_iter().min_by_key(|slides| overfull(slides)).or_else(shrunk).unwrap_or_default()
+        let flaws = |slides: &Vec<Slide>| {
+            (overfull(slides), slides.iter().map(|slide| slide.unplaced.len()).sum::<usize>())
+        };
+        flawed.into_iter().min_by_key(flaws).or_else(shrunk).unwrap_or_default()
     }
 
     fn arrangements<'a>(&self, idle: &'a IdleLanes) -> Vec<Arrangement<'a>> {
@@ -123,7 +126,9 @@ impl Group<'_> {
             let mut slide = arrangement.slide(draft);
             slide.figure = Some(Drawing::of(&scene, &Sheet { size, ..sheet }, self.theme));
             slide.omitted.extend(words::lanes(self.run, arrangement.hidden));
-            slide.unplaced.extend(self.missing_label(draft, &scene));
+            slide.unplaced = layout.unplaced(self.run, draft.now);
+            let label = self.missing_label(draft, &scene).filter(|label| !slide.unplaced.contains(label));
+            slide.unplaced.extend(label);
             slide
         };
         self.drafts.iter().map(draw).collect()
