@@ -5,6 +5,7 @@ mod course;
 mod runs;
 mod sketches;
 mod tally;
+mod views;
 
 use lightcone_diagram::audit::{self, Report};
 use lightcone_diagram::{Flow, Frame, Layout, PRESENTER_TEXT_PX, Scene, Space, View};
@@ -35,8 +36,13 @@ pub struct Picture {
 /// Draws the pictures of every `nth` lab, run or sketch, and hands each to `take`.
 pub type Source = fn(nth: usize, take: &mut dyn FnMut(Picture));
 
-pub const SOURCES: &[(&str, Source)] =
-    &[("course", course::pictures), ("runs", runs::pictures), ("sketches", sketches::pictures)];
+pub const SOURCES: &[(&str, Source)] = &[
+    ("course", course::pictures),
+    ("runs", runs::pictures),
+    ("sketches", sketches::pictures),
+    ("views", views::pictures),
+    ("history", views::histories::pictures),
+];
 
 impl Picture {
     fn of(name: &str, size: &'static str, layout: &Layout, session: &dyn Session, frame: &Frame) -> Picture {

@@ -2,13 +2,15 @@
 
 use crate::audit::reading::{Mark, Written, marks};
 use crate::audit::{Finding, Kind};
-use crate::base::scene::{Layer, Shape};
+use crate::base::scene::{Layer, Shape, Target};
 use crate::layout::geometry::Area;
 
 /// The classes of events' marks.
 pub(super) const DOTS: [&str; 6] = ["event", "timer", "crash", "recover", "byzantine", "pause-edge"];
 /// The classes of the other marks that no text may cover.
 const MARKS: [&str; 8] = ["head", "cross", "held-ground", "violation", "note", "pulse", "clock-set", "op"];
+/// The classes of the other views' boxes. A text lies wholly inside such a box, or outside it.
+const BOXES: [&str; 5] = ["node", "queue", "state-box", "il-box", "il-key"];
 
 /// A text's box is this much larger than its letters, in px.
 const SLACK: f64 = 1.0;
@@ -30,7 +32,7 @@ pub(super) fn collisions(
     shares: &dyn Fn(&Written<'_>, &Shape) -> bool,
 ) -> Vec<Finding> {
     let arrows = strong_arrows(layers);
-    let marks = marks(layers, &[&DOTS[..], &MARKS].concat());
+    let marks = marks(layers, &[&DOTS[..], &MARKS, &BOXES].concat());
 
     let mut findings = Vec::new();
     for (place, text) in written.iter().enumerate() {
@@ -44,6 +46,16 @@ pub(super) fn collisions(
         let is_under = |mark: &&Mark<'_>| letters.iter().any(|line| mark.touches(line));
         let is_own = |mark: &Mark<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;
 
+        let is_around = |mark: &Mark<'_>| {
+            let is_box = match mark.shape.kind() {
+                // The ring around a cluster's node or a log's entry.
+                "violation" => !matches!(mark.shape.target, Some(Target::Event(_))),
+                "op" => mark.shape.is("call") && text.shape.is("op-text"),
+                kind => BOXES.contains(&kind),
+            };
+            is_box && letters.iter().all(|line| mark.bounds().holds(line))
+        };
+
         if text.size < least_px - 0.01 {
             find(Kind::TooSmall, "");
         }
@@ -55,7 +67,10 @@ pub(super) fn collisions(
                 find(Kind::OverText, &other.content);
             }
         }
-        if let Some(mark) = marks.iter().filter(is_under).find(|mark| !(is_own(mark) && mark.shape.is("op")))
+        if let Some(mark) = marks
+            .iter()
+            .filter(is_under)
+            .find(|mark| !(is_own(mark) && mark.shape.is("op") || is_around(mark)))
         {
             find(Kind::OverMark, mark.shape.kind());
         }

@@ -1,11 +1,19 @@
 //! Reads texts and marks back from a scene's shapes, as a browser would draw them.
 
+use std::sync::LazyLock;
+
 use lightcone_sim::decimal;
 
+use crate::base::palette::rules;
 use crate::base::place::PlacedText;
 use crate::base::scene::{Geometry, Layer, Shape};
 use crate::layout::geometry::{Area, Line};
-use crate::shapes::edges::is_bold;
+use crate::shapes::cluster::Cluster;
+use crate::shapes::edges::Weights;
+use crate::shapes::witness;
+
+static WEIGHTS: LazyLock<Weights> =
+    LazyLock::new(|| Weights::of(&[rules(), Cluster::CSS, witness::CSS].concat()));
 
 /// A text with all its lines.
 pub(super) struct Written<'a> {
@@ -75,7 +83,7 @@ pub(super) fn texts(layers: &[Layer]) -> Vec<Written<'_>> {
         let Some(shape) = parts.iter().find(|part| matches!(part.geometry, Geometry::Text { .. })) else {
             continue;
         };
-        let bold = is_bold(shape);
+        let bold = WEIGHTS.is_bold(shape);
         let lines: Vec<PlacedText> =
             parts.iter().filter_map(Shape::words).map(|line| PlacedText { bold, ..line }).collect();
         texts.push(Written {

@@ -79,18 +79,28 @@ impl Shape {
 }
 
 /// The weight comes from the style sheet, and not from what the layout assumed.
-pub(crate) fn is_bold(shape: &Shape) -> bool {
-    /// Each selector that sets a weight, as its classes and whether the weight is bold.
-    static WEIGHTS: LazyLock<Vec<(String, bool)>> = LazyLock::new(|| {
+fn is_bold(shape: &Shape) -> bool {
+    static WEIGHTS: LazyLock<Weights> = LazyLock::new(|| Weights::of(rules()));
+    WEIGHTS.is_bold(shape)
+}
+
+/// Each selector of a style sheet that sets a weight, as its classes and whether the weight is bold.
+pub(crate) struct Weights(Vec<(String, bool)>);
+
+impl Weights {
+    pub fn of(css: &str) -> Weights {
         let mut weights = Vec::new();
-        for (selectors, body) in rules().lines().filter_map(|rule| rule.split_once('{')) {
+        for (selectors, body) in css.lines().filter_map(|rule| rule.split_once('{')) {
             let Some((_, weight)) = body.split_once("font-weight: ") else { continue };
             let classes = selectors.split(',').filter_map(|selector| selector.split_once("text."));
             weights.extend(classes.map(|(_, classes)| (classes.trim().to_owned(), weight >= "600")));
         }
-        weights
-    });
-    let has = |class: &str| shape.class.split(' ').any(|own| own == class);
-    let matching = WEIGHTS.iter().rfind(|(classes, _)| classes.split('.').all(has));
-    matching.is_some_and(|&(_, is_bold)| is_bold)
+        Weights(weights)
+    }
+
+    pub fn is_bold(&self, shape: &Shape) -> bool {
+        let has = |class: &str| shape.class.split(' ').any(|own| own == class);
+        let matching = self.0.iter().rfind(|(classes, _)| classes.split('.').all(has));
+        matching.is_some_and(|&(_, is_bold)| is_bold)
+    }
 }

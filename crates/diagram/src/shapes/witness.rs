@@ -272,7 +272,7 @@ fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], surface: &Surface, take
     for (place, content) in lines.into_iter().enumerate() {
         let (x, y) = (x + size * 0.7, y + size * 0.4 + line * (place as f64 + 0.75));
         let words = PlacedText { x, y, ..PlacedText::unplaced(content, size, true) };
-        pen.words(format!("said-{place}"), "witness-sentence", &words);
+        pen.words(format!("said~{place}"), "witness-sentence", &words);
     }
 }
 

@@ -12,6 +12,7 @@ use crate::base::typeface::embedded;
 use crate::base::view::Flow;
 use crate::shapes::cluster::Cluster;
 use crate::shapes::lit;
+use crate::shapes::witness;
 
 /// Renders a whole scene as an SVG document.
 pub fn svg(scene: &Scene, theme: Theme) -> String {
@@ -38,6 +39,7 @@ fn more_css(scene: &Scene) -> &'static str {
     let css = |layer: &Layer| match layer.name {
         lit::LAYER => Some(lit::CSS),
         "nodes" => Some(Cluster::CSS),
+        "witness" => Some(witness::CSS),
         _ => None,
     };
     scene.layers.iter().find_map(css).unwrap_or_default()

@@ -200,7 +200,9 @@ fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
         let (mut x, mut bottom) = (size / 2.0, top);
         for (column, (cell, needs)) in cells.iter().zip(&columns).enumerate() {
             let (wide, mut y) = (needs.0 + (width - least) * needs.1 / more, top + size * 0.1);
-            for line in wrapped(cell, |line| bold_width(line, size) <= wide - size) {
+            for (number, line) in
+                wrapped(cell, |line| bold_width(line, size) <= wide - size).into_iter().enumerate()
+            {
                 y += size * 1.25;
                 pen.text(
                     if row == 0 || column == 0 { "state-name" } else { "cell" },
@@ -208,7 +210,8 @@ fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
                     Anchor::Start,
                     size,
                     &line,
-                );
+                )
+                .key = format!("{row}-{column}~{number}");
             }
             (x, bottom) = (x + wide, y.max(bottom));
         }

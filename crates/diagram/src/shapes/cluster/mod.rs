@@ -336,7 +336,8 @@ impl Painter<'_> {
             let y = text * (1.7 + 1.35 * place as f64);
             let words = PlacedText { x: text * 0.9, y, ..PlacedText::unplaced(content, text, true) };
             self.occupancy.take(Area::of(&words));
-            pen.words(format!("cut-{place}"), "cut-name", &words).target(Target::Entry(cut.entry));
+            pen.words(format!("cut-{}~{place}", cut.entry), "cut-name", &words)
+                .target(Target::Entry(cut.entry));
         }
     }
 

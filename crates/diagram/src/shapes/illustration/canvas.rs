@@ -12,6 +12,9 @@ use crate::base::view::Flow;
 use crate::content::names::name_of;
 use crate::shapes::pen::Pen;
 
+/// The height of a line of text, in em.
+pub(super) const LINE: f64 = 1.3;
+
 pub(super) struct Canvas<'a> {
     pub session: &'a dyn Session,
     pub now: Key,
@@ -98,6 +101,17 @@ impl<'a> Canvas<'a> {
             class,
             &PlacedText { x, y, anchor, ..PlacedText::unplaced(text, self.em, false) },
         );
+    }
+
+    /// Adds the lines of one text, from `first` downwards.
+    pub fn lines(&mut self, class: &str, first: Place, anchor: Anchor, lines: &[String]) {
+        let start = self.pen.shapes.len();
+        for (row, line) in lines.iter().enumerate() {
+            self.text(class, at(first.along, first.across + row as f64 * LINE * self.em), anchor, line);
+        }
+        for (row, shape) in self.pen.shapes[start..].iter_mut().enumerate() {
+            shape.key = format!("{start}~{row}");
+        }
     }
 
     pub fn line(&mut self, class: &str, places: &[Place]) -> &mut Shape {

@@ -133,10 +133,7 @@ pub fn illustrate(
         _ => return None,
     }
     let desc = remarks.draw(&mut canvas) + &sentence;
-    for (row, line) in lines.iter().enumerate() {
-        let y = canvas.height + (row as f64 * 1.3 + 0.8) * em;
-        canvas.text("sentence", at(canvas.width / 2.0, y), Anchor::Middle, line);
-    }
+    canvas.lines("sentence", at(canvas.width / 2.0, canvas.height + 0.8 * em), Anchor::Middle, &lines);
     Some(Scene {
         width: canvas.width,
         height: (canvas.height + caption).round(),

@@ -62,10 +62,8 @@ impl Remarks {
         let has_happened = |row: &&Row| trace.event(row.event).is_some_and(|event| event.key <= now);
         for Row { name, lines, .. } in self.rows.iter().filter(has_happened) {
             canvas.text("name", at(self.left - GAP * em, y), Anchor::End, name);
-            for line in lines {
-                canvas.text("remark", at(self.left, y), Anchor::Start, line);
-                y += LINE * em;
-            }
+            canvas.lines("remark", at(self.left, y), Anchor::Start, lines);
+            y += lines.len() as f64 * LINE * em;
             sentences += &format!("{name} {}. ", lines.join(" ").trim_end_matches('.'));
         }
         canvas.height += self.height(em);
