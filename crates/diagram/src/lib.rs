@@ -60,6 +60,7 @@ pub use layout::late::load_scenes;
 pub use layout::walk::Direction;
 pub use shapes::cluster::{Cluster, cluster};
 pub use shapes::illustration::{IllustrationView, illustrate};
+pub use shapes::notices::Notices;
 pub use shapes::overview::strip::{Strip, strip};
 pub use shapes::overview::{Overview, overview};
 pub use shapes::{calls, lit, overlay, witness};

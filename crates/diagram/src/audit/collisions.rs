@@ -74,8 +74,11 @@ pub(super) fn collisions(
         {
             find(Kind::OverMark, mark.shape.kind());
         }
-        if let Some(arrow) =
-            arrows.iter().filter(is_under).find(|arrow| !is_own(arrow) && !shares(text, arrow.shape))
+        // A cluster's node is opaque, and arrows pass behind it.
+        let is_in_node = marks.iter().any(|mark| mark.shape.is("node") && is_own(mark) && is_around(mark));
+        if !is_in_node
+            && let Some(arrow) =
+                arrows.iter().filter(is_under).find(|arrow| !is_own(arrow) && !shares(text, arrow.shape))
         {
             find(Kind::AcrossArrow, &arrow.shape.class);
         }

@@ -42,6 +42,7 @@ pub(crate) struct CachedWindow {
     /// The playhead, if the future is hidden.
     pub until: Option<Key>,
     pub ground: Vec<Layer>,
+    pub violations: Layer,
     pub scale: Scale,
 }
 

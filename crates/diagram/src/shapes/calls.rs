@@ -41,6 +41,8 @@ pub struct Calls {
     calls: Vec<Call>,
     /// The position of each invocation and return, in px at zoom 1.
     moments: Vec<f64>,
+    /// The length without the margin, in px at zoom 1.
+    end: f64,
     /// By client: the indices of its calls, in order.
     lanes: Vec<Vec<u32>>,
 }
@@ -65,38 +67,52 @@ const CLOSE: f64 = 2.9;
 const WIDE: f64 = 7.0;
 
 /// The maximum width reserved for a label, in em.
-const LONGEST: f64 = 15.0;
+const LONGEST: f64 = 32.0;
 
 impl Calls {
     /// Lays out a history. `moments` is the number of invocations and returns, and `room` the space across the lanes in
     /// px.
     pub fn new(clients: Vec<String>, calls: Vec<Call>, moments: usize, (text_px, room): (f64, f64)) -> Calls {
         let gap = (room / text_px / (clients.len() + 1) as f64).clamp(CLOSE, WIDE);
-        let mut lanes = vec![Vec::new(); clients.len()];
+        let mut lanes = vec![Vec::<u32>::new(); clients.len()];
         let mut ends: Vec<Option<usize>> = vec![None; moments];
         for (place, call) in calls.iter().enumerate() {
             if let Some(lane) = lanes.get_mut(call.client as usize) {
+                // A bar without an answer ends where its client calls again.
+                let open = lane.last().map(|&last| last as usize).filter(|&last| calls[last].ended.is_none());
+                if let Some(end) = ends.get_mut(call.began as usize) {
+                    *end = end.or(open);
+                }
                 lane.push(place as u32);
             }
             if let Some(end) = call.ended.and_then(|ended| ends.get_mut(ended as usize)) {
                 *end = Some(place);
             }
         }
+
+        let end_of_label = |xs: &[f64], call: &Call| {
+            let from = xs.get(call.began as usize).copied().unwrap_or_default();
+            from + width(&call.words, text_px).min(LONGEST * text_px) + text_px
+        };
         let mut xs: Vec<f64> = Vec::with_capacity(moments);
         let mut x = text_px;
         for end in ends {
-            if let Some(call) = end.map(|place| &calls[place]) {
-                let from = xs.get(call.began as usize).copied().unwrap_or_default();
-                x = x.max(from + width(&call.words, text_px).min(LONGEST * text_px) + text_px * 0.9);
-            }
+            x = end.map_or(x, |place| x.max(end_of_label(&xs, &calls[place])));
             xs.push(x);
             x += text_px * 0.4;
         }
-        Calls { text: text_px, gap, clients, calls, moments: xs, lanes }
+
+        // The last bars without an answer reach into the margin.
+        let last = lanes
+            .iter()
+            .filter_map(|lane| lane.last())
+            .map(|&last| end_of_label(&xs, &calls[last as usize]) - text_px * 4.0);
+        let end = last.fold(xs.last().copied().unwrap_or_default(), f64::max);
+        Calls { text: text_px, gap, clients, calls, moments: xs, end, lanes }
     }
 
     pub fn length(&self, zoom: f64) -> f64 {
-        self.moments.last().copied().unwrap_or_default() * zoom + self.text * 4.0
+        self.end * zoom + self.text * 4.0
     }
 
     pub fn across(&self) -> f64 {
@@ -105,14 +121,13 @@ impl Calls {
 
     /// The initial zoom, which stretches a short history towards `room` px.
     pub fn natural(&self, room: f64) -> f64 {
-        let whole = (room - self.text * 4.0) / self.moments.last().copied().unwrap_or_default().max(1.0);
+        let whole = (room - self.text * 4.0) / self.end.max(1.0);
         whole.clamp(1.0, 3.0)
     }
 
     /// The zoom at which the whole history fits `room` px, at most 1.
     pub fn fitting(&self, room: f64) -> f64 {
-        ((room - self.text * 4.0) / self.moments.last().copied().unwrap_or_default().max(1.0))
-            .clamp(1e-6, 1.0)
+        ((room - self.text * 4.0) / self.end.max(1.0)).clamp(1e-6, 1.0)
     }
 
     /// The top of a client's lane. Leaves a margin for text above the first lane.
@@ -221,13 +236,14 @@ impl Calls {
     fn label(&self, pen: &mut Pen, (place, call): (u32, &Call), bar: Extent, part: &Part) {
         let class = if call.fate == Fate::Fail { "op-text fail" } else { "op-text" };
         let lead = self.text * 0.4;
-        let first = ((part.along.0 - bar.from) / AGAIN).floor().max(0.0) as usize;
+        let again = AGAIN.max(width(&call.words, self.text).min(LONGEST * self.text) + 4.0 * self.text);
+        let first = ((part.along.0 - bar.from) / again).floor().max(0.0) as usize;
         for count in first.. {
-            let start = bar.from + count as f64 * AGAIN;
+            let start = bar.from + count as f64 * again;
             if start > part.along.1.min(bar.to) {
                 return;
             }
-            let Some(fits) = shorten(&call.words, self.text, (bar.to - start).min(AGAIN) - 2.0 * lead) else {
+            let Some(fits) = shorten(&call.words, self.text, (bar.to - start).min(again) - 2.0 * lead) else {
                 return;
             };
             let y = (bar.near + bar.far) / 2.0 + self.text * 0.36;

@@ -20,6 +20,7 @@ mod lengths;
 pub mod lit;
 mod marks;
 mod moment;
+pub(crate) mod notices;
 mod ops;
 pub mod overlay;
 pub(crate) mod overview;

@@ -7,6 +7,7 @@ use lightcone_sim::decimal;
 use crate::base::place::{Place, PlacedText, px};
 use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::view::Flow;
+use crate::layout::placer::nearby::Label;
 
 #[derive(Debug)]
 pub(crate) struct Pen {
@@ -114,6 +115,23 @@ impl Pen {
         let geometry =
             Geometry::Text { x: px(x), y: px(y), anchor, rotate: px(rotate), size, content: content.clone() };
         self.put(key.into(), class.into(), geometry)
+    }
+
+    pub fn label(&mut self, key: &str, class: &str, label: &Label, hue: Option<u8>, target: Option<Target>) {
+        for (row, line) in label.lines.iter().enumerate() {
+            let key = if row == 0 { key.to_owned() } else { format!("{key}~{row}") };
+            self.words(key, class, line).hue(hue).target = target;
+        }
+        if let Some(line) = label.leader {
+            let [from, to] = [line.from, line.to].map(|(x, y)| self.flow.place(x, y));
+            self.line(format!("{key}~leader"), "leader", from, to);
+        }
+    }
+
+    /// Writes the note that `texts` have no room. Its tooltip lists them.
+    pub fn left_out(&mut self, note: &PlacedText, texts: &[String]) {
+        self.words("left-out", "state-aside left-out", note)
+            .title(format!("There is no room for: {}", texts.join("; ")));
     }
 }
 

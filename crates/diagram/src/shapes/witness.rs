@@ -3,10 +3,16 @@
 //!
 //! The bars can come from the `Layout` of a run or from the `Calls` of a history file.
 
+use lightcone_sim::sorted::Set;
+
 use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::{Anchor, Shape};
-use crate::base::text::{bold_width, width, wrap};
+use crate::base::scene::Shape;
+use crate::base::text::{BOLD, LEADING, widest, wrap_evenly};
 use crate::base::view::Flow;
+use crate::layout::geometry::{Area, Line};
+use crate::layout::placer::costs::FLAW;
+use crate::layout::placer::nearby::Near;
+use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::shapes::pen::{PathBuilder, Pen};
 
 pub use crate::layout::bars::Extent;
@@ -74,122 +80,168 @@ pub struct Surface {
     pub window: (f64, f64),
 }
 
+/// The number of operations before and after a ringed one whose bars the texts avoid.
+const NEIGHBOURS: u32 = 60;
+/// The distance beyond the rings or the window at which texts may stand, in px.
+const MARGIN: f64 = 1_000.0;
+/// A text of the proof is drawn even if it covers some bars.
+const LIMIT: usize = 100 * FLAW;
+
 /// Draws a witness. `bar` returns the bounds of an operation's bar.
 pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) -> Vec<Shape> {
-    let mut pen = Pen::new(surface.flow);
-    points(&mut pen, witness, bar, surface);
-    let rings: Vec<(&Ring, Extent)> =
-        witness.rings.iter().filter_map(|ring| Some((ring, bar(ring.operation)?))).collect();
-    let air = surface.text_px * 0.25;
-    let mut taken = Vec::new();
-    for (ring, bar) in &rings {
-        let operation = ring.operation;
-        let (one, other) = (at(bar.from - air, bar.near - air), at(bar.to + air, bar.far + air));
-        pen.rect(format!("ring-{operation}"), "witness-ring", one, other, air * 2.0)
-            .title(ring.title.clone());
-        tag(&mut pen, ring, *bar, surface, &mut taken);
-    }
-    edges(&mut pen, witness, bar, surface, &mut taken);
-    sentence(
-        &mut pen,
-        &witness.text,
-        &rings.iter().map(|(_, bar)| *bar).collect::<Vec<_>>(),
-        surface,
-        &taken,
-    );
-    pen.shapes
-}
+    let Surface { flow, text_px: em, size, window } = *surface;
+    // Texts stay in place while one scrolls, unless the proof is very long.
+    let (from, to) = reach(witness, bar).filter(|(from, to)| to - from < 20.0 * MARGIN).unwrap_or(window);
+    let bounds =
+        Area::between(flow, at((from - MARGIN).max(0.0), 0.0), at((to + MARGIN).min(size.0), size.1));
+    let mut painter = Painter { pen: Pen::new(flow), occupancy: Occupancy::new(bounds), em };
+    let area = |bar: Extent| Area::between(flow, at(bar.from, bar.near), at(bar.to, bar.far));
 
-fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, surface: &Surface, taken: &mut Vec<Area>) {
-    if ring.tag.is_empty() {
-        return;
+    let around =
+        |ring: &Ring| ring.operation.saturating_sub(NEIGHBOURS)..ring.operation.saturating_add(NEIGHBOURS);
+    let neighbours: Set<u32> = witness.rings.iter().flat_map(around).collect();
+    for neighbour in neighbours.iter().filter_map(|&operation| bar(operation)) {
+        painter.occupancy.add(Kind::Bar, area(neighbour), None);
     }
-    let (size, wide) = (surface.text_px, bold_width(&ring.tag, surface.text_px));
-    let (x, y) = match surface.flow {
-        Flow::LeftToRight => (bar.from - wide - size * 0.5, (bar.near + bar.far) / 2.0 + size * 0.36),
-        Flow::TopToBottom => (bar.near, bar.from - size * 0.6),
-    };
-    taken.push([x, y - size, x + wide, y + size * 0.3]);
-    let words = PlacedText { x, y, ..PlacedText::unplaced(ring.tag.clone(), size, true) };
-    pen.words(format!("tag-{}", ring.operation), "witness-word", &words);
-}
-
-/// Draws a diamond where each operation takes effect, with its rank if there is room. The diamond sits on the bar's
-/// edge to keep the label readable.
-fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) {
-    let unit = surface.text_px / 12.0;
-    let mut taken: Vec<Area> = Vec::new();
     for effect in &witness.points {
-        let Some(bar) = bar(effect.operation) else { continue };
+        if let Some(bar) = bar(effect.operation) {
+            painter.point(effect, bar, window);
+        }
+    }
+
+    let ringed = |ring: &Ring| Some(area(bar(ring.operation)?).padded(em * 0.25, em * 0.25));
+    let rings: Vec<(&Ring, Area)> =
+        witness.rings.iter().filter_map(|ring| Some((ring, ringed(ring)?))).collect();
+    let route = |edge: &Precedence| Some(curve(bar(edge.from)?, bar(edge.to)?, em));
+    let edges: Vec<_> = witness.edges.iter().filter_map(|edge| Some((edge, route(edge)?))).collect();
+    painter.marks(&rings, &edges);
+    painter.labels(&rings, &edges);
+    if !rings.is_empty() && !witness.text.is_empty() {
+        let room = flow.xy(at(window.1 - window.0, size.1)).0;
+        painter.sentence(&witness.text, Area::enclosing(rings.iter().map(|ring| ring.1)), room);
+    }
+    painter.pen.shapes
+}
+
+struct Painter {
+    pen: Pen,
+    occupancy: Occupancy,
+    em: f64,
+}
+
+impl Painter {
+    /// Draws a diamond where an operation takes effect, with its rank if there is room. The diamond sits on the bar's
+    /// edge to keep the label readable.
+    fn point(&mut self, effect: &Effect, bar: Extent, window: (f64, f64)) {
         let along = effect.along.map_or((bar.from + bar.to) / 2.0, |along| along.clamp(bar.from, bar.to));
-        if along < surface.window.0 || along > surface.window.1 {
-            continue;
+        if along < window.0 || along > window.1 {
+            return;
         }
+        let unit = self.em / 12.0;
         let place = at(along, bar.far);
-        let diamond = pen.way().glyph(place, "m0 -5.5l5.5 5.5l-5.5 5.5l-5.5 -5.5z", unit);
-        let (key, title) = (effect.operation, format!("takes effect as number {}", effect.place));
-        pen.path(format!("point-{key}"), "witness-point", diamond).title(title);
-        let number = effect.place.to_string();
-        let (x, y) = surface.flow.xy(place);
-        let (x, y) = match surface.flow {
-            Flow::LeftToRight => (x + 5.0 * unit, y + surface.text_px * 1.05),
-            Flow::TopToBottom => (x + 8.0 * unit, y + surface.text_px * 0.36),
+        let diamond = self.pen.way().glyph(place, "m0 -5.5l5.5 5.5l-5.5 5.5l-5.5 -5.5z", unit);
+        let title = format!("takes effect as number {}", effect.place);
+        self.pen.path(format!("point-{}", effect.operation), "witness-point", diamond).title(title);
+
+        let (x, y) = self.pen.flow.xy(place);
+        let (x, y) = match self.pen.flow {
+            Flow::LeftToRight => (x + 5.0 * unit, y + self.em),
+            Flow::TopToBottom => (x + 8.0 * unit, y + self.em * 0.36),
         };
-        let area = [x, y - surface.text_px, x + bold_width(&number, surface.text_px) + 8.0 * unit, y];
-        if taken.iter().rev().take(NEIGHBOURS).any(|other| overlap(&area, other)) {
-            continue;
+        let words = PlacedText { x, y, ..PlacedText::unplaced(effect.place.to_string(), self.em, true) };
+        if let Some((area, _)) = self.occupancy.cheapest(&mut [(Area::of(&words), 0)].into_iter(), FLAW) {
+            self.occupancy.add(Kind::Text, area.padded(8.0 * unit, 0.0), None);
+            self.pen.words(format!("number-{}", effect.operation), "witness-word order", &words);
         }
-        taken.push(area);
-        let words = PlacedText { x, y, ..PlacedText::unplaced(number, surface.text_px, true) };
-        pen.words(format!("number-{key}"), "witness-word order", &words);
     }
-}
 
-/// The number of preceding rank labels to check for overlap.
-const NEIGHBOURS: usize = 40;
+    fn marks(&mut self, rings: &[(&Ring, Area)], edges: &[(&Precedence, [Place; 3])]) {
+        let pen = &mut self.pen;
+        for (ring, area) in rings {
+            let (one, other) = area.corners(pen.flow);
+            pen.rect(format!("ring-{}", ring.operation), "witness-ring", one, other, self.em / 2.0)
+                .title(ring.title.clone());
+            self.occupancy.take(*area);
+        }
+        for (number, &(edge, curve)) in edges.iter().enumerate() {
+            let way = pen.way().to(curve[0]).curve(curve[1], curve[2]);
+            pen.path(format!("edge-{number}"), "witness-edge", way).title(edge.title.clone());
+            let head = head(pen, curve, self.em * 0.75);
+            pen.path(format!("head-{number}"), "witness-head", head);
 
-/// A rectangle on the screen: left, top, right, bottom.
-type Area = [f64; 4];
-
-fn overlap(one: &Area, other: &Area) -> bool {
-    one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]
-}
-
-fn edges(
-    pen: &mut Pen,
-    witness: &Witness,
-    bar: &dyn Fn(u32) -> Option<Extent>,
-    surface: &Surface,
-    taken: &mut Vec<Area>,
-) {
-    let text = surface.text_px;
-    let mut labels = Vec::new();
-    for (number, edge) in witness.edges.iter().enumerate() {
-        let (Some(from), Some(to)) = (bar(edge.from), bar(edge.to)) else { continue };
-        let curve = curve(from, to, text);
-        let way = pen.way().to(curve[0]).curve(curve[1], curve[2]);
-        pen.path(format!("edge-{number}"), "witness-edge", way).title(edge.title.clone());
-        let head = head(pen, curve, text * 0.75);
-        pen.path(format!("head-{number}"), "witness-head", head);
-        // Put the label where it covers no other, or else at the middle of the edge.
-        let wide = width(&edge.label, text) * 1.14 + text * 0.5;
-        let placed = [0.5, 0.36, 0.64, 0.24, 0.76].map(|part| {
-            let (x, y) = surface.flow.xy(along(curve, part));
-            ((x, y), [x - wide / 2.0, y - text * 0.75, x + wide / 2.0, y + text * 0.6])
-        });
-        let free = placed.iter().find(|(_, area)| !taken.iter().any(|other| overlap(area, other)));
-        let ((x, y), area) = *free.unwrap_or(&placed[0]);
-        taken.push(area);
-        labels.push((number, edge, (x, y + text * 0.36)));
+            let [from, control, to] = curve.map(|place| pen.flow.xy(place));
+            for piece in (Line { from, to }).bent(control) {
+                self.occupancy.cross(piece);
+            }
+        }
     }
-    for (number, edge, (x, y)) in labels {
-        let words = PlacedText {
-            x,
-            y,
-            anchor: Anchor::Middle,
-            ..PlacedText::unplaced(edge.label.clone(), text, true)
+
+    fn labels(&mut self, rings: &[(&Ring, Area)], edges: &[(&Precedence, [Place; 3])]) {
+        let flow = self.pen.flow;
+        for &(ring, area) in rings.iter().filter(|(ring, _)| !ring.tag.is_empty()) {
+            // A tag stands at the start of its bar, where the bar's own label is.
+            let (one, other) = area.corners(flow);
+            let start =
+                Area::between(flow, one, at(other.along.min(one.along + 3.0 * self.em), other.across));
+            let near = Near::required(start, flow.xy(at(-1.0, -0.5)), self.em);
+            self.word(&format!("tag-{}", ring.operation), near, &ring.tag, &ring.title);
+        }
+        for (number, &(edge, curve)) in edges.iter().enumerate() {
+            let [middle, control] = [along(curve, 0.5), curve[1]].map(|place| flow.xy(place));
+            let near =
+                Near::required(Area::point(middle), (control.0 - middle.0, control.1 - middle.1), self.em);
+            self.word(&format!("label-{number}"), near, &edge.label, &edge.title);
+        }
+    }
+
+    fn word(&mut self, key: &str, near: Near, text: &str, title: &str) {
+        let words = PlacedText::unplaced(text, self.em, true);
+        if self.occupancy.bounds.distance_to(&near.mark) < self.em
+            && let Some(label) = self.occupancy.label(Near { limit: LIMIT, ..near }, &words)
+        {
+            let first = self.pen.shapes.len();
+            self.pen.label(key, "witness-word", &label, None, None);
+            for shape in &mut self.pen.shapes[first..] {
+                shape.title(title);
+            }
+        }
+    }
+
+    /// Draws the explanation in a box of at most `room` px, as near to the top left of the `rings` as there is room.
+    fn sentence(&mut self, text: &str, rings: Area, room: f64) {
+        let em = self.em;
+        let bounds = self.occupancy.bounds;
+        let place = |column: f64| {
+            let most = (column * em).min(room.min(2.0 * bounds.half.0) - 2.0 * em).max(8.0 * em);
+            let lines = wrap_evenly(text, em * BOLD, most);
+            let wide = (widest(&lines) * BOLD / 2.0 + 0.7) * em;
+            let high = (lines.len() as f64 * LEADING / 2.0 + 0.3) * em;
+            let spot = |(right, down): (i32, i32)| {
+                let x = rings.x - rings.half.0 + wide + f64::from(right) * 3.0 * em;
+                let x =
+                    x.min(bounds.x + bounds.half.0 - wide - 1.0).max(bounds.x - bounds.half.0 + wide + 1.0);
+                let y = rings.y - rings.half.1 - high - em + f64::from(down) * em / 4.0;
+                (Area::upright(x, y, wide, high), (3 * right.abs() + down.abs() / 4) as usize)
+            };
+            let mut spots = (-4..=4).flat_map(|right| (-60..160).map(move |down| (right, down))).map(spot);
+            let (area, cost) = self.occupancy.cheapest(&mut spots, LIMIT).unwrap_or_else(|| {
+                let above = spot((0, 0)).0;
+                (Area { y: above.y.max(high), ..above }, LIMIT)
+            });
+            (cost + (column - 30.0).abs() as usize, area, lines)
         };
-        pen.words(format!("label-{number}"), "witness-word", &words).title(edge.title.clone());
+        let Some((_, area, lines)) = [30.0, 18.0, 56.0].into_iter().map(place).min_by_key(|it| it.0) else {
+            return;
+        };
+
+        let (one, other) = area.corners(self.pen.flow);
+        self.pen.rect("said", "witness-said", one, other, em * 0.4);
+        for (row, content) in lines.into_iter().enumerate() {
+            let x = area.x - area.half.0 + 0.7 * em;
+            let y = area.y - area.half.1 + (1.25 + LEADING * row as f64) * em;
+            let words = PlacedText { x, y, ..PlacedText::unplaced(content, em, true) };
+            self.pen.words(format!("said~{row}"), "witness-sentence", &words);
+        }
     }
 }
 
@@ -244,36 +296,6 @@ fn head(pen: &Pen, [_, control, end]: [Place; 3], long: f64) -> PathBuilder {
     let (dx, dy) = (dx / length * long, dy / length * long);
     let side = |by: f64| at(end.along - dx - dy * by, end.across - dy + dx * by);
     pen.way().to(end).line(side(0.45)).line(side(-0.45)).close()
-}
-
-/// Draws the explanation in a box above the operations, or below them if there is no room.
-fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], surface: &Surface, taken: &[Area]) {
-    let size = surface.text_px;
-    let flow = surface.flow;
-    let areas = rings.iter().map(|bar| {
-        let ((x1, y1), (x2, y2)) = (flow.xy(at(bar.from, bar.near)), flow.xy(at(bar.to, bar.far)));
-        [x1, y1, x2, y2]
-    });
-    let whole = areas.chain(taken.iter().copied()).reduce(|one, other| {
-        [one[0].min(other[0]), one[1].min(other[1]), one[2].max(other[2]), one[3].max(other[3])]
-    });
-    let Some(whole) = whole.filter(|_| !text.is_empty()) else { return };
-    let (wide, high) = flow.xy(at(surface.size.0, surface.size.1));
-    let room = (size * 34.0).min(wide - size * 2.0).max(size * 8.0);
-    let lines = wrap(text, size * 1.14, room);
-    let line = size * 1.35;
-    let longest = lines.iter().map(|line| width(line, size * 1.14)).fold(0.0, f64::max);
-    let (box_wide, box_high) = (longest + size * 1.4, lines.len() as f64 * line + size * 0.9);
-    let x = whole[0].min(wide - box_wide - size * 0.4).max(size * 0.4);
-    let before = whole[1] - size * 1.2 - box_high;
-    let y = if before >= 0.0 { before } else { (whole[3] + size * 1.2).min((high - box_high).max(0.0)) };
-    let corner = |x: f64, y: f64| flow.place(x, y);
-    pen.rect("said", "witness-said", corner(x, y), corner(x + box_wide, y + box_high), size * 0.4);
-    for (place, content) in lines.into_iter().enumerate() {
-        let (x, y) = (x + size * 0.7, y + size * 0.4 + line * (place as f64 + 0.75));
-        let words = PlacedText { x, y, ..PlacedText::unplaced(content, size, true) };
-        pen.words(format!("said~{place}"), "witness-sentence", &words);
-    }
 }
 
 /// The range along the time axis that the ringed operations cover.

@@ -184,3 +184,27 @@ fn keys_are_unique_in_each_layer() {
         }
     }
 }
+
+#[test]
+fn a_state_picture_is_drawn_or_named_in_the_note() {
+    let session = run(troubled(3));
+    let view = View { state: Some(vec!["log".to_owned(), "currentTerm".to_owned()]), ..View::default() };
+    let mut left_out = 0;
+    for width in (240..900).step_by(30).map(f64::from) {
+        let drawn = cluster(&*session, &view, &Frame::at(Key::end_of(Ns::ms(1_400))), (width, width * 0.8));
+        let has =
+            |class, words: &str| shapes(&drawn, class).any(|it| it.title.as_ref().unwrap().contains(words));
+        for node in ["A", "B", "C", "D", "E"] {
+            for picture in ["log", "currentTerm"] {
+                let is_named = has("left-out", &format!("{node}'s {picture}"));
+                assert_ne!(
+                    has("state-cell", &format!("{node}, {picture}")),
+                    is_named,
+                    "{node} in {width} px"
+                );
+                left_out += usize::from(is_named);
+            }
+        }
+    }
+    assert!(left_out > 0);
+}

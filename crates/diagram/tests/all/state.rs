@@ -213,6 +213,14 @@ fn no_picture_leaves_its_tail_or_covers_another_at_any_moment() {
                 for (place, one) in all.iter().enumerate() {
                     let what = format!("{} {flow:?} at {}: {one:?}", session.scenario().protocol, now.at);
                     assert!(one.2 <= right && one.3 <= bottom, "{what}");
+                    if let Some(start) = one.0.strip_suffix('…') {
+                        let last = start.rsplit(' ').next().unwrap();
+                        let whole = titles(layer.shapes.iter()).join(" ");
+                        let ends_word = |(at, _): (usize, &str)| {
+                            !whole[at + last.len()..].starts_with(char::is_alphanumeric)
+                        };
+                        assert!(whole.match_indices(last).any(ends_word), "cut within a word: {what}");
+                    }
                     let covers = |other: &&(&str, f64, f64, f64)| {
                         one.1 < other.2 - 0.2 && other.1 < one.2 - 0.2 && (one.3 - other.3).abs() < 12.0
                     };

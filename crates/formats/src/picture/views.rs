@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use lightcone_diagram::palette::hue;
-use lightcone_diagram::text::bold_width;
+use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{
-    Anchor, Flow, Frame, Geometry, Layer, LogRow, Scene, Shape, Sheet, Theme, View, cluster, has_logs,
-    illustrate, lane_order, logs, longest_log, table,
+    Anchor, Flow, Frame, Geometry, Layer, LogEntry, LogRow, Notices, Scene, Shape, Sheet, Theme, View,
+    cluster, has_logs, illustrate, lane_order, logs, longest_log, table,
 };
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -29,9 +29,13 @@ pub(super) fn scene(
             let cluster = cluster(session, view, &Frame::at(now), room);
             Some(Scene { layers: cluster.layers, ..Pen::default().scene(&cluster.title, cluster.desc, room) })
         }
-        "logs" => {
-            has_logs(session).then(|| log_scene(session, view, now, size.max((room.0 / 54.0).floor()), room))
-        }
+        "logs" => has_logs(session).then(|| {
+            let large = if room.0 < size * 40.0 { view.text_px } else { size.max((room.0 / 54.0).floor()) };
+            let mut roomy =
+                [large, view.text_px].into_iter().map(|size| log_scene(session, view, now, (size, 2), room));
+            let fitting = roomy.find(|scene| scene.width <= room.0 && scene.height <= room.1);
+            fitting.unwrap_or_else(|| log_scene(session, view, now, (view.text_px, 1), room))
+        }),
         "table" => Some(event_scene(session, now, size, room)),
         _ => illustrate(session, name, view, now, room),
     }
@@ -101,21 +105,39 @@ impl Pen {
     }
 }
 
-/// The servers' logs, a row each, with as many of the last entries as fit.
-fn log_scene(session: &dyn Session, view: &View, now: Key, size: f64, room: (f64, f64)) -> Scene {
+/// The servers' logs, a row each, with as many of the last entries as fit. A row of two `lines` also has the entries'
+/// epochs and the server's progress.
+fn log_scene(
+    session: &dyn Session,
+    view: &View,
+    now: Key,
+    (size, lines): (f64, usize),
+    room: (f64, f64),
+) -> Scene {
     let mut servers = lane_order(session, view);
     servers.retain(|node| !node.is_client() && !view.hidden_nodes.contains(node));
     let longest = longest_log(session, &servers, now);
     let last = logs(session, &servers, now, (longest.saturating_sub(24), 24));
+
     let widths = last.iter().flat_map(|row| &row.entries).map(|entry| bold_width(&entry.item.text, size));
     let cell = widths.fold(size * 3.4, f64::max) + size;
-    let heads = last.iter().flat_map(|row| log_head(session, row, now));
-    let left = heads.map(|text| bold_width(&text, size)).fold(size * 8.0, f64::max) + size * 2.0;
-    let width = room.0.max(left + cell).max(size * 40.0);
-    let count = (((width - left) / cell) as u64).clamp(1, 24).min(longest);
+    let heads = last.iter().flat_map(|row| log_head(session, row, now).into_iter().take(lines));
+    let left =
+        heads.map(|text| bold_width(&text, size)).fold(size * 4.0 * lines as f64, f64::max) + size * 2.0;
+    let wide = room.0.max(left + cell);
+    let count = (((wide - left) / cell) as u64).clamp(1, 24).min(longest);
     let x = |index: u64| left + index.saturating_sub(longest - count + 1) as f64 * cell;
-    let pitch = ((room.1 - size * 4.5) / last.len().max(1) as f64).clamp(size * 3.0, size * 4.5);
-    let (mut pen, mut top, mut desc) = (Pen::default(), size * 2.2, "The servers' logs.".to_owned());
+
+    let small = (size * 0.8).max(view.text_px);
+    let legend = "Filled: committed. Dashed: not known to be committed. Red edge: in conflict.";
+    let legend = wrapped(legend, |line| width(line, small) <= wide - 2.0 * size);
+    let notices = Notices::new(session, view, now, wide, small);
+    let footer = (legend.len() as f64 * 1.3 + 0.3) * size + notices.height();
+    let high = (lines as f64 * 1.15 + 0.4) * size;
+    let pitch =
+        ((room.1 - size * 2.3 - footer) / last.len().max(1) as f64).clamp(high + size * 0.2, size * 4.5);
+
+    let mut pen = Pen::default();
     for index in longest - count + 1..=longest {
         pen.text(
             "state-heading",
@@ -125,37 +147,48 @@ fn log_scene(session: &dyn Session, view: &View, now: Key, size: f64, room: (f64
             &index.to_string(),
         );
     }
+
+    let mut top = size * 2.2;
+    let mut desc = "The servers' logs.".to_owned();
     for row in logs(session, &servers, now, (longest - count, count)) {
         let [name, progress] = log_head(session, &row, now);
         let epoch = session.trace().status(row.node, now).and_then(|status| status.epoch);
         pen.text("head-name", (size, top + size * 1.1), Anchor::Start, size, &name).epoch = epoch.map(hue);
-        pen.text("state-aside", (size, top + size * 2.3), Anchor::Start, size, &progress);
+        if lines > 1 {
+            pen.text("state-aside", (size, top + size * 2.3), Anchor::Start, size, &progress);
+        }
         desc += &format!(" {name}: {} entries, {progress}.", row.length);
         for entry in &row.entries {
-            let (item, x) = (&entry.item, x(entry.item.index));
-            let (state, hue) = (if item.committed { "firm" } else { "tentative" }, item.epoch.map(hue));
-            let place = [x + 3.0, top, cell - 6.0, size * 2.7];
-            pen.rect(&format!("state-box {state}"), place).epoch = hue;
-            let epoch = item.epoch.map(|epoch| (session.epoch_name(epoch), 1.0, size * 0.8));
-            for (text, down, em) in epoch.into_iter().chain([(item.text.clone(), 2.15, size)]) {
-                pen.text(
-                    &format!("state-value {state}"),
-                    (x + cell / 2.0, top + size * down),
-                    Anchor::Middle,
-                    em,
-                    &text,
-                )
-                .epoch = hue;
-            }
-            if entry.conflicts {
-                pen.rect("violation", place);
-            }
+            let epoch =
+                entry.item.epoch.filter(|_| lines > 1).map(|epoch| (session.epoch_name(epoch), small));
+            log_entry(&mut pen, entry, [x(entry.item.index) + 3.0, top, cell - 6.0, high], size, epoch);
         }
         top += pitch;
     }
-    let legend = "Filled: committed. Dashed: not known to be committed. Red edge: in conflict.";
-    pen.text("state-aside", (size, top + size), Anchor::Start, size * 0.9, legend);
-    pen.scene("Logs", desc, (width, room.1.max(top + size * 2.0)))
+
+    pen.0.extend(notices.shapes(top));
+    for (row, line) in legend.iter().enumerate() {
+        let y = top + notices.height() + (1.1 + 1.3 * row as f64) * size;
+        pen.text("state-aside", (size, y), Anchor::Start, small, line);
+    }
+    pen.scene("Logs", desc, (wide, room.1.max(top + footer)))
+}
+
+/// Draws an entry's box. `epoch` is the text above the entry's own, and its size.
+fn log_entry(pen: &mut Pen, entry: &LogEntry, place: [f64; 4], size: f64, epoch: Option<(String, f64)>) {
+    let [x, top, wide, high] = place;
+    let state = if entry.item.committed { "firm" } else { "tentative" };
+    let hue = entry.item.epoch.map(hue);
+    pen.rect(&format!("state-box {state}"), place).epoch = hue;
+
+    let epoch = epoch.map(|(name, em)| (name, size * 1.05, em));
+    for (text, down, em) in epoch.into_iter().chain([(entry.item.text.clone(), high - size * 0.45, size)]) {
+        pen.text(&format!("state-value {state}"), (x + wide / 2.0, top + down), Anchor::Middle, em, &text)
+            .epoch = hue;
+    }
+    if entry.conflicts {
+        pen.rect("violation", place);
+    }
 }
 
 /// A server's name with its role, and how far its log is committed.
@@ -181,7 +214,15 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
     rows.extend(
         trace.order()[end.saturating_sub((room.1 / size / 2.4) as usize)..end].iter().filter_map(row),
     );
-    table_scene(&rows, size, room)
+
+    // Long sentences take several lines, and leave room for fewer events.
+    loop {
+        let scene = table_scene(&rows, size, room);
+        if scene.height <= room.1 || rows.len() <= 2 {
+            return scene;
+        }
+        rows.remove(1);
+    }
 }
 
 fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {

@@ -57,7 +57,7 @@ fn draw(
     take: &mut dyn FnMut(Picture),
 ) {
     let first_word = kind.split([' ', '?']).next().unwrap_or(kind);
-    let required = required::of_view(session, first_word, view, now);
+    let required = required::of_view(session, kind, view, now);
     for (size, room) in SIZES {
         let mut screen = Screen::from(picture::Picture {
             // The diagram is laid out too, and its overview costs least.

@@ -94,7 +94,8 @@ fn log_heads(session: &dyn Session, now: Key) -> Vec<String> {
 fn illustration(session: &dyn Session, kind: &str, now: Key) -> Vec<String> {
     let name = |node| name(session, node);
     let faults = session.trace().nodes().iter().filter_map(|node| Some((node, fault(session, node, now)?)));
-    let Some(own) = session.illustrate(now).filter(|_| kind != "cut") else {
+    let is_own = session.illustration_kind().is_some_and(|own| own.name() == kind);
+    let Some(own) = session.illustrate(now).filter(|_| is_own) else {
         return faults.map(|(node, fault)| format!("{} {fault}", name(node))).chain(names(session)).collect();
     };
 
@@ -124,6 +125,7 @@ fn illustration(session: &dyn Session, kind: &str, now: Key) -> Vec<String> {
             texts.extend(grid.sets.into_iter().filter(|set| !set.1.is_empty()).map(|set| set.0));
         }
         Form::Intervals(it) => texts.extend(it.rows.into_iter().map(|row| row.name).chain([it.axis])),
+        Form::Cut(cut) => texts.extend(cut.counts.into_iter().map(|lane| name(lane.0))),
         _ => {}
     }
     texts.extend(faults.map(|(node, fault)| match fault {

@@ -1,6 +1,7 @@
 //! Places all texts of a page by priority, each once, and returns the required ones that found no place.
 
 pub(crate) mod costs;
+pub(crate) mod nearby;
 mod obstacles;
 pub(crate) mod occupancy;
 mod search;

@@ -111,10 +111,4 @@ impl Occupancy {
     pub fn any(&self, area: &Area, test: &dyn Fn(&Obstacle) -> bool) -> bool {
         self.cost(area, 1, &|obstacle| usize::from(test(obstacle))).is_none()
     }
-
-    /// The number of arrows that cross `area`. `None` if it covers anything else, or is out of bounds.
-    pub fn crossings(&self, area: &Area) -> Option<usize> {
-        let cost_of = |obstacle: &Obstacle| if obstacle.kind == Kind::Arrow { 1 } else { usize::MAX };
-        self.cost(area, usize::MAX, &cost_of).filter(|_| self.bounds.holds(area))
-    }
 }

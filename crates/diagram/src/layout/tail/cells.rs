@@ -4,9 +4,9 @@ use lightcone_sim::pictures::Item;
 use lightcone_sim::sorted::sort_by_key;
 
 use crate::base::text::{BOLD, bold_width, shorten, width};
-use crate::content::state::cells::{ASIDE, Cell, Order, Piece, SAID, Sign};
+use crate::content::state::cells::{ASIDE, CALL, Cell, Order, Piece, SAID, Sign};
 use crate::content::state::survey::Subject;
-use crate::layout::tail::logs::{fold_width, log, slots};
+use crate::layout::tail::logs::{fold_width, log, narrowed, slots};
 
 /// The height of a box, a ring or a clock.
 pub(crate) const BOX: f64 = 1.5;
@@ -121,6 +121,11 @@ pub(crate) fn height_of(cell: &Cell, room: f64) -> f64 {
 
 /// Lays out the cells of one column, each within (`room`, `height`). With `aligned`, equal log indices line up.
 pub(crate) fn arrange(cells: &[&Cell], (room, height): (f64, f64), aligned: bool) -> Grid {
+    let narrowed: Vec<Option<Cell>> = cells.iter().map(|cell| narrowed(cell, room)).collect();
+    let cells: Vec<&Cell> =
+        cells.iter().zip(&narrowed).map(|(&cell, narrowed)| narrowed.as_ref().unwrap_or(cell)).collect();
+    let cells = &cells[..];
+
     let table = table_columns(cells).filter(|(_, edges)| edges[edges.len() - 1] <= room + APART);
     let shared = slots(cells, room);
     let place = |cell: &&Cell| match (&cell.order, &table) {
@@ -241,8 +246,19 @@ fn shortened(cell: &Cell, (room, height): (f64, f64)) -> Option<Vec<PlacedPiece>
 
     let class = words(&item[0])?.1;
     let text = item.iter().filter_map(words).map(|(text, _)| text).collect::<Vec<_>>().join(" ");
+    // The shortener knows a call's answer by its arrow.
+    let text = if class == CALL && !text.ends_with(": ok") { text.replacen(": ", " → ", 1) } else { text };
     let longest = (room * lines_in(height, LINE.1) as f64).min(bold_width(&text, 1.0)).ceil() as u32;
-    (1..=longest).rev().find_map(|em| with_count(Sign::Text(shorten(&text, BOLD, f64::from(em))?, class)))
+    (1..=longest).rev().find_map(|em| with_count(Sign::Text(elided(&text, f64::from(em))?, class)))
+}
+
+/// Shortens a value to `room`. Always shows an ellipsis, or the rest would pass for the whole value.
+pub(super) fn elided(text: &str, room: f64) -> Option<String> {
+    let is_honest = |short: &String| short == text || short.contains('…');
+    shorten(text, BOLD, room).filter(is_honest).or_else(|| {
+        let short = shorten(text, BOLD, room - bold_width("… ", 1.0))?;
+        Some(if is_honest(&short) { short } else { format!("… {short}") })
+    })
 }
 
 /// Sets pieces in lines. `None` if they do not fit.

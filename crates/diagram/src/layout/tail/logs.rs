@@ -3,8 +3,8 @@
 use lightcone_sim::sorted::Map;
 
 use crate::base::text::width;
-use crate::content::state::cells::{Cell, Contrast, Piece, Rank};
-use crate::layout::tail::cells::{GAP, PlacedPiece, wide};
+use crate::content::state::cells::{Cell, Contrast, Piece, Rank, Sign};
+use crate::layout::tail::cells::{GAP, PAD, PlacedPiece, elided, wide};
 
 /// The (x, width) of each index that is shown.
 pub(super) type Slots = Map<u64, (f64, f64)>;
@@ -12,6 +12,21 @@ pub(super) type Slots = Map<u64, (f64, f64)>;
 /// The room that a count of this many entries takes, with its gap.
 pub(super) fn fold_width(count: u64) -> f64 {
     if count == 0 { 0.0 } else { width("+", 1.0) + f64::from(count.ilog10() + 1) * width("0", 1.0) + GAP }
+}
+
+/// Shortens the entries that would not fit even alone between their counts. `None` if the cell has no such entry.
+pub(super) fn narrowed(cell: &Cell, room: f64) -> Option<Cell> {
+    let mut narrowed = None;
+    for (place, (entry, piece)) in cell.entries().enumerate() {
+        let room = room - fold_width(entry.before) - fold_width(cell.log_length() - entry.before - 1);
+        if wide(piece) > room + 0.01
+            && let Sign::Chip(item) = &mut narrowed.get_or_insert_with(|| cell.clone()).pieces[place].sign
+            && let Some(short) = elided(&item.text, room - 2.0 * PAD)
+        {
+            item.text = short;
+        }
+    }
+    narrowed
 }
 
 /// Folds the least important index until the rest fits into `room`.

@@ -208,8 +208,7 @@ impl Tail {
 
         // Stack logs in a single column, so that their indices line up.
         let has_logs = cells().any(|(cell, _)| matches!(cell.order, Order::Log(..))) && nodes.len() <= ROWS;
-        let lines =
-            if has_logs { nodes.len() } else { (nodes.len() + self.more.len().min(1)).div_ceil(abreast) };
+        let lines = (nodes.len() + self.more.len().min(1)).div_ceil(if has_logs { 1 } else { abreast });
         // Drop the clients' rows first, since their bars already show the calls.
         let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
         let blocks = (nodes.len() + callers.len()).div_ceil(with_callers.max(1)).max(1) as f64;

@@ -3,6 +3,7 @@
 mod nodes;
 mod queues;
 mod state;
+mod words;
 
 use std::rc::Rc;
 
@@ -11,22 +12,20 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::FateKind;
 
 use crate::base::palette::hue;
-use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::{Anchor, Layer, Target};
-use crate::base::text::{shorten, wrap};
-use crate::base::view::{Flow, Frame, Labels, Selected, View};
+use crate::base::place::{Place, at};
+use crate::base::scene::{Layer, Target};
+use crate::base::view::{Flow, Frame, Selected, View};
 use crate::content::flights::{Flight, State, flights};
 use crate::content::names::name_of;
-use crate::content::table::title;
-use crate::layout::cluster::cuts;
 use crate::layout::cluster::cuts::{Cut, Form, cuts, meets};
 use crate::layout::cluster::places::Places;
-use crate::layout::geometry::{Area, Line};
+use crate::layout::geometry::Area;
 use crate::layout::lanes;
 use crate::layout::placer::occupancy::Occupancy;
 use crate::layout::shaft::Shaft;
 use crate::shapes::arrows::head;
 use crate::shapes::describe;
+use crate::shapes::notices::Notices;
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
 /// A pair of (the viewport size in em above which text is enlarged, the maximum enlargement factor).
@@ -53,6 +52,12 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     // Enlarge the text in a large viewport.
     let larger = (room.0.min(room.1) / (view.text_px * LARGER.0)).clamp(1.0, LARGER.1);
     let view = &View { text_px: view.text_px * larger, ..view.clone() };
+
+    let mut notices = Notices::empty(room.0, view.text_px);
+    notices.add_remarks(session, view, frame.now, &|node| name_of(session.scenario(), node));
+    notices.add_violation(session, frame.now);
+    let room = (room.0, room.1 - notices.height());
+
     let places = Places::new(&shown, (room.0, room.1 - state::margin(view)), view.text_px);
     let mut flights = flights(session, view, frame.now);
     flights.retain(|flight| {
@@ -76,16 +81,30 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
             flight.part = flight.part.min(flight.reach);
         }
     }
+
     let occupancy =
-        Occupancy::new(Area::upright(room.0 / 2.0, room.1 / 2.0, room.0 / 2.0 - 2.0, room.1 / 2.0 - 2.0));
-    let mut painter = Painter { session, view, frame, room, places, occupancy, layers: Vec::new() };
+        Occupancy::new(Area::upright(room.0 / 2.0, room.1 / 2.0, room.0 / 2.0 - 4.0, room.1 / 2.0 - 2.0));
+    let mut painter =
+        Painter { session, view, frame, room, places, occupancy, left_out: Vec::new(), layers: Vec::new() };
+    painter.take_marks(&cuts, &flights);
     painter.layer("cuts", |painter, pen| painter.cuts(pen, &cuts));
     painter.layer("flights", |painter, pen| painter.flights(pen, &flights));
+    painter.layer("cut-names", |painter, pen| painter.names_of_cuts(pen, &cuts));
     painter.layer("nodes", |painter, pen| painter.nodes(pen));
     painter.layer("queues", |painter, pen| painter.queues(pen));
     painter.layer("state", |painter, pen| painter.state(pen));
-    painter.layer("labels", |painter, pen| painter.words(pen, &cuts, &flights));
-    Cluster { title: describe::title(session), desc: painter.desc(&flights, &cuts), layers: painter.layers }
+    painter.layer("labels", |painter, pen| {
+        painter.labels(pen, &flights);
+        painter.last_event_caption(pen);
+        painter.note(pen);
+        pen.shapes.extend(notices.shapes(room.1));
+    });
+
+    Cluster {
+        title: describe::title(session),
+        desc: notices.desc + &painter.desc(&flights, &cuts),
+        layers: painter.layers,
+    }
 }
 
 pub(crate) struct Painter<'a> {
@@ -95,6 +114,8 @@ pub(crate) struct Painter<'a> {
     room: (f64, f64),
     places: Places,
     occupancy: Occupancy,
+    /// The texts and state pictures that found no place.
+    left_out: Vec<String>,
     layers: Vec<Layer>,
 }
 
@@ -278,80 +299,6 @@ impl Painter<'_> {
         format!("{}: {what}, {} to {}, {}", flight.id, name(flight.id.node), name(flight.to), flight.words())
     }
 
-    /// Places the labels in free space: first the cuts, then the last event, then the messages.
-    fn words(&mut self, pen: &mut Pen, cuts: &[Cut], flights: &[Flight]) {
-        let text = self.view.text_px;
-        let tracks: Vec<(&Flight, Track)> =
-            flights.iter().filter_map(|flight| Some((flight, self.track(flight)?))).collect();
-        for (_, track) in &tracks {
-            let head = track.head(text);
-            self.occupancy.take(Area::upright(head.along, head.across, text * 0.65, text * 0.65));
-            self.cross(track.shaft.from, track.here);
-        }
-        for [from, to] in cuts::pieces(cuts) {
-            self.cross(from, to);
-        }
-        self.names_of_cuts(pen, cuts);
-        self.last_event_caption(pen);
-        // Non-routine messages get space first.
-        for routine in [false, true] {
-            for (flight, track) in &tracks {
-                let Some(content) = self.session.message(flight.id) else { continue };
-                let label = match self.view.labels {
-                    Labels::Full if !content.routine || !self.view.fold_routine => content.label,
-                    Labels::Kinds if !content.routine || !self.view.fold_routine => content.kind.to_owned(),
-                    _ => continue,
-                };
-                let label = shorten(&label, text, text * 12.0).unwrap_or_default();
-                if content.routine != routine {
-                    continue;
-                }
-                let is_free = |words: &PlacedText| self.occupancy.crossings(&Area::of(words)) == Some(0);
-                if let Some(words) = beside(track, label, text).into_iter().find(is_free) {
-                    self.occupancy.take(Area::of(&words).padded(text * 0.5, text * 0.25));
-                    let client = flight.id.node.is_client() || flight.to.is_client();
-                    let class = if client { "label client" } else { "label" };
-                    pen.words(format!("{}l", flight.id), class, &words)
-                        .hue(content.epoch.map(hue))
-                        .target(Target::Message(flight.id));
-                }
-            }
-        }
-    }
-
-    /// Adds a line that labels should avoid.
-    fn cross(&mut self, from: Place, to: Place) {
-        self.occupancy.cross(Line { from: (from.along, from.across), to: (to.along, to.across) });
-    }
-
-    fn names_of_cuts(&mut self, pen: &mut Pen, cuts: &[Cut]) {
-        let text = self.view.text_px;
-        // Use the space left of the topmost node.
-        let room = (self.places.centre.along - self.places.radius - text * 1.6).max(text * 8.0);
-        let lines = cuts
-            .iter()
-            .take(3)
-            .flat_map(|cut| wrap(&cut.name, text, room).into_iter().map(move |line| (cut, line)));
-        for (place, (cut, content)) in lines.enumerate() {
-            let y = text * (1.7 + 1.35 * place as f64);
-            let words = PlacedText { x: text * 0.9, y, ..PlacedText::unplaced(content, text, true) };
-            self.occupancy.take(Area::of(&words));
-            pen.words(format!("cut-{}~{place}", cut.entry), "cut-name", &words)
-                .target(Target::Entry(cut.entry));
-        }
-    }
-
-    fn last_event_caption(&mut self, pen: &mut Pen) {
-        let (text, now) = (self.view.text_px, self.frame.now);
-        let Some(last) = self.session.trace().last_event(now) else { return };
-        let caption = title(self.session, last);
-        let Some(caption) = shorten(&caption, text, self.room.0 - text * 2.0) else { return };
-        let (x, y) = (self.room.0 / 2.0, self.room.1 - text * 0.9);
-        let words = PlacedText { x, y, anchor: Anchor::Middle, ..PlacedText::unplaced(caption, text, false) };
-        self.occupancy.take(Area::of(&words));
-        pen.words("happened", "happened", &words).target(Target::Event(last));
-    }
-
     fn desc(&self, flights: &[Flight], cuts: &[Cut]) -> String {
         let mut sentences =
             vec![format!("Servers in a ring, and the messages between them, at {}", self.frame.now.at)];
@@ -383,35 +330,4 @@ impl Flight {
             State::Lost(_) => "lost",
         }
     }
-}
-
-impl Track {
-    fn head(&self, text: f64) -> Place {
-        let Shaft { from, to } = self.shaft;
-        let (dx, dy) = (to.along - from.along, to.across - from.across);
-        let back = text * 0.55 / dx.hypot(dy).max(1e-9);
-        at(self.here.along - dx * back, self.here.across - dy * back)
-    }
-}
-
-/// Candidate positions for a message's label. Prefers left and right for a steep path, and above and below for a flat
-/// one.
-fn beside(track: &Track, content: String, text: f64) -> Vec<PlacedText> {
-    let Place { along: x, across: y } = track.head(text);
-    let Shaft { from, to } = track.shaft;
-    let is_steep = (to.across - from.across).abs() > (to.along - from.along).abs() * 0.8;
-    let put = |right: f64, down: f64, anchor: Anchor| {
-        let (x, y) = (x + text * right, y + text * (down + 0.36));
-        PlacedText { x, y, anchor, ..PlacedText::unplaced(content.clone(), text, false) }
-    };
-    let sides = [put(1.0, 0.0, Anchor::Start), put(-1.0, 0.0, Anchor::End)];
-    let ends = [put(0.0, -1.35, Anchor::Middle), put(0.0, 1.35, Anchor::Middle)];
-    let corners = [
-        put(0.7, -1.0, Anchor::Start),
-        put(0.7, 1.0, Anchor::Start),
-        put(-0.7, -1.0, Anchor::End),
-        put(-0.7, 1.0, Anchor::End),
-    ];
-    let near = if is_steep { [sides, ends] } else { [ends, sides] };
-    [&near.concat()[..], &corners].concat()
 }

@@ -14,6 +14,7 @@ use crate::content::names::{abbreviation, name_of};
 use crate::content::stale::has_ordered_epoch;
 use crate::content::status::{clock_words, condition};
 use crate::layout::geometry::Area;
+use crate::layout::placer::nearby::Near;
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::{CROSS, PAUSE, Pen};
 
@@ -59,16 +60,39 @@ impl Painter<'_> {
 
     pub(super) fn nodes(&mut self, pen: &mut Pen) {
         let last = self.session.trace().last_event(self.frame.now);
-        for (node, place) in self.places.nodes.clone() {
-            let summary = self.summary(node);
-            self.node(pen, node, place, &summary, last);
+        let nodes = self.places.nodes.clone();
+        let summaries: Vec<Summary> = nodes.iter().map(|&(node, _)| self.summary(node)).collect();
+        for (&(node, place), summary) in nodes.iter().zip(&summaries) {
+            self.node(pen, node, place, summary, last);
+        }
+
+        // Clocks and roles get the room that names and faults leave.
+        for (&own, summary) in nodes.iter().zip(&summaries) {
+            if !own.0.is_client() && self.places.are_dots {
+                self.left_out.push(self.title(summary));
+                continue;
+            }
+            // Drop the word "clock" if space is short.
+            let is_long = bold_width(&summary.clock, self.view.text_px) > self.places.radius * 3.4;
+            let clock = if is_long { summary.clock.trim_start_matches("clock ") } else { &summary.clock };
+            self.beside(pen, own, ("clock", "node-condition"), clock, summary);
+            if let Some(status) =
+                summary.status.filter(|_| !own.0.is_client() && self.room() == DetailLevel::Name)
+            {
+                self.beside(pen, own, ("role", "node-role"), &self.session.role_words(status), summary);
+            }
         }
     }
 
-    fn node(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, last: Option<EventId>) {
+    /// The square around a node and its rings.
+    pub(super) fn area_of(&self, (node, place): (NodeId, Place)) -> Area {
         let half =
             if node.is_client() { self.places.client } else { (self.places.radius, self.places.radius) };
-        self.occupancy.take(Area::upright(place.along, place.across, half.0 + 2.0, half.1 + 2.0));
+        let rings = if self.has_violated(node) { 10.0 } else { 2.0 };
+        Area::upright(place.along, place.across, half.0 + rings, half.1 + rings)
+    }
+
+    fn node(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, last: Option<EventId>) {
         let mut ring = |class: &str, more: f64| {
             self.outline(pen, (node, place), format!("{node}-{class}"), class.to_owned(), more)
                 .target(Target::Lane(node));
@@ -100,8 +124,13 @@ impl Painter<'_> {
                 .target(Target::Lane(node));
         }
         if node.is_client() || !self.places.are_dots {
+            let first = pen.shapes.len();
             self.inside(pen, node, place, summary, epoch);
-            self.below(pen, node, place, summary);
+            let name = pen.shapes.get(first).and_then(Shape::words);
+            if name.is_none_or(|name| name.content.replace(' ', "") != summary.name.replace(' ', "")) {
+                self.beside(pen, (node, place), ("whole-name", "state-name"), &summary.name, summary);
+            }
+            self.beside(pen, (node, place), ("condition", "node-condition"), summary.condition, summary);
         }
     }
 
@@ -138,7 +167,9 @@ impl Painter<'_> {
                 width(content, size * if class == "node-role" { 1.0 } else { BOLD }) <= room
             };
             let whole = contents.iter().find(fits).map(|content| (*content).to_owned());
-            let Some(content) = whole.or_else(|| shorten(contents.last()?, size, room)) else { return };
+            let Some(content) = whole.or_else(|| shorten(contents.last()?, size * BOLD, room)) else {
+                return;
+            };
             let (x, y) = (place.along, place.across + down + size * 0.36);
             let words =
                 PlacedText { x, y, anchor: Anchor::Middle, ..PlacedText::unplaced(content, size, false) };
@@ -195,36 +226,37 @@ impl Painter<'_> {
         }
     }
 
-    /// Draws the text below a node: its fault state, its clock error, and its role if that does not fit inside.
-    fn below(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary) {
-        let text = self.view.text_px;
-        let half = if node.is_client() { self.places.client.1 } else { self.places.radius };
-        let role = summary.status.filter(|_| !node.is_client() && self.room() == DetailLevel::Name);
-        let role = role.map(|status| self.session.role_words(status)).unwrap_or_default();
-        let lines = [
-            ("node-role", role.as_str()),
-            ("node-condition", summary.condition),
-            ("node-condition", &summary.clock),
-        ];
-        let lines = lines.into_iter().filter(|(_, line)| !line.is_empty());
-        for (line, (class, content)) in lines.enumerate() {
-            let y = place.across + half + text * (1.2 + 1.15 * line as f64);
-            // Drop the word "clock" if space is short.
-            let bare = content.trim_start_matches("clock ");
-            let content = if bold_width(content, text) > self.places.radius * 3.4 { bare } else { content };
-            let content = shorten(content, text, text * 12.0).unwrap_or_default();
-            let words = PlacedText {
-                x: place.along,
-                y,
-                anchor: Anchor::Middle,
-                ..PlacedText::unplaced(content, text, true)
-            };
-            self.occupancy.take(Area::of(&words));
-            let epoch = summary.status.and_then(|status| status.epoch).filter(|_| class == "node-role");
-            pen.words(format!("{node}-below-{line}"), class, &words)
-                .hue(epoch.map(hue))
-                .target(Target::Lane(node));
+    /// Writes a text below a node or, in a crowd, outside the ring.
+    fn beside(
+        &mut self,
+        pen: &mut Pen,
+        own: (NodeId, Place),
+        (key, class): (&str, &str),
+        content: &str,
+        summary: &Summary,
+    ) {
+        if content.is_empty() {
+            return;
         }
+        let (node, place) = own;
+        let text = self.view.text_px;
+        let is_role = class == "node-role";
+        let outward = (place.along - self.places.centre.along, place.across - self.places.centre.across);
+        let toward = if self.room() == DetailLevel::Name { outward } else { (0.0, 1.0) };
+        let near = if is_role { Near::optional } else { Near::required }(self.area_of(own), toward, text);
+        let Some(mut label) = self.occupancy.label(near, &PlacedText::unplaced(content, text, !is_role))
+        else {
+            return self.left_out.push(format!("{} {content}", summary.name));
+        };
+
+        let is_rival =
+            |&other: &(NodeId, Place)| other.0 != node && self.area_of(other).distance_to(&label.area) < text;
+        let has_rival = self.places.nodes.iter().any(is_rival);
+        if label.leader.take().is_some() || has_rival {
+            self.tie(pen, own, label.area, &format!("{key}-tie"));
+        }
+        let epoch = summary.status.and_then(|status| status.epoch).filter(|_| is_role);
+        pen.label(&format!("{node}-{key}"), class, &label, epoch.map(hue), Some(Target::Lane(node)));
     }
 
     fn has_violated(&self, node: NodeId) -> bool {

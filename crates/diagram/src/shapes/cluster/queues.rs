@@ -39,7 +39,10 @@ impl Painter<'_> {
             let Some(queue) = (!self.places.are_dots).then(|| self.queue(node)).flatten() else { continue };
             let found =
                 [2.4, 1.1].into_iter().find_map(|high| self.occupancy_for((node, place), (wide, high)));
-            let Some(area) = found else { continue };
+            let Some(area) = found else {
+                self.left_out.push(self.queue_words(node, queue));
+                continue;
+            };
             self.occupancy.take(area);
             self.tie(pen, (node, place), area, "queue-tie");
             self.boxes(pen, node, area, queue);

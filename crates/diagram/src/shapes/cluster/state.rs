@@ -4,14 +4,19 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Anchor;
 use crate::base::text::width;
 use crate::base::view::View;
+use crate::content::names::name_of;
 use crate::content::state::cells::{Cell, call, cell};
-use crate::content::state::chosen;
+use crate::content::state::contrast::compare;
+use crate::content::state::survey::has_own_logs;
+use crate::content::state::{LOG, chosen};
 use crate::layout::geometry::Area;
+use crate::layout::placer::nearby::Near;
 use crate::layout::tail::cells::{GAP, LINE, PlacedPiece, arrange};
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
@@ -53,8 +58,19 @@ impl Painter<'_> {
         if margin(self.view) == 0.0 || self.places.are_dots {
             return;
         }
-        for (node, place) in self.places.nodes.clone() {
-            let mut cells = cells(self.session, self.view, node, self.frame.now);
+        let nodes = self.places.nodes.clone();
+        let mut all: Vec<_> =
+            nodes.iter().map(|&(node, _)| cells(self.session, self.view, node, self.frame.now)).collect();
+        let names: Set<&str> = all.iter().flatten().map(|&(name, _)| name).collect();
+        for &name in names.iter().filter(|&&name| name != LOG || !has_own_logs(self.session)) {
+            let cells = nodes
+                .iter()
+                .zip(&mut all)
+                .filter_map(|(&(node, _), own)| Some((node, &mut own.iter_mut().find(|it| it.0 == name)?.1)));
+            compare(self.session, self.frame.now, name, &mut cells.collect::<Vec<_>>());
+        }
+
+        for ((node, place), mut cells) in nodes.into_iter().zip(all) {
             // The node's queue is drawn already.
             if self.view.state.is_none() && self.queue(node).is_some() {
                 cells.retain(|(name, _)| !matches!(*name, "queue" | "workers"));
@@ -63,8 +79,13 @@ impl Painter<'_> {
                 let (lines, size) = block(&cells, form);
                 Some((lines, self.occupancy_for((node, place), size)?))
             });
+            for (name, _) in &cells[found.as_ref().map_or(0, |(lines, _)| lines.len())..] {
+                let name = if name.is_empty() { "call" } else { name };
+                self.left_out.push(format!("{}'s {name}", name_of(self.session.scenario(), node)));
+            }
             let Some((lines, area)) = found else { continue };
-            self.occupancy.take(area);
+
+            self.occupancy.take(area.padded(self.view.text_px * 0.4, 0.0));
             self.tie(pen, (node, place), area, "tie");
             let mut signs = Signs::new((area.x - area.half.0, area.y - area.half.1), self.view.text_px);
             signs.begin(format!("{node}-state"));
@@ -103,27 +124,11 @@ impl Painter<'_> {
         (node, place): (NodeId, Place),
         (wide, high): (f64, f64),
     ) -> Option<Area> {
-        let (text, radius) = (self.view.text_px, self.places.radius);
-        let half = (wide * text / 2.0, high * text / 2.0);
-        let own = if node.is_client() { self.places.client } else { (radius, radius) };
-        let (x, y) = (own.0 + half.0 + text * 0.9, own.1 + half.1 + text * 0.6);
-        let out = if place.along < self.places.centre.along - 1.0 { -x } else { x };
-        // Try several distances below the node, to clear any status text there.
-        let around = [
-            (out, 0.0),
-            (out, -y * 0.7),
-            (out, y * 0.7),
-            (0.0, y),
-            (0.0, y + text * 1.2),
-            (0.0, y + text * 2.4),
-            (0.0, -y),
-            (-out, 0.0),
-        ];
-        let area = |(dx, dy): (f64, f64)| {
-            let x = (place.along + dx).min(self.room.0 - half.0 - 4.0).max(half.0 + 4.0);
-            Area::upright(x, place.across + dy, half.0, half.1)
-        };
-        around.into_iter().map(area).find(|area| self.occupancy.crossings(area).is_some())
+        let text = self.view.text_px;
+        let out = if place.along < self.places.centre.along - 1.0 { -1.0 } else { 1.0 };
+        let mark = self.area_of((node, place)).padded(text * 0.4, text * 0.1);
+        let near = Near { steps: 5, ..Near::optional(mark, (out, 0.0), text) };
+        Some(self.occupancy.near(&near, (wide * text / 2.0, high * text / 2.0))?.0)
     }
 }
 

@@ -8,12 +8,15 @@ use lightcone_sim::session::Session;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, bold_width, shorten};
-use crate::base::view::Flow;
+use crate::base::view::{Flow, PRESENTER_TEXT_PX};
 use crate::content::names::name_of;
+use crate::layout::geometry::Area;
+use crate::layout::placer::costs::FLAW;
+use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::shapes::pen::Pen;
 
 /// The height of a line of text, in em.
-pub(super) const LINE: f64 = 1.3;
+const LINE: f64 = 1.3;
 
 pub(super) struct Canvas<'a> {
     pub session: &'a dyn Session,
@@ -24,6 +27,10 @@ pub(super) struct Canvas<'a> {
     pub height: f64,
     /// The font size in px.
     pub em: f64,
+    /// Whether a picture that is too tall scrolls. With the type of a hall, it shrinks.
+    pub scrolls: bool,
+    /// The texts so far, and the marks that `free` has placed.
+    pub occupancy: Occupancy,
 }
 
 pub(super) fn tone_class(tone: Tone) -> &'static str {
@@ -52,14 +59,51 @@ impl<'a> Canvas<'a> {
         height_em: f64,
     ) -> Self {
         let em = (width / 50.0).min(height / height_em).floor().min(least_px * 1.5).max(least_px);
-        Canvas { session, now, pen: Pen::new(Flow::LeftToRight), width: width.max(20.0 * em), height, em }
+        let width = width.max(20.0 * em);
+        let occupancy = Occupancy::new(Area::upright(width / 2.0, height / 2.0, width / 2.0, height / 2.0));
+        Canvas {
+            session,
+            now,
+            pen: Pen::new(Flow::LeftToRight),
+            width,
+            height,
+            em,
+            scrolls: least_px < PRESENTER_TEXT_PX,
+            occupancy,
+        }
+    }
+
+    /// Takes the first of `places` at which a box of this size covers nothing.
+    pub fn free(&mut self, places: &[Place], (width, height): (f64, f64)) -> Option<Place> {
+        let x = |place: &Place| place.along.min(self.width - width / 2.0 - 0.1).max(width / 2.0 + 0.1);
+        let mut areas =
+            places.iter().map(|place| (Area::upright(x(place), place.across, width / 2.0, height / 2.0), 0));
+        let (area, _) = self.occupancy.cheapest(&mut areas, FLAW)?;
+        self.occupancy.take(area);
+        Some(at(area.x, area.y))
+    }
+
+    /// Writes a text at the first of `places` that is free, or not at all.
+    pub fn optional_text(&mut self, class: &str, places: &[Place], text: &str) {
+        if let Some(place) = self.free(places, (self.text_width(text) + 0.3 * self.em, 1.04 * self.em)) {
+            self.text(class, place, Anchor::Middle, text);
+        }
+    }
+
+    /// Grows the room. Call it before placing anything.
+    pub fn grow_to(&mut self, height: f64) {
+        if height > self.height {
+            self.height = height;
+            self.occupancy =
+                Occupancy::new(Area::upright(self.width / 2.0, height / 2.0, self.width / 2.0, height / 2.0));
+        }
     }
 
     /// Divides the height within the (top, bottom) margins into rows of `least..=most` em, and grows it if they do not
     /// fit. Returns the y at which the centred rows begin, and their height. Margins are in em.
     pub fn rows(&mut self, count: usize, (least, most): (f64, f64), (top, bottom): (f64, f64)) -> (f64, f64) {
         let (count, em) = (count.max(1) as f64, self.em);
-        self.height = self.height.max((count * least + top + bottom) * em);
+        self.grow_to((count * least + top + bottom) * em);
         let room = self.height - (top + bottom) * em;
         let row = (room / count).min(most * em);
         (top * em + (room - row * count) / 2.0, row)
@@ -96,11 +140,9 @@ impl<'a> Canvas<'a> {
         let half = if anchor == Anchor::Middle { self.text_width(text).min(self.width) / 2.0 } else { 0.0 };
         let (x, y) = (place.along.min(self.width - half).max(half), place.across + 0.35 * self.em);
         let (key, class) = self.identity(class);
-        self.pen.words(
-            key,
-            class,
-            &PlacedText { x, y, anchor, ..PlacedText::unplaced(text, self.em, false) },
-        );
+        let words = PlacedText { x, y, anchor, ..PlacedText::unplaced(text, self.em, true) };
+        self.occupancy.add(Kind::Text, Area::of(&words), None);
+        self.pen.words(key, class, &words);
     }
 
     /// Adds the lines of one text, from `first` downwards.

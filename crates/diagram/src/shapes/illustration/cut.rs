@@ -4,15 +4,17 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::illustration::{Cut, Form, Illustration};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, sort_by_key};
 use lightcone_sim::trace::Trace;
 
 use super::IllustrationView;
 use super::canvas::{Canvas, between, distance};
-use crate::base::place::{Place, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::view::{Stamps, View};
 use crate::content::focus::gather;
+use crate::layout::geometry::Area;
+use crate::layout::tail::no_room_for;
 
 const MOST_EVENTS: usize = 48;
 /// The number of events that are drawn after the playhead, unless a focus sets the end.
@@ -75,13 +77,45 @@ fn candidates(trace: &Trace, lanes: &[(NodeId, u32)], view: &View, now: Key) -> 
     events.filter(|event| lanes.iter().any(|lane| lane.0 == event.node)).collect()
 }
 
+/// The lanes to draw. If rows of `least_row` em do not fit and the picture cannot scroll, leaves out the nodes that
+/// have been idle longest, and names them.
+fn lanes(canvas: &mut Canvas<'_>, cut: &Cut, view: &View, least_row: f64) -> Vec<(NodeId, u32)> {
+    let mut lanes: Vec<_> =
+        cut.counts.iter().copied().filter(|it| !view.hidden_nodes.contains(&it.0)).collect();
+    let rows = |height: f64| (((height / canvas.em - 1.5) / least_row) as usize).max(2);
+    if canvas.scrolls || lanes.len() <= rows(canvas.height) {
+        return lanes;
+    }
+
+    let trace = canvas.session.trace();
+    let mut idle = lanes.clone();
+    sort_by_key(&mut idle, |&(node, index)| trace.event(EventId { node, index }).map(|event| event.key));
+    idle.truncate(lanes.len() - rows(canvas.height));
+    let names: Vec<String> =
+        lanes.iter().filter(|lane| idle.contains(lane)).map(|lane| canvas.name(lane.0)).collect();
+    lanes.retain(|lane| !idle.contains(lane));
+
+    let note =
+        no_room_for(&names.iter().map(String::as_str).collect::<Vec<_>>(), canvas.width / canvas.em - 1.0);
+    let words = PlacedText::unplaced(note.unwrap_or_default(), canvas.em, false);
+    canvas
+        .pen
+        .left_out(&PlacedText { x: canvas.em / 2.0, y: canvas.height + 0.1 * canvas.em, ..words }, &names);
+    lanes
+}
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
     let (em, session, trace) = (canvas.em, canvas.session, canvas.session.trace());
-    let lanes: Vec<_> = cut.counts.iter().copied().filter(|it| !view.hidden_nodes.contains(&it.0)).collect();
+    // The height of an event's name and stamp, from the lane on.
+    let words = if view.stamps == Stamps::None { 1.55 } else { 2.65 };
+    let least_row = words + if canvas.scrolls { 1.25 } else { 0.4 };
+    let lanes = lanes(canvas, cut, view, least_row);
+
     let is_inside = |event: EventId| lanes.iter().any(|it| it.0 == event.node && event.index <= it.1);
     let events = candidates(trace, &lanes, view, canvas.now);
     let names = lanes.iter().map(|lane| canvas.text_width(&canvas.name(lane.0)));
-    let (left, right) = (names.fold(em, f64::max).min(8.0 * em) + 1.2 * em, canvas.width - 0.6 * em);
+    let (left, right) =
+        (names.fold(em, f64::max).min(canvas.width / 3.0) + 1.2 * em, canvas.width - 0.6 * em);
     let widths = events.iter().map(|&event| canvas.text_width(&event_name(session, event)));
     let most = (right - left) / (widths.fold(0.0, f64::max) + 0.6 * em);
     // Trim the side of the cut that has more events, until the rest fits.
@@ -92,8 +126,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
     }
     let (columns, count) = columns(trace, events);
     let step = (right - left) / (f64::from(count) + 0.25);
-    let (top, row) =
-        canvas.rows(lanes.len(), (if view.stamps == Stamps::None { 2.8 } else { 5.0 }, 9.0), (1.0, 0.5));
+    let (top, row) = canvas.rows(lanes.len(), (least_row, 9.0), (1.2, 0.3));
     let lane = |node| lanes.iter().position(|lane| lane.0 == node).unwrap_or(0);
     let y = |node| top + (lane(node) as f64 + 0.5) * row;
     // Shift every other lane, so that an arrow across it misses its events.
@@ -111,7 +144,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
     canvas.line("wash active", &[&frontier[..], &[at(left, last.across), at(left, first.across)]].concat());
     for &(node, _) in &lanes {
         canvas.line("lane", &[at(left, y(node)), at(right, y(node))]);
-        let name = canvas.shortened(&canvas.name(node), 8.0 * em);
+        let name = canvas.shortened(&canvas.name(node), canvas.width / 3.0);
         canvas.text("name", at(left - 0.6 * em, y(node)), Anchor::End, &name);
     }
     canvas.line("frontier", &frontier);
@@ -137,14 +170,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
         let crosses = place(event).is_none() || is_inside(event) != is_inside(sender);
         labels.extend((crosses && !is_aside).then_some(((from, to), label)));
     }
-    label_arrows(canvas, &labels, row);
+
     for (event, centre) in events.iter().filter_map(|&event| Some((event, place(event)?))) {
-        // Write on the side that the event's arrow does not use.
+        // Write on the side that the event's arrow does not use, if the next lane's names leave room there.
         let sent = trace.sends(event).filter_map(|seq| trace.message(MsgId::new(event.node, seq)));
         let other = trace.received_at(event).map(|id| id.node).chain(sent.map(|message| message.to)).next();
-        let side = if other.is_some_and(|other| y(other) < centre.across) { 1.0 } else { -1.0 };
+        let side = if row >= 2.0 * words * em && other.is_some_and(|other| y(other) < centre.across) {
+            1.0
+        } else {
+            -1.0
+        };
         dot(canvas, event, (centre, side), (view.stamps, step));
     }
+    label_arrows(canvas, &labels, row);
 }
 
 fn arrow(canvas: &mut Canvas<'_>, (from, to): (Place, Place), id: MsgId, label: &str, class: &str) {
@@ -155,20 +193,12 @@ fn arrow(canvas: &mut Canvas<'_>, (from, to): (Place, Place), id: MsgId, label: 
     canvas.line(&format!("solid {class}"), &head);
 }
 
-/// Labels arrows halfway between two lanes, where no event has its name. A label without room is left out.
+/// Labels arrows, best halfway between two lanes. A label without room is left to its arrow's tooltip.
 fn label_arrows(canvas: &mut Canvas<'_>, labels: &[((Place, Place), String)], row: f64) {
-    let mut taken: Vec<(Place, f64)> = Vec::new();
     for &((from, to), ref label) in labels {
-        let (share, half) =
-            (0.5 * row / (to.across - from.across).abs().max(row), canvas.text_width(label) / 2.0);
-        let is_free = |it: &Place| {
-            let apart = |other: Place| (other.across - it.across).abs() > canvas.em;
-            taken.iter().all(|&(other, room)| apart(other) || (other.along - it.along).abs() > room + half)
-        };
-        if let Some(place) = [between(from, to, share), between(to, from, share)].into_iter().find(is_free) {
-            canvas.text("muted halo", place, Anchor::Middle, label);
-            taken.push((place, half));
-        }
+        let share = 0.5 * row / (to.across - from.across).abs().max(row);
+        let shares = [share, 1.0 - share, 0.5, 0.4, 0.6, 0.3, 0.7];
+        canvas.optional_text("muted halo", &shares.map(|share| between(from, to, share)), label);
     }
 }
 
@@ -177,6 +207,7 @@ fn dot(canvas: &mut Canvas<'_>, event: EventId, (centre, side): (Place, f64), (s
     let name = event_name(canvas.session, event);
     let title = canvas.session.explain(event).map(|it| it.title).unwrap_or_default();
     canvas.circle("solid", centre, 0.35 * em);
+    canvas.occupancy.take(Area::upright(centre.along, centre.across, 0.35 * em, 0.35 * em));
     canvas.text("name halo", at(centre.along, centre.across + side * em), Anchor::Middle, &name);
     let stamp = match stamps {
         Stamps::None => Vec::new(),
@@ -184,7 +215,7 @@ fn dot(canvas: &mut Canvas<'_>, event: EventId, (centre, side): (Place, f64), (s
         _ => trace.vector(event),
     };
     let stamp = stamp.iter().map(u32::to_string).collect::<Vec<_>>().join(" ");
-    let stamp = canvas.shortened(&stamp, room * 1.1);
+    let stamp = canvas.shortened(&stamp, room * 1.05);
     canvas.text("muted halo", at(centre.along, centre.across + side * 2.1 * em), Anchor::Middle, &stamp);
     canvas.circle("reach", centre, 1.2 * em).title(format!("{name}: {title}")).target(Target::Event(event));
 }

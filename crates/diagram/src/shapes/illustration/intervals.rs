@@ -2,8 +2,8 @@
 
 use lightcone_sim::illustration::{Intervals, Row, Tone};
 
-use super::canvas::{Canvas, distance, tone_class};
-use crate::base::place::{Place, at};
+use super::canvas::{Canvas, tone_class};
+use crate::base::place::at;
 use crate::base::scene::Anchor;
 use crate::base::text::{BOLD, wrap};
 
@@ -31,7 +31,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, intervals: &Intervals) {
     let names = rows.iter().filter(|row| !row.name.is_empty());
     let gutter = names.map(|row| canvas.text_width(&row.name).max(4.0 * em)).fold(0.0, f64::max);
     let axis = Axis { from, to, left: gutter + 1.6 * em, right: canvas.width - 1.8 * em };
-    let heights = if rows.len() == 1 { (9.0, 12.0) } else { (4.4, 8.0) };
+    let heights = if rows.len() == 1 { (9.0, 12.0) } else { (if canvas.scrolls { 4.4 } else { 3.4 }, 8.0) };
     let (top, height) = canvas.rows(rows.len(), heights, (if lines.is_empty() { 2.0 } else { 3.6 }, 3.6));
     let bottom = top + height * rows.len().max(1) as f64 + 0.3 * em;
     for (number, (value, name)) in lines.iter().enumerate().filter(|(_, line)| line.0 >= from) {
@@ -61,21 +61,30 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, intervals: &Intervals) {
 
 fn spans(canvas: &mut Canvas<'_>, row: &Row, axis: &Axis, (middle, height): (f64, f64), highest: u32) {
     let (em, floor) = (canvas.em, middle + height / 2.0);
+    let mut labels = Vec::new();
     for interval in row.intervals.iter().filter(|interval| interval.to > axis.from) {
         let ((x, width), tone) = (axis.extent(interval.from, interval.to), tone_class(interval.tone));
         let size = ((width - 4.0).max(1.0), height);
         canvas.rect(&format!("wash {tone}"), at(x, middle), size, 0.4 * em).title(&interval.label);
-        for (line, text) in wrap(&interval.label, em * BOLD, width).iter().enumerate() {
-            let y = floor - height + (0.9 + 1.2 * line as f64) * em;
-            canvas.text(&format!("name {tone}"), at(x, y), Anchor::Middle, text);
-        }
+        labels.push((x, width, format!("name {tone}"), &interval.label));
     }
+
     for &(from, to, value) in &row.bars {
         let (x, width) = axis.extent(from, to);
-        let tall = ((height - 1.8 * em) * f64::from(value) / f64::from(highest)).max(1.5);
+        let tall = ((height - 1.5 * em) * f64::from(value) / f64::from(highest)).max(1.5);
         canvas.rect("solid plain", at(x, floor - tall / 2.0), ((width - 4.0).max(1.0), tall), 0.0);
         let (ink, up) = if tall > 1.1 * em { ("inverse", tall / 2.0) } else { ("name", tall + 0.6 * em) };
         canvas.text(ink, at(x, floor - up), Anchor::Middle, &canvas.shortened(&value.to_string(), width));
+    }
+
+    // A label gives way to a bar's value.
+    for (x, width, class, label) in labels {
+        let y = floor - height + 0.8 * em;
+        if row.bars.is_empty() {
+            canvas.lines(&class, at(x, y), Anchor::Middle, &wrap(label, em * BOLD, width));
+        } else {
+            canvas.optional_text(&class, &[at(x, y), at(x, y - 0.5 * em), at(x, y - 0.9 * em)], label);
+        }
     }
     if row.intervals.is_empty() && row.bars.is_empty() {
         canvas.line("lane", &[at(axis.left, middle), at(axis.right, middle)]);
@@ -84,26 +93,20 @@ fn spans(canvas: &mut Canvas<'_>, row: &Row, axis: &Axis, (middle, height): (f64
 
 fn points(canvas: &mut Canvas<'_>, row: &Row, axis: &Axis, y: f64) {
     let em = canvas.em;
-    let (mut dots, mut notes) = (Vec::<Place>::new(), Vec::<Place>::new());
+    let mut notes = Vec::new();
     for point in row.points.iter().filter(|point| point.at >= axis.from) {
         let (x, tone) = (axis.x(point.at), tone_class(point.tone));
         let radius = if point.label.is_empty() { 0.5 * em } else { 0.9 * em };
-        let mut places = [0.0, -2.0, 2.0].into_iter().map(|step| at(x, y + step * radius));
-        let centre = places.find(|&it| dots.iter().all(|&dot| distance(it, dot) > 1.9 * radius));
-        let centre = centre.unwrap_or(at(x, y));
-        dots.push(centre);
+        let places = [0.0, -2.0, 2.0].map(|step| at(x, y + step * radius));
+        let centre = canvas.free(&places, (1.9 * radius, 1.9 * radius)).unwrap_or(at(x, y));
         let (form, ink) =
             if point.tone == Tone::Alarm { ("key", "name alarm") } else { ("solid", "inverse") };
         canvas.circle(&format!("{form} {tone}"), centre, radius);
         canvas.text(ink, centre, Anchor::Middle, &point.label);
-        let room = canvas.text_width(&point.note) + em;
         let sides = [1.0, -1.0].map(|side| at(x, centre.across + side * (radius + 0.8 * em)));
-        let is_free = |it: &Place| {
-            notes.iter().all(|note| (note.across - it.across).abs() > em || (note.along - x).abs() > room)
-        };
-        if let Some(place) = sides.into_iter().find(is_free).filter(|_| !point.note.is_empty()) {
-            canvas.text(&format!("name {tone}"), place, Anchor::Middle, &point.note);
-            notes.push(place);
-        }
+        notes.extend((!point.note.is_empty()).then_some((tone, sides, &point.note)));
+    }
+    for (tone, sides, note) in notes {
+        canvas.optional_text(&format!("name {tone}"), &sides, note);
     }
 }

@@ -4,7 +4,6 @@ mod canvas;
 mod cut;
 mod grid;
 mod intervals;
-mod remarks;
 mod ring;
 mod tiers;
 mod tree;
@@ -13,17 +12,19 @@ use std::fmt;
 use std::rc::Rc;
 use std::str::FromStr;
 
-use lightcone_sim::ids::EventId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::illustration::{Form, Illustration, Kind};
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 
 use self::canvas::Canvas;
-use self::remarks::Remarks;
 use crate::base::place::at;
 use crate::base::scene::{Anchor, Layer, Scene};
 use crate::base::text::wrap_evenly;
 use crate::base::view::{Flow, View};
+use crate::content::status::condition;
+use crate::shapes::notices::Notices;
 
 /// An illustration as labs and links name it: `ring`, `cut A:3 B:2`, or `cut? A:3 B:2` for a cut without its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -121,8 +122,9 @@ pub fn illustrate(
     let lines = wrap_evenly(&sentence, em, canvas.width - em);
     // Keep room for two lines, so that the picture stays in place while the sentence changes.
     let caption = (lines.len().max(2) as f64 * 1.3 + 0.5) * em;
-    let remarks = Remarks::new(&canvas, view, &form);
-    canvas.height -= remarks.height(em) + caption;
+    let notices = notices(&canvas, view, &form);
+    canvas.height -= notices.height() + caption;
+
     match &form {
         Form::Tiers(tiers) => tiers::draw(&mut canvas, tiers),
         Form::Ring(ring) => ring::draw(&mut canvas, ring),
@@ -132,7 +134,10 @@ pub fn illustrate(
         Form::Cut(cut) => cut::draw(&mut canvas, cut, view),
         _ => return None,
     }
-    let desc = remarks.draw(&mut canvas) + &sentence;
+
+    canvas.pen.shapes.extend(notices.shapes(canvas.height));
+    canvas.height += notices.height();
+    let desc = notices.desc + &sentence;
     canvas.lines("sentence", at(canvas.width / 2.0, canvas.height + 0.8 * em), Anchor::Middle, &lines);
     Some(Scene {
         width: canvas.width,
@@ -144,4 +149,36 @@ pub fn illustrate(
         heads: Vec::new(),
         layers: vec![Layer { name: "illustration", chunk: 0, shapes: Rc::new(canvas.pen.shapes) }],
     })
+}
+
+fn notices(canvas: &Canvas<'_>, view: &View, form: &Form) -> Notices {
+    let &Canvas { session, now, .. } = canvas;
+    let is_tiers = matches!(form, Form::Tiers(_));
+    let mut notices = Notices::empty(canvas.width, canvas.em);
+    // Tiers have one box for all clients.
+    let name =
+        |node: NodeId| if is_tiers && node.is_client() { "clients".to_owned() } else { canvas.name(node) };
+    notices.add_remarks(session, view, now, &name);
+
+    // Tiers write all faults at their boxes. A tree and a grid write "down".
+    let has_box = |node| match form {
+        Form::Tree(vertices) => vertices.iter().any(|vertex| vertex.node == Some(node)),
+        Form::Grid(grid) => grid.nodes.contains(&node),
+        _ => false,
+    };
+    let fault = |node| match condition(session.trace(), node, now) {
+        "" => None,
+        "down" if has_box(node) => None,
+        fault => Some(format!("{} {fault}", canvas.name(node))),
+    };
+    let faults: Vec<String> =
+        session.trace().nodes().iter().filter(|_| !is_tiers).filter_map(fault).collect();
+    let mut actions = session.scenario().script.iter().map(|entry| &entry.action);
+    let will_fail = !is_tiers
+        && actions
+            .any(|it| matches!(it, Action::Crash { .. } | Action::Amnesia { .. } | Action::Pause { .. }));
+    notices.add_faults(session, now, (will_fail || !faults.is_empty()).then_some(faults));
+
+    notices.add_violation(session, now);
+    notices
 }

@@ -5,7 +5,7 @@ use std::f64::consts::TAU;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::illustration::Ring;
 
-use super::canvas::{Canvas, distance};
+use super::canvas::Canvas;
 use crate::base::palette::lane_hue;
 use crate::base::place::{Place, at};
 use crate::base::scene::{Anchor, Target};
@@ -22,7 +22,7 @@ fn hue(node: NodeId) -> Option<u8> {
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, ring: &Ring) {
     let em = canvas.em;
-    canvas.height = canvas.height.max(16.0 * em);
+    canvas.grow_to(16.0 * em);
     let legend_width = (canvas.width * 0.3).clamp(10.5 * em, 14.0 * em);
     let side = (canvas.width - legend_width).min(canvas.height);
     let centre = at((canvas.width - legend_width) / 2.0, canvas.height / 2.0);
@@ -43,25 +43,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, ring: &Ring) {
             from = to;
         }
     }
-    let mut taken: Vec<Place> = Vec::new();
-    // Moves a mark along its radius until it covers no earlier one.
-    let mut free = |share: f64, offsets: &[f64]| {
-        let mut places = offsets.iter().map(|offset| place(share, offset * em));
-        let found = places.find(|&it| taken.iter().all(|&other| distance(it, other) > 1.45 * em));
-        taken.extend(found);
-        found
-    };
+
+    // A mark moves along its radius until it covers no earlier one.
+    let spots = |share: f64, offsets: [f64; 4]| offsets.map(|offset| place(share, offset * em));
     for &(share, node) in ring.points.iter().filter(|_| ring.points.len() <= MOST_NAMED) {
-        if let Some(centre) = free(share, &[0.0, 1.5, -1.5]) {
+        let size = (canvas.text_width(&canvas.name(node)).max(em) + 0.3 * em, 1.3 * em);
+        if let Some(centre) = canvas.free(&spots(share, [0.0, 1.5, -1.5, -2.0]), size) {
             badge(canvas, centre, node);
         }
     }
     for key in ring.keys.iter().step_by(ring.keys.len().div_ceil(MOST_KEYS).max(1)) {
         let title = format!("key {} on {}", key.label, canvas.name(key.owner));
-        let named = (ring.keys.len() <= MOST_NAMED).then(|| free(key.at, &[-2.0, -3.8, -5.6])).flatten();
+        let size = (canvas.text_width(&key.label).max(em) + 0.3 * em, 1.35 * em);
+        let named = (ring.keys.len() <= MOST_NAMED)
+            .then(|| canvas.free(&spots(key.at, [-2.0, -3.8, -4.4, -5.8]), size))
+            .flatten();
         if let Some(centre) = named {
             let (class, ink) = if key.has_moved { ("key marked", "inverse") } else { ("key", "word") };
-            let size = (canvas.text_width(&key.label).max(em) + 0.3 * em, 1.35 * em);
             canvas.rect(class, centre, size, 0.25 * em).hue(hue(key.owner)).title(title);
             canvas.text(ink, centre, Anchor::Middle, &key.label);
         } else {

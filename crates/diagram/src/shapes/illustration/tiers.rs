@@ -207,7 +207,7 @@ fn station(canvas: &mut Canvas<'_>, station: &Station<'_>, tier: &Tier) {
         let dot = at(entry.along + queue_width + (place as f64 + 0.7) * DOT * em, centre.across + 1.45 * em);
         request(canvas, dot, patience);
         if place + 1 == room && working.len() > room {
-            canvas.text("muted", at(dot.along + 0.5 * em, dot.across), Anchor::Start, "+");
+            canvas.text("muted", at(dot.along + 0.5 * em, dot.across + 0.1 * em), Anchor::Start, "+");
         }
     }
     if tier.has_queue {

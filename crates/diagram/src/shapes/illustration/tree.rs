@@ -9,7 +9,7 @@ use crate::base::scene::Anchor;
 pub(super) fn draw(canvas: &mut Canvas<'_>, vertices: &[Vertex]) {
     let em = canvas.em;
     let levels = vertices.iter().map(|vertex| vertex.level + 1).max().unwrap_or(0);
-    let (top, row) = canvas.rows(levels, (3.6, 10.0), (1.0, 1.0));
+    let (top, row) = canvas.rows(levels, (if canvas.scrolls { 3.6 } else { 3.3 }, 10.0), (0.8, 0.8));
     let spots = spots(vertices, levels, canvas.width, em);
     let place =
         |index: usize, dy: f64| at(spots[index].0, top + (vertices[index].level as f64 + 0.5) * row + dy);

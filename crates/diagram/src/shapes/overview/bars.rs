@@ -229,7 +229,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
         return;
     }
     let words = PlacedText {
-        x: text * 0.9,
+        x: text * 0.5,
         y: text * 2.0,
         anchor: Anchor::Start,
         rotate: 0.0,
@@ -237,7 +237,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
         bold: false,
         content: "bars count events".to_owned(),
     };
-    let words = match words.width() < layout.gutter - text * 0.5 {
+    let words = match words.x + words.width() <= layout.gutter {
         true => words,
         false => PlacedText { content: "events".to_owned(), ..words },
     };

@@ -1,15 +1,13 @@
-//! Marks drawn individually at any zoom: worldlines, leaders, faults, violations and the selection.
+//! Marks drawn individually at any zoom: worldlines, faults and the selection.
 
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::protocol::Weight;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{EventKind, Lane};
 
-use crate::base::palette::{host_hue, hue};
-use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::{Anchor, Target};
-use crate::base::text::{bold_width, grouped};
-use crate::base::view::{Flow, Selected};
+use crate::base::palette::host_hue;
+use crate::base::place::{Place, at};
+use crate::base::scene::Target;
+use crate::base::view::Selected;
 use crate::content::flights::ending;
 use crate::content::index::Fault;
 use crate::shapes::overview::viewport::{Viewport, span};
@@ -17,7 +15,7 @@ use crate::shapes::pen::{CROSS, Pen};
 use crate::shapes::worldlines;
 
 /// The minimum distance between marks on a lane, in px. Closer marks are skipped or merged.
-const APART: f64 = 14.0;
+pub(super) const APART: f64 = 14.0;
 
 /// With more visible status changes than this, a lane's status is sampled once per bar.
 const CHANGES: usize = 400;
@@ -47,7 +45,7 @@ pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
 }
 
 /// A lane's visible statuses, as (status index, start px, end px).
-fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
+pub(super) fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
     let x_of = |status: usize| {
         // A sketch's nodes exist before their first event.
         if line.statuses.get(status).is_some_and(|&(index, _)| index == 0) {
@@ -113,109 +111,39 @@ fn faults_of<'a>(viewport: &'a Viewport<'_>, lane: usize) -> impl Iterator<Item 
     all.into_iter().flatten().take_while(move |fault| fault.at <= last)
 }
 
-/// Labels the start of each leadership, where there is room.
-pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
-    let text = viewport.layout.view.text_px;
-    for (lane, across) in viewport.lanes() {
-        let node = viewport.layout.nodes.at(lane);
-        let Some(line) = viewport.moment.trace.lane(node) else { continue };
-        let mut last = f64::NEG_INFINITY;
-        for (place, from, _) in changes(line, viewport) {
-            let Some(status) = line.statuses[place].1.filter(|status| status.weight == Weight::Thick) else {
-                continue;
-            };
-            let content = viewport.moment.session.role_words(status);
-            let long = bold_width(&content, text);
-            // With vertical lanes, a long label would run into the next lane.
-            if viewport.layout.view.flow == Flow::TopToBottom && long > viewport.layout.lanes.gap * 0.6 {
-                continue;
-            }
-            let taken = if viewport.layout.view.flow == Flow::LeftToRight { long } else { text };
-            if from < last + text || from < viewport.window.0 || from > viewport.known {
-                continue;
-            }
-            last = from + taken;
-            let (x, y) = match viewport.layout.view.flow {
-                Flow::LeftToRight => (from + 2.0, across + text * 1.25),
-                Flow::TopToBottom => (across + 6.0, from + text),
-            };
-            let words =
-                PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: true, content };
-            pen.words(format!("{node} {place}"), "role-word", &words).hue(status.epoch.map(hue));
+/// A lane's crashes and recoveries with their positions, except those too close to the previous one.
+pub(super) fn marked_faults<'a>(viewport: &'a Viewport<'_>, lane: usize) -> Vec<(&'a Fault, f64)> {
+    let apart = APART * viewport.layout.view.text_px / 12.0;
+    let mut marked: Vec<(&Fault, f64)> = Vec::new();
+    for fault in faults_of(viewport, lane) {
+        let x = viewport.x(fault.at);
+        let has_mark = matches!(fault.kind, EventKind::Crash | EventKind::Amnesia | EventKind::Recover);
+        let is_clear = marked.last().is_none_or(|last| x >= last.1 + apart);
+        if has_mark && is_clear && (viewport.window.0..=viewport.window.1).contains(&x) {
+            marked.push((fault, x));
         }
     }
+    marked
 }
 
-/// Draws crashes and recoveries, skipping those too close to the previous mark.
 pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
     let unit = viewport.layout.view.text_px / 12.0;
     for (lane, across) in viewport.lanes() {
-        let node = viewport.layout.nodes.at(lane);
-        let mut last = f64::NEG_INFINITY;
-        for fault in faults_of(viewport, lane) {
-            let x = viewport.x(fault.at);
-            if x < viewport.window.0 || x > viewport.window.1 || x < last + APART * unit {
-                continue;
-            }
-            let place = at(x, across);
+        for (fault, x) in marked_faults(viewport, lane) {
             let key = fault.id.to_string();
-            let drawn = match fault.kind {
-                EventKind::Crash | EventKind::Amnesia => {
-                    let way = pen.way().glyph(place, CROSS, unit);
-                    pen.path(key, "crash", way)
-                }
-                EventKind::Recover => pen.circle(key, "recover", place, 3.5 * unit),
-                _ => continue,
+            let drawn = if fault.kind == EventKind::Recover {
+                pen.circle(key, "recover", at(x, across), 3.5 * unit)
+            } else {
+                let way = pen.way().glyph(at(x, across), CROSS, unit);
+                pen.path(key, "crash", way)
             };
+            let when = viewport.moment.trace.when(fault.at.0);
             drawn.target(Target::Event(fault.id)).title(format!(
-                "{node}: {}, at {}",
-                fault.kind.name(),
-                viewport.moment.trace.when(fault.at.0)
+                "{}: {}, at {when}",
+                fault.id.node,
+                fault.kind.name()
             ));
-            last = x;
         }
-    }
-}
-
-/// Draws a ring at each violation. Nearby violations share a ring, with a count and the first one's tooltip.
-pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
-    let text = viewport.layout.view.text_px;
-    let mut rings: Vec<(f64, f64, usize, usize)> = Vec::new();
-    for (place, violation) in viewport.moment.trace.violations().iter().enumerate() {
-        let Some(event) = viewport.moment.trace.event(violation.event) else { continue };
-        let Some(across) = viewport.layout.lanes.across(violation.event.node) else { continue };
-        let x = viewport.x(event.key.instant());
-        if event.key > viewport.moment.now && viewport.moment.hides_future
-            || x < viewport.window.0
-            || x > viewport.window.1
-        {
-            continue;
-        }
-        let near = rings.iter_mut().find(|ring| ring.1 == across && (ring.0 - x).abs() < 2.0 * APART);
-        match near {
-            Some(ring) => ring.3 += 1,
-            None => rings.push((x, across, place, 1)),
-        }
-    }
-    for (x, across, first, count) in rings {
-        let violation = &viewport.moment.trace.violations()[first];
-        pen.circle(format!("violation {first}"), "violation", at(x, across), text * 0.75)
-            .target(Target::Event(violation.event))
-            .title(violation.text.clone());
-        let content = if count > 1 { format!("{}×", grouped(count)) } else { violation.monitor.to_owned() };
-        let (x, y) = viewport.layout.view.flow.xy(at(x, across));
-        let words = PlacedText {
-            x: x + text,
-            y: y - text * 0.6,
-            anchor: Anchor::Start,
-            rotate: 0.0,
-            size: text,
-            bold: true,
-            content,
-        };
-        pen.words(format!("violation {first} words"), "violation-text", &words)
-            .target(Target::Event(violation.event))
-            .title(violation.text.clone());
     }
 }
 

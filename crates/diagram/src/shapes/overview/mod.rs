@@ -8,19 +8,22 @@ mod bars;
 mod marks;
 pub(crate) mod strip;
 mod viewport;
+mod words;
 
 use std::rc::Rc;
 
 use lightcone_sim::session::Session;
 
 use crate::base::place::at;
-use crate::base::scene::{Layer, Scene, Target};
+use crate::base::scene::{Layer, Scene, Shape, Target};
 use crate::base::view::Frame;
 use crate::layout::Layout;
 use crate::layout::bar_scale::Scale;
 use crate::layout::cache::CachedWindow;
+use crate::layout::geometry::Area;
 use crate::shapes::moment::Moment;
 use crate::shapes::overview::viewport::Viewport;
+use crate::shapes::overview::words::Words;
 use crate::shapes::pen::Pen;
 use crate::shapes::{axis, bands, cones, describe, heads};
 
@@ -68,7 +71,9 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
     };
     let window = frame.window.unwrap_or((0.0, layout.event_layout.length));
     let viewport = Viewport::new(layout, &moment, window);
-    let counted = counted(&viewport);
+    let mut counted = counted(&viewport);
+    clear_under_playhead(&mut counted.ground[0], layout, &moment);
+
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let marks = vec![
         layer("glow", &|pen| {
@@ -81,7 +86,7 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         layer("veil", &|pen| axis::veil(pen, layout, &moment)),
         layer("selection", &|pen| marks::selected(pen, &viewport)),
         layer("now", &|pen| axis::now(pen, layout, &moment)),
-        layer("said", &|pen| marks::violations(pen, &viewport)),
+        counted.violations,
     ];
     let heads = layer("heads", &|pen| {
         heads::heads(pen, layout, session, frame.now);
@@ -94,6 +99,15 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
     );
     let heads = [heads].into_iter().chain(layout.state_of(session, frame)).collect();
     Overview { ground: counted.ground, marks, heads, scale: counted.scale, desc }
+}
+
+/// Removes the number of the axis that the playhead's time would cover.
+fn clear_under_playhead(numbers: &mut Layer, layout: &Layout, moment: &Moment<'_>) {
+    let pill = axis::pill(layout, moment, axis::present(layout, moment.now)[0].along).0;
+    let is_clear = |shape: &Shape| shape.words().is_none_or(|words| !Area::of(&words).overlaps(&pill));
+    if !numbers.shapes.iter().all(is_clear) {
+        Rc::make_mut(&mut numbers.shapes).retain(is_clear);
+    }
 }
 
 /// Draws only the draggable edges of bands. The bands themselves are in `Overview::ground`.
@@ -122,7 +136,9 @@ fn counted(viewport: &Viewport<'_>) -> CachedWindow {
     if let Some(known) = known.filter(|known| known.window == viewport.window && known.until == until) {
         return known;
     }
+
     let counts = bars::count(viewport);
+    let words = Words::place(viewport);
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let ground = vec![
         layer("axis", &|pen| {
@@ -133,12 +149,17 @@ fn counted(viewport: &Viewport<'_>) -> CachedWindow {
             bars::sums(pen, viewport);
         }),
         layer("bands", &|pen| bands_in(pen, viewport)),
-        layer("arrows", &|pen| bars::arrows(pen, viewport)),
+        layer("arrows", &|pen| {
+            bars::arrows(pen, viewport);
+            words.interrupt(&mut pen.shapes);
+        }),
         layer("bars", &|pen| bars::draw(pen, viewport, &counts)),
         layer("lanes", &|pen| marks::lanes(pen, viewport)),
-        layer("labels", &|pen| marks::leaders(pen, viewport)),
+        Layer { name: "labels", chunk: 0, shapes: Rc::new(words.labels.shapes) },
     ];
-    let counted = CachedWindow { window: viewport.window, until, ground, scale: counts.scale(viewport) };
+    let violations = Layer { name: "said", chunk: 0, shapes: Rc::new(words.violations.shapes) };
+    let counted =
+        CachedWindow { window: viewport.window, until, ground, violations, scale: counts.scale(viewport) };
     layout.cache.borrow_mut().overview = Some(counted.clone());
     counted
 }
