@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lightcone_diagram::audit::{self, Kind};
 use lightcone_diagram::text::width;
-use lightcone_diagram::{Anchor, Flow, Frame, Geometry, Layout, Scene, Shape, Space, View, shapes};
+use lightcone_diagram::{Anchor, Flow, Frame, Geometry, Layout, Scene, Shape, Space, View, cluster, shapes};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
@@ -139,4 +139,22 @@ fn a_phone_shows_a_long_note_whole_or_says_that_it_cannot() {
         assert_eq!(layout.unplaced(&*session, &frame).len(), findings.len());
         assert_eq!(shapes(&scene).filter(|shape| reads(shape, "left out")).count(), findings.len());
     }
+}
+
+#[test]
+fn a_name_that_sticks_out_of_its_node_is_reported() {
+    let (session, _, scene) = clean();
+    let layers = cluster(&*session, &View::default(), &end(), (800.0, 600.0)).layers;
+    let mut scene = Scene { layers, width: 800.0, height: 600.0, ..scene };
+    let kinds = |scene: &Scene| -> Vec<Kind> {
+        audit::view(scene, &["Shop".to_owned()], 12.0).findings.iter().map(|finding| finding.kind).collect()
+    };
+    assert_eq!(kinds(&scene), []);
+
+    let all = scene.layers.iter_mut().flat_map(|layer| Rc::make_mut(&mut layer.shapes));
+    for shape in all.filter(|shape| reads(shape, "Shop")) {
+        let Geometry::Text { x, .. } = &mut shape.geometry else { unreachable!() };
+        *x += 50.0;
+    }
+    assert_eq!(kinds(&scene), [Kind::OverMark]);
 }

@@ -197,9 +197,11 @@ fn a_state_picture_is_drawn_or_named_in_the_note() {
         for node in ["A", "B", "C", "D", "E"] {
             for picture in ["log", "currentTerm"] {
                 let is_named = has("left-out", &format!("{node}'s {picture}"));
+                // In the least room a node is a dot, and the note lists it as a whole.
+                let is_dot = has("left-out", &format!("{node}, "));
                 assert_ne!(
                     has("state-cell", &format!("{node}, {picture}")),
-                    is_named,
+                    is_named || is_dot,
                     "{node} in {width} px"
                 );
                 left_out += usize::from(is_named);
