@@ -105,8 +105,8 @@ impl Pen {
     }
 }
 
-/// The servers' logs, a row each, with as many of the last entries as fit. A row of two `lines` also has the entries'
-/// epochs and the server's progress.
+/// The servers' logs, a row each, with as many of the last entries as fit. A row of two `lines` has each entry's epoch
+/// above its text, and the server's progress.
 fn log_scene(
     session: &dyn Session,
     view: &View,
@@ -117,7 +117,16 @@ fn log_scene(
     let mut servers = lane_order(session, view);
     servers.retain(|node| !node.is_client() && !view.hidden_nodes.contains(node));
     let longest = longest_log(session, &servers, now);
-    let last = logs(session, &servers, now, (longest.saturating_sub(24), 24));
+    let last_entries = |count: u64| {
+        let mut rows = logs(session, &servers, now, (longest.saturating_sub(count), count));
+        for LogEntry { item, .. } in rows.iter_mut().flat_map(|row| &mut row.entries) {
+            if let Some(epoch) = item.epoch.filter(|_| lines == 1) {
+                item.text = format!("{}: {}", session.epoch_name(epoch), item.text);
+            }
+        }
+        rows
+    };
+    let last = last_entries(24);
 
     let widths = last.iter().flat_map(|row| &row.entries).map(|entry| bold_width(&entry.item.text, size));
     let cell = widths.fold(size * 3.4, f64::max) + size;
@@ -150,7 +159,7 @@ fn log_scene(
 
     let mut top = size * 2.2;
     let mut desc = "The servers' logs.".to_owned();
-    for row in logs(session, &servers, now, (longest - count, count)) {
+    for row in last_entries(count) {
         let [name, progress] = log_head(session, &row, now);
         let epoch = session.trace().status(row.node, now).and_then(|status| status.epoch);
         pen.text("head-name", (size, top + size * 1.1), Anchor::Start, size, &name).epoch = epoch.map(hue);

@@ -115,8 +115,13 @@ pub fn illustrate(
     let wanted: IllustrationView = name.parse().ok()?;
     let Illustration { form, sentence } = wanted.content(session, now)?;
     let sentence = session.scenario().named(sentence);
-    let height_em =
-        if let Form::Tiers(it) = &form { tiers::height_em(&it.tiers, room.1 / view.text_px) } else { 24.0 };
+
+    let height_em = if let Form::Tiers(it) = &form {
+        let list = Notices::new(session, view, now, room.0, view.text_px).height() / view.text_px;
+        tiers::height_em(&it.tiers, room.1 / view.text_px - list) + list
+    } else {
+        24.0
+    };
     let mut canvas = Canvas::new(session, now, room, view.text_px, height_em);
     let em = canvas.em;
     let lines = wrap_evenly(&sentence, em, canvas.width - em);
