@@ -45,14 +45,9 @@ impl Group<'_> {
     pub fn slides(&self) -> Vec<Slide> {
         let idle = IdleLanes::of(self.run, self.screen, self.drafts);
         let mut flawed = Vec::new();
-        let mut too_large = Vec::new();
         for arrangement in self.arrangements(&idle) {
             let layout = self.lay(arrangement, 1.0);
-            if arrangement.is_cramped(&layout) {
-                continue;
-            }
-            if !arrangement.holds(&layout) {
-                too_large.push((arrangement, layout.text_px()));
+            if arrangement.is_cramped(&layout) || !arrangement.holds(&layout) {
                 continue;
             }
 
@@ -65,14 +60,18 @@ impl Group<'_> {
             flawed.push(slides);
         }
 
-        let shrunk = || {
-            let (arrangement, text_px) = too_large.into_iter().min_by_key(|(_, px)| -(*px as i64))?;
-            Some(self.draw(arrangement, self.lay(arrangement, arrangement.text_px / text_px)))
-        };
         let flaws = |slides: &Vec<Slide>| {
             (overfull(slides), slides.iter().map(|slide| slide.unplaced.len()).sum::<usize>())
         };
-        flawed.into_iter().min_by_key(flaws).or_else(shrunk).unwrap_or_default()
+        flawed.into_iter().min_by_key(flaws).unwrap_or_else(|| self.shrunk(&idle))
+    }
+
+    /// Lays the busy lanes out in a larger room, and scales that down to the slide's whole width.
+    fn shrunk(&self, idle: &IdleLanes) -> Vec<Slide> {
+        let [.., hidden] = idle.choices();
+        let arrangement = Arrangement { text_px: MIN_TEXT_PX, has_text_beside: false, hidden };
+        let factor = MIN_TEXT_PX / self.lay(arrangement, 1.0).text_px();
+        self.draw(arrangement, self.lay(arrangement, factor))
     }
 
     fn arrangements<'a>(&self, idle: &'a IdleLanes) -> Vec<Arrangement<'a>> {
