@@ -6,7 +6,7 @@ use std::io::Read;
 use flate2::read::{DeflateDecoder, ZlibDecoder};
 use roxmltree::Document;
 
-use crate::common::{TempFile, drawn, lightcone, lightcone_reading, printed};
+use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 
 const SKETCH: &str = "title Handshake\nnodes Client, Server\nclocks vector\nClient -> Server: hello\n\
     note Server: remembers\nServer -> Client: <b>&\nClient: t₄\n";
@@ -144,7 +144,7 @@ fn slides_hide_the_future_and_keep_the_past_in_place() {
 #[test]
 fn a_picture_has_the_view_and_the_rule_and_a_slide_no_playhead() {
     let draw =
-        |more: &[&str]| drawn(&[&["draw", "--until", "1s", "--size", "slide", "-o", "-"], more].concat());
+        |more: &[&str]| printed(&[&["draw", "--until", "1s", "--size", "slide", "-o", "-"], more].concat());
     assert!(draw(&["#raft?view.as=logs"]).contains("<title id=\"title\">Logs"));
     let ruled = draw(&["paxos", "--rule"]);
     assert!(ruled.contains(">The rule") && !ruled.contains("class=\"now-line\""));
