@@ -78,6 +78,8 @@ impl Group<'_> {
         let has_text = self.drafts.iter().any(|draft| !draft.slide.text.is_empty());
         let mut all =
             TEXT_PX.map(|text_px| Arrangement { text_px, has_text_beside: false, hidden: &[] }).to_vec();
+        // Logs enlarge their type by themselves if there is room. Demanding more would cost them entries.
+        all.retain(|it| self.screen.view != "logs" || it.text_px == MIN_TEXT_PX);
         for hidden in idle.choices() {
             for has_text_beside in [false, has_text] {
                 let next = Arrangement { text_px: MIN_TEXT_PX, has_text_beside, hidden };
