@@ -18,6 +18,7 @@ use crate::content::focus::Marks as InFocus;
 use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::{USUAL, natural_zoom, scaled};
+use crate::layout::placer::FULL;
 use crate::layout::placer::costs::{FLAW, TOO_MUCH_IF_REQUIRED};
 use crate::layout::scale::Axis;
 use crate::layout::slots::{Marks, Slot, axis, collect_slots};
@@ -53,7 +54,7 @@ impl Layout {
         let mut best = Layout::fitted(session, &plain, marks, &claims);
         let (mut least, mut more) = best.strain(session);
         for _ in 0..RETRIES {
-            if more.is_empty() {
+            if more.is_empty() || more.len() > FULL {
                 break;
             }
             claims.append(&mut more);

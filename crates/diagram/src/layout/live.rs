@@ -6,7 +6,6 @@ use lightcone_sim::session::Session;
 use crate::base::view::{Flow, Frame, View};
 use crate::layout::Layout;
 use crate::layout::placer::Caption;
-use crate::layout::placer::costs::TOO_MUCH_IF_REQUIRED;
 use crate::layout::scale::Gaps;
 
 /// The last event's texts stay within this many em before it, since its message's sending may be out of sight.
@@ -45,7 +44,7 @@ impl Layout {
             if best.is_none() {
                 for page in pages.iter().rev() {
                     let taken = captions.iter().map(|caption| caption.with_air(em)).collect();
-                    let limit = best.as_ref().map_or(TOO_MUCH_IF_REQUIRED, |best| best.cost);
+                    let limit = best.as_ref().map_or(usize::MAX, |best| best.cost);
                     best = page.squeeze_in(self, &text, sight, taken, limit).or(best);
                 }
             }

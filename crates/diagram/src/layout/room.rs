@@ -172,10 +172,13 @@ fn claims_of_run(session: &dyn Session, view: &View) -> Vec<Slot> {
 }
 
 /// A sketch's frame is at least as long as the longest word of its name.
-fn claim_of_frame(annotation: &Annotation, view: &View) -> Option<Slot> {
-    let Annotation::Frame { kind, from, label, .. } = annotation else { return None };
+fn claim_of_frame(annotation: &Annotation, view: &View, claims: &[Slot]) -> Option<Slot> {
+    let Annotation::Frame { kind, from, to, label } = annotation else { return None };
     let word = widest(&wrap_into(&format!("{kind}: {label}"), label.len().max(1)));
-    Some(Slot::claim((*from, 0), word * BOLD * view.text_px))
+    let claimed: f64 =
+        claims.iter().filter(|claim| (*from..=*to).contains(&claim.at.0)).map(|claim| claim.room).sum();
+    let lacking = word * BOLD * view.text_px - claimed;
+    (lacking > 0.0).then(|| Slot::claim((*from, 0), lacking))
 }
 
 /// Adds the claims of texts and bars to `slots`, which are sorted by time.
@@ -185,8 +188,7 @@ pub(crate) fn claim(
     (lanes, folds): (&Lanes, &Folds),
     slots: &mut Vec<Slot>,
 ) {
-    let mut claims: Vec<Slot> =
-        session.annotations().iter().filter_map(|it| claim_of_frame(it, view)).collect();
+    let mut claims = Vec::new();
     if session.trace().is_sketch() {
         claim_for_bars(session, view, folds, slots);
     } else if view.focus.is_none() {
@@ -203,6 +205,10 @@ pub(crate) fn claim(
         };
         claims.push(Slot::claim(at, text.length(lanes, view)));
     }
+    for annotation in session.annotations() {
+        claims.extend(claim_of_frame(annotation, view, &claims));
+    }
+
     if !claims.is_empty() {
         slots.append(&mut claims);
         slots.sort_by_key(|slot| slot.at);

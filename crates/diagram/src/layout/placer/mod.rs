@@ -27,6 +27,12 @@ use crate::layout::texts::{About, Need, Owner, Text, Topic};
 /// The padding along and across a text, in em, so that two texts do not read as one.
 const AIR: (f64, f64) = (0.4, 0.2);
 
+/// After this many texts without a good place, a page counts as full, and long searches are not worth their time.
+pub(crate) const FULL: usize = 8;
+/// The longest leader lines, in em: usually, and on a full page or at each step.
+const FAR: i32 = 50;
+const NEAR: i32 = 10;
+
 /// The number of wordings to try, and the cost that a place must stay under.
 type Effort = (usize, usize);
 
@@ -75,8 +81,12 @@ pub(crate) fn place(
         if view.flow == Flow::LeftToRight { [-0.3, 0.3] } else { [0.2, 0.6] }.map(|em| em * view.text_px);
     let bounds =
         Area::between(view.flow, at(span.0 + 2.0, lanes.from + near), at(span.1 - 2.0, lanes.to + far));
-    let mut placer =
-        Placer { runs, occupancy: Occupancy::new(bounds), captions: vec![Vec::new(); runs.len()] };
+    let mut placer = Placer {
+        runs,
+        occupancy: Occupancy::new(bounds),
+        captions: vec![Vec::new(); runs.len()],
+        setbacks: 0,
+    };
     for &(layout, session) in runs {
         obstacles::enter(&mut placer.occupancy, layout, session, span);
     }
@@ -119,6 +129,8 @@ struct Placer<'a> {
     occupancy: Occupancy,
     /// By run.
     captions: Vec<Vec<Caption>>,
+    /// The number of long searches that found no good place.
+    setbacks: usize,
 }
 
 impl Placer<'_> {
@@ -149,10 +161,12 @@ impl Placer<'_> {
             sight: None,
             shunned,
             limit,
+            farthest: if self.setbacks < FULL { FAR } else { NEAR },
             best: None,
         };
         let found =
             (0..text.wordings.len().min(wordings)).find_map(|wording| Some((wording, search.find(wording)?)));
+        self.setbacks += usize::from(search.limit >= FLAW);
         let Some((wording, placement)) = found else { return false };
 
         let caption = Caption::new(layout, text.clone(), wording, placement);
@@ -186,6 +200,7 @@ impl Page {
             sight: Some(sight),
             shunned: taken,
             limit,
+            farthest: NEAR,
             best: None,
         };
         Some(Caption::new(layout, text.clone(), 0, search.find(0)?))

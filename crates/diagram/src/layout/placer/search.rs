@@ -55,6 +55,8 @@ pub(super) struct Search<'a> {
     pub shunned: Vec<Area>,
     /// A place must cost less than this.
     pub limit: usize,
+    /// The longest leader line to try, roughly in em.
+    pub farthest: i32,
     pub best: Option<Placement>,
 }
 
@@ -110,8 +112,10 @@ impl Search<'_> {
         let high = (lines.len() as f64 - 1.0) * LEADING + 1.04;
         let weight = if self.text.is_bold { BOLD } else { 1.0 };
         let excess = if self.text.topic == Topic::Sentence { (wide - COLUMN) as usize } else { 0 };
+        // A column of single words is slow to read.
+        let thinness = if lines.len() > 2 { (3.0 * (1.5 * high - wide)) as usize } else { 0 };
         let size = Area::upright(0.0, 0.0, wide * weight * half, high * half);
-        Some(Form { lines, size, cost: wider * self.per_line() + excess })
+        Some(Form { lines, size, cost: wider * self.per_line() + excess + thinness })
     }
 
     /// Up to `most` of the arrows, each with the pieces of its path that lie on the page.
@@ -331,7 +335,7 @@ impl Search<'_> {
     fn tied(&mut self, forms: &[Form]) {
         let feet = self.feet();
         let (wide, high) = self.occupancy.bounds.half;
-        let farthest = ((2.0 * wide.max(high) / self.em()) as i32).min(50);
+        let farthest = ((2.0 * wide.max(high) / self.em()) as i32).min(self.farthest);
         for ring in 2..farthest {
             let steps = (-ring..ring).step_by(1 + ring as usize * feet.len() / 24);
             for (dx, dy) in steps.flat_map(|n| [(n, -ring), (ring, n), (-n, ring), (-ring, -n)]) {

@@ -72,7 +72,7 @@ impl Spots<'_> {
             (1.0, near, 1),
             (0.35, 1.3, 1),
             (1.7, near, 3),
-            (0.35, 2.0, 3),
+            (0.35, 2.3, 3),
             (2.6, near, 6),
         ];
         rows.retain(|&(_, away, _)| is_nearest_lane(away));
@@ -123,7 +123,7 @@ impl Spots<'_> {
             Flow::TopToBottom => {
                 self.at_dot(from);
                 if let Some(turned) = self.parallel() {
-                    self.around(turned, from, 1.0, &[(1.0, 3), (-1.0, 4)]);
+                    self.around(turned, from, 1.0, &[(1.0, 3), (-1.0, 7)]);
                 }
             }
         }

@@ -78,7 +78,9 @@ impl Collector<'_> {
 
     fn call(&mut self, bar: &Bar) {
         let layout = self.layout;
-        let returned = bar.returned.filter(|&returned| layout.is_known(returned));
+        // An answer that comes after the focus needs no room in it.
+        let ends_later = layout.window() == Some(self.span) && bar.to > self.span.1;
+        let returned = bar.returned.filter(|&returned| layout.is_known(returned) && !ends_later);
         let least = (bar.from + layout.view.text_px).min(self.span.1);
 
         for (from, to) in self.pieces((bar.from, bar.to.max(least))) {

@@ -3,6 +3,7 @@
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::session::Annotation;
 
+use crate::base::place::at;
 use crate::layout::texts::{Collector, Need, Owner, Text, Topic};
 
 impl Collector<'_> {
@@ -39,7 +40,8 @@ impl Collector<'_> {
     /// Each cut's verdict stands at one of its ends. The ends alternate from cut to cut.
     fn verdicts(&mut self) {
         for cut in self.layout.cut_lines(self.session) {
-            let end = cut.corners[cut.number % 2 * (cut.corners.len() - 1)];
+            let outer = &cut.corners[cut.number % 2 * (cut.corners.len() - 2)..];
+            let end = at(outer[0].along, (outer[0].across + outer[1].across) / 2.0);
             if !self.holds(end.along) {
                 continue;
             }
