@@ -6,13 +6,17 @@ use lightcone_pictures::{SOURCES, Tally};
 fn audit_every(nth: usize) {
     let mut tally = Tally::default();
     let mut lost = Vec::new();
-    for (_, draw) in SOURCES {
+    for (source, draw) in SOURCES {
+        let mut own = Tally::default();
         draw(nth, &mut |picture| {
             tally.add(&picture.report);
+            own.add(&picture.report);
             let findings = picture.report.findings.iter();
             let silent = findings.filter(|finding| matches!(finding.kind, Kind::Missing | Kind::TooSmall));
             lost.extend(silent.map(|finding| format!("{}, {}: {finding}", picture.name, picture.size)));
         });
+        // The larger sources must not hide a bad one.
+        assert!(own.clean * 100 >= own.pictures * 96, "{source}: {own}");
     }
 
     assert_eq!(lost, [""; 0]);
