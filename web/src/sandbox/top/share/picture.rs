@@ -40,8 +40,6 @@ const DENSITY: f64 = 2.0;
 const AT_ONCE: usize = 4;
 /// Warn about a picture longer than this, which fits no screen or page.
 const STRIP_PX: f64 = 4_000.0;
-/// Warn about text smaller than this.
-const SMALL_PX: f64 = 7.0;
 /// The limit on step pictures per export. More would take hundreds of megabytes.
 const MOST_STEPS: usize = 500;
 
@@ -194,13 +192,14 @@ pub fn Picture(props: &ShareProps) -> Html {
     };
     let steps = if choice.shown == Shown::Steps { laid.steps(&*work.run.session()).len() } else { 0 };
     let too_many = steps > MOST_STEPS;
+    let warning = laid.warning(&*work.run.session(), now);
     html! {
         <>
             { options(&choice, &status) }
             <img class="share-sight" src={sight} alt="The picture" />
             { props.omissions() }
             <p class="small" hidden={!is_strip}>{ "The whole run makes a very long picture. Enter a start and an end time, or choose a size." }</p>
-            <p class="small" hidden={laid.text_px() >= SMALL_PX}>{ "At this size the text would be very small. Choose a shorter part of the run." }</p>
+            <p class="small" hidden={warning.is_none()}>{ warning.as_ref().map(|warning| format!("{warning}. Choose a shorter part of the run.")) }</p>
             <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MOST_STEPS}.") } else { ".".to_owned() }) }</p>
             <div class="row" hidden={too_many}>{ buttons(choice.shown, svg, &saving) }</div>
             <p role="status" class="told">{ (*status).clone() }</p>
