@@ -42,7 +42,7 @@ fn char_width(c: char) -> u16 {
 /// A text and its shorter wordings, from long to short. Each drops whole words, and keeps the value.
 ///
 /// A call, such as `put x 1 → ok` or `get x → 3`, has its value at the end, so it drops its first words. Any other text
-/// drops its last words for an ellipsis, but not the first word with a digit.
+/// drops its last words for an ellipsis, but neither the first word with a digit nor a negation.
 pub(crate) fn wordings(text: &str) -> Vec<String> {
     /// The most bytes of a shortened text. A line of a log can have thousands.
     const LONGEST: usize = 200;
@@ -56,11 +56,18 @@ pub(crate) fn wordings(text: &str) -> Vec<String> {
             call.match_indices(' ').filter(|&(space, _)| space <= value && call.len() - space < LONGEST);
         all.extend(request.into_iter().chain(spaces.map(|(space, _)| &call[space + 1..])).map(str::to_owned));
     } else {
-        let value = text.find(|c: char| c.is_ascii_digit()).unwrap_or(0);
+        let value = text.find(|c: char| c.is_ascii_digit()).max(last_negation(text)).unwrap_or(0);
         let spaces = text.rmatch_indices(' ').filter(|&(space, _)| value < space && space < LONGEST);
         all.extend(spaces.map(|(space, _)| elided(&text[..space])));
     }
     all
+}
+
+fn last_negation(text: &str) -> Option<usize> {
+    let mut starts = text.rmatch_indices(' ').map(|(space, _)| space + 1);
+    let word =
+        |start: usize| text[start..].split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default();
+    starts.find(|&start| matches!(word(start), "no" | "not" | "none" | "nothing" | "never"))
 }
 
 fn elided(start: &str) -> String {
@@ -94,11 +101,6 @@ pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
     };
     let fitting = (1..letters.len()).map(cut).take_while(|short| width(short, size) <= room);
     fitting.last().unwrap_or_else(|| name.to_owned())
-}
-
-/// The suffix of an abbreviated word. Words in `-able` keep their ending, or `committable` would read as `committed`.
-pub(crate) fn mark_of_cut(word: &str) -> &'static str {
-    if word.ends_with("able") { "’ble" } else { "." }
 }
 
 /// The distance between the lines of a wrapped text, in em.
@@ -212,7 +214,8 @@ mod tests {
         assert_eq!(wordings("put x 1 → ok")[1..], ["put x 1", "x 1", "1"]);
         assert_eq!(wordings("get x → 3")[1..], ["x → 3", "→ 3"]);
         assert_eq!(wordings("accept 1.A coffee")[1..], ["accept 1.A…"]);
-        assert_eq!(wordings("do not transfer")[1..], ["do not…", "do…"]);
+        assert_eq!(wordings("do not transfer")[1..], ["do not…"]);
+        assert_eq!(wordings("knows nothing").len(), 1);
         assert_eq!(wordings("prepare 1.A").len(), 1);
     }
 

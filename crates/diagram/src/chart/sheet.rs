@@ -5,7 +5,7 @@ use super::draw::caption;
 use super::panel::{self, Labels};
 use super::plot::exact;
 use super::{Axis, Plot, PlotLayout, Size};
-use crate::base::text::{bold_width, width};
+use crate::base::text::{bold_width, shorten, width};
 
 /// The outer margin, in px.
 pub(super) const EDGE: f64 = 4.0;
@@ -179,12 +179,7 @@ pub(super) fn wrapped(text: &str, most: f64, width: impl Fn(&str) -> f64) -> Vec
     rows
 }
 
-/// Truncates `text` with an ellipsis to at most `most` px.
+/// Shortens `text` to at most `most` px, if need be to a bare ellipsis.
 pub(super) fn shortened(text: &str, most: f64, text_px: f64) -> String {
-    if width(text, text_px) <= most {
-        return text.to_owned();
-    }
-    let ends = text.char_indices().map(|(end, _)| end);
-    let end = ends.take_while(|&end| width(&text[..end], text_px) + text_px <= most).last();
-    format!("{}…", &text[..end.unwrap_or(0)])
+    shorten(text, text_px, most).unwrap_or_else(|| "…".to_owned())
 }

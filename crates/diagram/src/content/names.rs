@@ -3,15 +3,15 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 
-use crate::base::text::mark_of_cut;
-
 /// Abbreviates a word of more than six letters: `follower` becomes `foll.`
 pub(crate) fn abbreviation(word: &str) -> String {
     if word.chars().count() <= 6 {
         return word.to_owned();
     }
+    // Without its ending, `committable` would read as `committed`.
+    let ending = if word.ends_with("able") { "’ble" } else { "." };
     let few: String = word.chars().take(4).collect();
-    [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), mark_of_cut(word)].concat()
+    [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), ending].concat()
 }
 
 /// The label of a partition or cut, such as `partition A B | C D E`. `None` for other actions.

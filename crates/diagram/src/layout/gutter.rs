@@ -47,12 +47,21 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
                 lane.clock.segments().iter().map(|segment| words_of(segment, segment.from, corrected));
             states.map(|words| bold_width(&words, text)).fold(0.0, f64::max)
         });
+        // Between close lanes, the role follows the name in one line. Only its epoch may be dropped then.
+        let statuses = session.trace().lane(node).into_iter().flat_map(|lane| &lane.statuses);
+        let bare = statuses.filter_map(|&(_, status)| Some(width(status?.role, text))).fold(0.0, f64::max);
+        let name = if head_lines(lanes.gap, text) < 3 { name + bare } else { name };
         name.max(clock).max(roles(session, node).map(|role| width(&role, text)).fold(0.0, f64::max))
     });
     let wide = widest.fold(0.0, f64::max) + text * 2.0;
     // Round up in large steps, so that a slightly longer word does not shift the diagram.
     let steps = (wide / (text * STEP)).ceil();
     (steps * text * STEP).clamp(text * GUTTER.0, text * GUTTER.1).max(least).ceil()
+}
+
+/// The number of lines that fit the head of a horizontal lane.
+pub(crate) fn head_lines(gap: f64, text: f64) -> usize {
+    ((gap - text * 0.4) / (text * 1.25)) as usize
 }
 
 /// The number of lines over which roles must be staggered for `role` to fit between its neighbours.

@@ -14,7 +14,7 @@ use crate::content::names::name_of;
 use crate::content::stale::Stale;
 use crate::content::status::{clock_words, tells_clocks};
 use crate::layout::Layout;
-use crate::layout::gutter::{APART, LINE, parts, role_lines};
+use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines};
 use crate::layout::names;
 use crate::shapes::pen::Pen;
 
@@ -156,19 +156,17 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
             .target(Target::Lane(node))
             .title(title.clone());
     };
-    // The number of text lines that fit between two lanes.
-    let lines = ((layout.lanes.gap - text * 0.4) / (text * 1.25)).floor();
     let state = [summary.role.as_str(), summary.condition, &summary.clock];
     let classes = ["head-role", "head-condition", "head-clock"];
     let mut below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
-    if lines >= 3.0 {
+    if head_lines(layout.lanes.gap, text) >= 3 {
         if let Some(upper) = upper.first() {
             put(pen, "name~upper", "head-name", x, y - text * 1.5, size, room, upper);
         }
         put(pen, "name", "head-name", x, y - text * 0.1, size, room, &name);
         // A client's lane may be thinner than the others. A fault matters more than the role.
-        let fitting = ((layout.lanes.gap_of(node) - text * 0.4) / (text * 1.25)) as usize - 1;
+        let fitting = head_lines(layout.lanes.gap_of(node), text) - 1;
         if below.len() > fitting && (node.is_client() || !summary.condition.is_empty()) {
             below.retain(|&(_, class)| class != "head-role");
         }

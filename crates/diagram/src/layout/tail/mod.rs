@@ -233,6 +233,8 @@ impl Tail {
         self.rows = nodes.iter().enumerate().map(row).collect();
         self.room = (step - APART - self.name, height);
         self.blocks = (0..headed).map(|block| left + step * block as f64).collect();
+        // The names of the nodes without a row stand below the last row.
+        let lines = lines + usize::from(!self.more.is_empty() && nodes.len() % lines == 0);
         let bottom = self.place_note(EDGE + across, top + height * lines as f64);
         self.size = ((bottom + 0.3) * text).ceil();
     }
