@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import test from "node:test";
 
-import { cleanUp } from "./clean-up.mjs";
 import { address } from "./browser.mjs";
+import { cleanUp } from "./clean-up.mjs";
 import { ready, script, until } from "./hands.mjs";
 import { open, sweep } from "./harness.mjs";
 import { COURSE } from "./in-labs.mjs";

@@ -5,8 +5,8 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 
-import { cleanUp } from "./clean-up.mjs";
 import { inFirefox, root } from "./browser.mjs";
+import { cleanUp } from "./clean-up.mjs";
 import { loosened } from "./firefox.mjs";
 
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".wasm": "application/wasm" };

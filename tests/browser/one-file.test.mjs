@@ -7,8 +7,8 @@ import { join } from "node:path";
 import test from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { cleanUp } from "./clean-up.mjs";
 import { download, inFirefox } from "./browser.mjs";
+import { cleanUp } from "./clean-up.mjs";
 import { loosened } from "./firefox.mjs";
 import { openProtocol, pause, playhead, press, ready, script, sharing, telling, toNode, until } from "./hands.mjs";
 import { open, sweep } from "./harness.mjs";
