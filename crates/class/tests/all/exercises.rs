@@ -142,7 +142,7 @@ fn seeds_give_fresh_sketches_and_sheets_keep_the_key_apart() {
 }
 
 #[test]
-fn a_key_shows_each_clock_straight_below_the_name_of_its_event() {
+fn a_key_shows_each_clock_below_the_name_of_its_event() {
     lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
     let exercise = exercise(ExerciseKind::Vector, 4, 1);
     let svg = exercise.picture(true, Theme::Light).0;
@@ -154,8 +154,9 @@ fn a_key_shows_each_clock_straight_below_the_name_of_its_event() {
     };
     for blank in &exercise.blanks {
         let (name, clock) = (place(&blank.label), place(&format!("[{}]", blank.answer)));
+        // Each may step aside for an arrow, but still begins or ends at the dot.
         assert!(
-            (name[0] - clock[0]).abs() < 6.0 && name[1] < clock[1],
+            (name[0] - clock[0]).abs() < 20.0 && name[1] + 20.0 < clock[1],
             "{}: {name:?}, {clock:?}",
             blank.label
         );

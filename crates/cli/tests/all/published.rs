@@ -145,7 +145,7 @@ fn a_text_without_room_is_a_warning_and_fails_only_the_audit() {
         r#"{{ at = "0s", do = "note", event = "C:2", text = "{}" }},"#,
         "a very long note ".repeat(55)
     );
-    fs::write(&file, template.replacen("script = [\n", &format!("script = [\n{note}\n"), 1)).expect("a file");
+    fs::write(&file, template.replacen("]\n+++", &format!("{note}\n]\n+++"), 1)).expect("a file");
     let strict = lightcone(&["lab", "check", "--strict", &file]);
     assert_eq!(strict.code, 0, "{}", strict.out);
     assert!(

@@ -85,8 +85,11 @@ fn out_of_frame(layout: &Layout, focus: &Marks, window: (f64, f64)) -> Option<Fl
     let along = |&id: &EventId| layout.event_at(id).map(|(x, y)| layout.view.flow.place(x, y).along);
     let reach = focus.events.iter().filter_map(along).fold(window, |(from, to), x| (from.min(x), to.max(x)));
     let long = window.1 - window.0;
-    let room =
-        if layout.window() == Some(window) { layout.room() * most_screens(&layout.view) } else { long };
+    let room = if layout.window() == Some(window) {
+        (layout.room() + layout.tail_excess()) * most_screens(&layout.view)
+    } else {
+        long
+    };
     let needs = reach.1 - reach.0;
     (needs > room.min(long) + 1.0).then_some(Flaw::OutOfFrame { needs, room })
 }

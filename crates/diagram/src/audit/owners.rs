@@ -55,7 +55,8 @@ impl<'a> Body<'a> {
         );
 
         let shares = |written: &Written<'_>, arrow: &Shape| {
-            texts.iter().any(|text| self.stands_for(written, text) && self.is_of(text, arrow))
+            self.lies_along_last_arrow(written)
+                || texts.iter().any(|text| self.stands_for(written, text) && self.is_of(text, arrow))
         };
         let bounds =
             Area::between(self.scene.flow, at(self.window.0, 0.0), at(self.window.1, layout.across()));
@@ -77,13 +78,28 @@ impl<'a> Body<'a> {
         }
         self.require_frames(session, frame, &mut report);
 
-        for written in self.written.iter().filter(|written| !written.shape.is("dim")) {
+        for written in self
+            .written
+            .iter()
+            .filter(|written| !written.shape.is("dim") && !self.lies_along_last_arrow(written))
+        {
             let owners = texts.iter().filter(|text| self.stands_for(written, text));
             if owners.map(|text| self.is_at_its_mark(written, text)).max() == Some(false) {
                 report.findings.push(Finding::new(Kind::Misplaced, written.shape.kind(), &written.content));
             }
         }
         report
+    }
+
+    /// The last message is drawn much heavier than all others. For a label that lies along it, they are background.
+    fn lies_along_last_arrow(&self, written: &Written<'_>) -> bool {
+        let area = written.area();
+        let is_along = |arrow: &Mark<'_>| {
+            let (cos, sin) = Area::along(arrow.lines[0]).turn;
+            (cos * area.turn.1 - sin * area.turn.0).abs() < 0.02 && arrow.distance(&area) < written.size / 2.0
+        };
+        written.shape.is("last")
+            && self.arrows.iter().filter(|arrow| arrow.shape.is("last-arrow")).any(is_along)
     }
 
     /// A sketch's frames have their names in a margin of their own.

@@ -65,7 +65,7 @@ fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(100))));
     let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
     let names: Vec<_> = heads.filter(|shape| is(shape, "head-name")).filter_map(level).collect();
-    let whole: Vec<&str> = names.iter().map(|name| &*name.3).collect();
+    let whole: Vec<&str> = names.iter().map(|name| name.3).collect();
     assert_eq!(whole, ["x SF", "Madrid", "x Madrid", "WW WW", "y M", "c1"]);
     for (place, one) in names.iter().enumerate() {
         for other in names[place + 1..].iter().filter(|other| (other.2 - one.2).abs() < 12.0) {

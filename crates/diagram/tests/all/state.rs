@@ -373,3 +373,25 @@ fn the_write_to_a_stale_leader_is_a_highlight() {
             && trace.received_at(id).any(|message| message.node.is_client()))
     );
 }
+
+#[test]
+fn in_a_duel_the_last_label_lies_along_its_arrow() {
+    let session = usual("paxos");
+    let trace = session.trace();
+    let layout = Layout::new(
+        &*session,
+        &showing(&["auto"]),
+        Space { px_per_s: Layout::natural_zoom(&*session), ..SPACE },
+    );
+
+    let mut along = 0;
+    for &id in trace.order().iter().take(22).filter(|id| !id.node.is_client()) {
+        let scene = layout.scene(&*session, &Frame::at(trace.event(id).unwrap().key));
+        for label in layer(&scene, "said").filter(|shape| is(shape, "last") && !is(shape, "client")) {
+            // Only a very steep arrow has its label upright beside it.
+            assert!(layer(&scene, "said").all(|shape| shape.key != "last-label~leader"), "{label:?}");
+            along += usize::from(matches!(label.geometry, Geometry::Text { rotate, .. } if rotate != 0.0));
+        }
+    }
+    assert!(along > 8, "{along}");
+}

@@ -12,13 +12,19 @@ pub const HIDES_TEXT: usize = 5;
 pub const WRAPPED: usize = 6;
 /// The text lies across a lane, although there is room between the lanes.
 pub const OVER_LANE: usize = 6;
+/// The last message's label does not lie along its arrow.
+pub const UPRIGHT_LAST: usize = 6;
+/// An arrow crosses an event's name or timestamp. The audit reports that, but the two must stay in one column.
+pub const ARROW_THROUGH_PAIR: usize = 7;
 /// The text needs a leader line. Its length comes on top.
 pub const TIED: usize = 10;
 pub const OVER_OWN_ARROW: usize = 11;
-/// The text lies along a lane, or is about one node and covers the lane of another.
+/// The text lies along a lane. A node's own text pays twice for covering another node's lane.
 pub const ON_LANE: usize = 13;
 pub const LEADER_THROUGH_TEXT: usize = 14;
 pub const TOO_MUCH_IF_WANTED: usize = 21;
+/// An arrow crosses a text in its own bar. The audit reports that, but a very long leader line would be worse.
+pub const ARROW_THROUGH_BAR: usize = 28;
 /// The text is hard to read or misleads: it covers a mark or another arrow, or stands nearer to one.
 pub const FLAW: usize = 80;
 /// A required text is left out rather than cost this much, since it would hide more than it tells.

@@ -42,7 +42,7 @@ const ROUNDS: [fn(&Text) -> Option<Effort>; 5] = [
     |text| (text.class == "violation-text").then_some((1, 3 * TIED)),
     |text| text.is_required().then_some((1, TIED)),
     |text| (text.topic == Topic::Sentence).then_some((1, FLAW)),
-    |text| (text.need == Need::Wanted).then_some((2, TIED)),
+    |text| (text.need == Need::Wanted).then_some((1 + usize::from(text.topic == Topic::Count), TIED)),
     |text| Some((usize::MAX, limit(text))),
 ];
 
@@ -118,8 +118,8 @@ fn limit(text: &Text) -> usize {
     match text.need {
         Need::Required => TOO_MUCH_IF_REQUIRED,
         Need::Wanted => TOO_MUCH_IF_WANTED,
-        Need::Optional if text.topic == Topic::Repeat => 1,
-        Need::Optional if text.topic == Topic::Clock => 3,
+        Need::Optional if text.topic == Topic::Repeat && matches!(text.owner, Owner::Bars(_)) => 1,
+        Need::Optional if matches!(text.topic, Topic::Repeat | Topic::Clock) => 3,
         Need::Optional => TOO_MUCH_IF_OPTIONAL,
     }
 }

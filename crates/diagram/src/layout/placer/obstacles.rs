@@ -229,7 +229,12 @@ impl Survey<'_> {
         // The arrow ends in its head, a cross, or the sign of a held message.
         let Some(shaft) = Shaft::of(arrow, &layout.lanes).filter(|_| arrow.from != arrow.to) else { return };
         let part = layout.seen_part(arrow);
-        let end = shaft.after(if part < 1.0 { part } else { 1.0 - shaft.part(layout.view.text_px * 0.9) });
-        self.square(Kind::Mark, layout.view.flow.xy(end), (0.0, 0.0), if arrow.held { 7.5 } else { 6.0 });
+        let point = |part: f64| layout.view.flow.xy(shaft.after(part));
+        if part < 1.0 {
+            return self.square(Kind::Mark, point(part), (0.0, 0.0), if arrow.held { 7.5 } else { 5.5 });
+        }
+        let em = layout.view.text_px;
+        let [from, to] = [1.35, 0.35].map(|back| point(1.0 - shaft.part(back * em)));
+        self.occupancy.add(Kind::Mark, Area::along(Line { from, to }).padded(0.0, em * 0.36), None);
     }
 }

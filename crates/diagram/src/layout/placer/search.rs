@@ -7,8 +7,8 @@ use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::costs::{
-    CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, ON_LANE, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED,
-    WRAPPED,
+    ARROW_THROUGH_BAR, ARROW_THROUGH_PAIR, CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, ON_LANE,
+    OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, UPRIGHT_LAST, WRAPPED,
 };
 use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 use crate::layout::placer::spots::{Spot, Spots};
@@ -106,7 +106,8 @@ impl Search<'_> {
             });
         }
 
-        let lines = wrap_into(&self.text.wordings[wording], count);
+        let lines = Some(wrap_into(&self.text.wordings[wording], count))
+            .filter(|lines| count == 1 || lines.last().is_some_and(|last| last != "…"))?;
         let wide =
             Some(widest(&lines)).filter(|&wide| wide < LONGEST_LINE || self.text.topic != Topic::Sentence)?;
         let high = (lines.len() as f64 - 1.0) * LEADING + 1.04;
@@ -182,7 +183,12 @@ impl Search<'_> {
     fn try_all(&mut self, form: &Form, spots: &mut Spots<'_>, mark: &[Area], arrow: Option<u32>) {
         for spot in spots.list.drain(..) {
             let Some(cost) = self.cost(&spot, form.cost) else { continue };
-            let cost = cost + if spot.is_inside { 0 } else { self.confusion(&spot.area, mark) };
+            let cost = cost
+                + if spot.is_inside || self.is_along_last(&spot.area) {
+                    0
+                } else {
+                    self.confusion(&spot.area, mark)
+                };
             self.keep(form, Spot { cost, ..spot }, None, arrow);
             if cost >= FLAW
                 && self.text.topic == Topic::Sentence
@@ -200,6 +206,11 @@ impl Search<'_> {
         }
     }
 
+    /// Whether this is the last message's label, lying along its heavy arrow. Thin arrows pass behind it.
+    fn is_along_last(&self, area: &Area) -> bool {
+        self.sight.is_some() && self.text.topic == Topic::Message && area.turn.1 != 0.0
+    }
+
     fn is_own(&self, obstacle: &Obstacle) -> bool {
         let Owner::Arrows(places) = &self.text.owner else { return obstacle.target == self.text.target };
         let target = |&place: &u32| Some(Target::Message(self.layout.event_layout.arrows[place as usize].id));
@@ -213,7 +224,15 @@ impl Search<'_> {
             let (from, to) = spot.area.corners(flow);
             (first - from.along).max(to.along - last)
         });
-        let cost = spot.cost + more + (hidden / self.em()).ceil() as usize;
+        let is_upright_last =
+            self.sight.is_some() && self.text.topic == Topic::Message && !self.is_along_last(&spot.area);
+        let is_on_wrong_side =
+            self.text.is_paired && (spot.area.y > spot.foot.1) != (self.text.topic == Topic::Stamp);
+        let cost = spot.cost
+            + more
+            + UPRIGHT_LAST * usize::from(is_upright_last)
+            + FLAW * usize::from(is_on_wrong_side)
+            + (hidden / self.em()).ceil() as usize;
         if cost >= self.limit
             || !self.occupancy.bounds.holds(&spot.area)
             || self.shunned.iter().any(|shunned| shunned.overlaps(&spot.area))
@@ -222,12 +241,17 @@ impl Search<'_> {
         }
 
         let cost_of = |obstacle: &Obstacle| match obstacle.kind {
+            Kind::Lane | Kind::Rule | Kind::Arrow if self.is_along_last(&spot.area) => 1,
             Kind::Lane => self.cost_of_lane(&spot.area),
             Kind::Rule if spot.is_inside => 0,
-            Kind::Rule if flow == Flow::TopToBottom && spot.area.turn.0 > 0.9 => 2 * OVER_RULE,
+            Kind::Rule if self.is_sketch || flow == Flow::TopToBottom && spot.area.turn.0 > 0.9 => {
+                2 * OVER_RULE
+            }
             Kind::Rule => OVER_RULE,
             Kind::Leader => LEADER_THROUGH_TEXT,
             Kind::Arrow if obstacle.target.is_some() && self.is_own(obstacle) => OVER_OWN_ARROW,
+            Kind::Arrow if spot.is_inside => ARROW_THROUGH_BAR,
+            Kind::Arrow if self.text.is_paired => ARROW_THROUGH_PAIR,
             Kind::Bar if spot.is_inside && self.is_own(obstacle) => 0,
             Kind::Arrow | Kind::Bar | Kind::Dot | Kind::Mark => FLAW,
             Kind::OptionalText if self.sight.is_some() => HIDES_TEXT * usize::from(!self.is_own(obstacle)),
@@ -245,7 +269,7 @@ impl Search<'_> {
         match self.text.owner {
             _ if is_parallel => ON_LANE,
             _ if are_narrow => OVER_RULE,
-            Owner::Lane { .. } => ON_LANE,
+            Owner::Lane { .. } => 2 * ON_LANE,
             _ => OVER_LANE,
         }
     }
@@ -282,11 +306,19 @@ impl Search<'_> {
         let is_rival = match (obstacle.kind, &self.text.owner, &self.text.about) {
             (Kind::Arrow, Owner::Arrows(_), _) | (Kind::Bar, Owner::Bars(_), _) => !self.is_own(obstacle),
             (Kind::Dot, &Owner::Dot(dot) | &Owner::Tick(dot), About::Event(..)) => dot != middle,
-            (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => from.across != middle.across,
+            (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => {
+                // A role at an earlier event would tell of the change too soon.
+                from.across != middle.across
+                    || self.text.topic == Topic::Role && middle.along < from.along - 1.0
+            }
             (Kind::Lane, Owner::Lane { from, .. } | Owner::Tick(from), _)
                 if self.text.topic != Topic::Count =>
             {
                 flow == Flow::LeftToRight && (from.across - middle.across).abs() > self.layout.lanes.gap / 2.0
+            }
+            // A call's label on the next lane would read as that client's.
+            (Kind::Lane, Owner::Bars(bars), About::Call { .. }) => {
+                flow == Flow::LeftToRight && middle.across > bars[0].1.across
             }
             _ => false,
         };

@@ -118,7 +118,7 @@ impl Spots<'_> {
         let is_short = self.size.half.0 < self.em() * 3.5;
         match self.flow() {
             Flow::LeftToRight => {
-                self.around(self.size, from, 1.0, &[(1.0, 0), (-1.0, 1), (0.0, if is_short { 2 } else { 6 })])
+                self.around(self.size, from, 1.0, &[(1.0, 0), (-1.0, 2), (0.0, if is_short { 2 } else { 6 })])
             }
             Flow::TopToBottom => {
                 self.at_dot(from);
@@ -127,9 +127,9 @@ impl Spots<'_> {
                 }
             }
         }
-        for (later, cost) in [(2.0, 2), (4.0, 3), (6.0, 4)] {
+        for (later, cost) in [(2.0, 2), (4.0, 4), (6.0, 6), (8.0, 8)] {
             let along = from.along + later * self.em();
-            if along + 2.0 * self.em() < until {
+            if along + 2.0 * self.em() < until && (later == 2.0 || self.flow() == Flow::LeftToRight) {
                 self.around(self.size, at(along, from.across), 1.0, &[(1.0, cost)]);
             }
         }
@@ -151,21 +151,37 @@ impl Spots<'_> {
             self.along_line(line, &parts);
         }
 
-        // The side on which `room` claims space comes first.
+        self.beside_line(line, &parts);
+    }
+
+    fn beside_line(&mut self, line: Line, parts: &[f64]) {
+        let flow = self.flow();
+        let [from, to] = [line.from, line.to].map(|(x, y)| flow.place(x, y));
         let half = self.half(self.size);
+        let air = self.em() * 0.3;
         let [long, wide] = [to.along - from.along, to.across - from.across].map(f64::abs);
-        let clear = half.along * wide + half.across * long + long.hypot(wide) * self.em() * 0.3;
-        let (dx, dy) =
-            flow.xy(if wide > long * 0.4 { at(clear / wide, 0.0) } else { at(0.0, -clear / long.max(1e-9)) });
+
+        // The text moves off the line in one direction, or touches it with a corner. The side on which `room` claims
+        // space comes first.
+        let clear = half.along * wide + half.across * long + long.hypot(wide) * air;
+        let straight =
+            if wide > long * 0.4 { at(clear / wide, 0.0) } else { at(0.0, -clear / long.max(1e-9)) };
+        let corner = at(half.along + air, (half.across + air).copysign(from.across - to.across));
         let first = if flow == Flow::LeftToRight { 1.0 } else { -1.0 };
-        for sides in [&[first, -first][..], &[0.0]] {
-            for (x, y) in parts.iter().map(|&part| line.point(part)) {
-                for middle in sides.iter().map(|side| (x + side * dx, y + side * dy)) {
-                    // Beyond the arrow's own lanes, a label looks like an event's name.
-                    let across = flow.place(middle.0, middle.1).across;
-                    let is_beyond =
-                        wide > lanes.gap / 2.0 && (across - from.across) * (across - to.across) > 0.0;
-                    self.add(self.size, middle, (x, y), if is_beyond { 9 } else { 0 });
+
+        let shaft = Area::along(line);
+        let crosses_gap = flow == Flow::LeftToRight && wide > self.layout.lanes.gap / 2.0;
+        for (shift, sides) in [(straight, &[first, -first][..]), (corner, &[first, -first]), (corner, &[0.0])]
+        {
+            let (dx, dy) = flow.xy(shift);
+            for (foot, side) in
+                parts.iter().flat_map(|&part| sides.iter().map(move |side| (line.point(part), side)))
+            {
+                let (x, y) = (foot.0 + side * dx, foot.1 + side * dy);
+                // Beyond the arrow's own lanes, a label looks like an event's name. Beyond its ends, it floats.
+                let is_beyond = crosses_gap && (y - from.across) * (y - to.across) > 0.0;
+                if (Area { x, y, ..self.size }).padded(2.5 * air, 2.5 * air).overlaps(&shaft) {
+                    self.add(self.size, (x, y), foot, if is_beyond { 9 } else { 0 });
                 }
             }
         }
@@ -184,11 +200,11 @@ impl Spots<'_> {
         };
 
         let shape = Area { turn: rightwards.turn, ..self.size };
-        let away = shape.half.1 + self.em() * 0.22;
+        let [away, past_head] = [0.22, 0.42].map(|gap| shape.half.1 + gap * self.em());
         let fits = |part: &&f64| part.min(1.0 - **part) * 2.0 * rightwards.half.0 > shape.half.0;
         for (x, y) in parts.iter().filter(fits).map(|&part| line.point(part)) {
-            for up in [away, -away] {
-                self.add(shape, (x + up * sin, y - up * cos), (x, y), cost);
+            for (up, more) in [(away, 0), (-away, 0), (past_head, 1), (-past_head, 1)] {
+                self.add(shape, (x + up * sin, y - up * cos), (x, y), cost + more);
             }
         }
     }

@@ -151,6 +151,11 @@ impl Layout {
         px / self.view.text_px
     }
 
+    /// The px by which the last rows or a note take the tail beyond the largest share. No author can help that.
+    pub(crate) fn tail_excess(&self) -> f64 {
+        (self.tail.size - self.space.along_px * SHARE.1).max(0.0)
+    }
+
     /// The nodes that have a lane to themselves.
     fn single_lanes(&self) -> impl Iterator<Item = NodeId> + '_ {
         let is_single =
@@ -200,8 +205,9 @@ impl Tail {
         let room = layout.tail_room() - top;
         let most = ((room / LINE.0) as usize).max(ROWS) * abreast;
         let all_rows = (top + nodes.len().div_ceil(abreast) as f64 * LINE.0) * text;
-        let shows_all =
-            layout.view.named_state().is_some() && all_rows <= layout.space.along_px * ALL_ROWS_SHARE;
+        let shows_all = layout.view.named_state().is_some()
+            && nodes.len() <= most + 2 * abreast
+            && all_rows <= layout.space.along_px * ALL_ROWS_SHARE;
         if nodes.len() > most && !shows_all {
             self.more = nodes.split_off(most - 1);
         }

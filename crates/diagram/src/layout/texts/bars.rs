@@ -27,7 +27,11 @@ impl Collector<'_> {
     /// Cuts a range into pieces that get a label each, so that one is in sight wherever the reader scrolls.
     fn pieces(&self, range: (f64, f64)) -> Vec<(f64, f64)> {
         let Some((from, to)) = self.clipped(range) else { return Vec::new() };
-        let count = if self.layout.window().is_some() { 1.0 } else { ((to - from) / AGAIN).round().max(1.0) };
+        let count = match self.layout.window() {
+            Some(_) => 1.0,
+            None if self.is_figure => ((to - from) / AGAIN).floor().max(1.0),
+            None => ((to - from) / AGAIN).ceil(),
+        };
         let edge = |piece: u32| from + (to - from) * f64::from(piece) / count;
         (0..count as u32).map(|piece| (edge(piece), edge(piece + 1))).collect()
     }

@@ -208,7 +208,7 @@ impl Collector<'_> {
         }
         let need = match (focus, after.weight) {
             (Some(_), Weight::Thick) if !is_same => Need::Required,
-            (None, Weight::Thin) => Need::Optional,
+            (None, Weight::Thin) if is_same => Need::Optional,
             _ => Need::Wanted,
         };
         Some(Text { need, is_bold: true, hue: after.epoch.map(hue), ..text })
@@ -235,13 +235,16 @@ impl Collector<'_> {
         let view = &self.layout.view;
         let has_names = is_recorded(self.session.scenario()) && view.labels != Labels::None;
         for (lane, id) in self.events() {
-            if view.stamps != Stamps::None {
-                self.texts.extend(self.stamp(id));
-            }
+            let stamp = if view.stamps == Stamps::None { None } else { self.stamp(id) };
             // A fold is labelled by its first event.
-            if has_names && !self.layout.folds.is_quiet(lane, id.index) {
-                self.texts.extend(self.name(lane, id));
-            }
+            let name = if has_names && !self.layout.folds.is_quiet(lane, id.index) {
+                self.name(lane, id)
+            } else {
+                None
+            };
+            let is_paired =
+                stamp.is_some() && name.is_some() && view.flow == Flow::LeftToRight && self.is_figure;
+            self.texts.extend([stamp, name].into_iter().flatten().map(|text| Text { is_paired, ..text }));
         }
     }
 

@@ -133,7 +133,7 @@ impl Collector<'_> {
             let label = self.label(sent);
             self.texts.push(Text {
                 topic: Topic::Repeat,
-                series: Some((label.wordings[0].clone(), 3.0)),
+                series: Some((label.wordings[0].clone(), 2.0)),
                 ..label
             });
         }
@@ -148,14 +148,7 @@ impl Collector<'_> {
 
         let class = if arrow.client { "label last client" } else { LAST };
         let label = Some(self.label(vec![place])).filter(|label| !label.wordings[0].trim().is_empty())?;
-        Some(Text {
-            key: "last-label".to_owned(),
-            class,
-            size: 1.12,
-            is_bold: true,
-            hue: arrow.epoch,
-            ..label
-        })
+        Some(Text { key: "last-label".to_owned(), class, is_bold: true, hue: arrow.epoch, ..label })
     }
 
     /// The number of rounds in each fold of routine messages. A focus dims those folds, and needs no counts.

@@ -30,6 +30,8 @@ pub(crate) struct Text {
     /// The font size in em.
     pub size: f64,
     pub is_bold: bool,
+    /// Whether its event has both a name, which stands above the lane, and a timestamp, which stands below.
+    pub is_paired: bool,
     pub hue: Option<u8>,
     pub target: Option<Target>,
     /// The instant from which the text applies.
@@ -116,6 +118,7 @@ impl Text {
             topic,
             size: 1.0,
             is_bold: false,
+            is_paired: false,
             hue: None,
             target: None,
             from: (Ns::ZERO, 0),
