@@ -23,7 +23,7 @@ pub(super) struct Body<'a> {
     dots: Vec<Mark<'a>>,
     arrows: Vec<Mark<'a>>,
     bars: Vec<Mark<'a>>,
-    /// All that is drawn of messages, faint or not.
+    /// The messages' shafts, heads and dotted paths, routine ones too.
     messages: Vec<Mark<'a>>,
 }
 

@@ -69,7 +69,7 @@ impl Layout {
         best
     }
 
-    /// What the places of the required texts cost in all, and a claim for each that is hard to read or has no place.
+    /// The total cost of the required texts' places, and a claim for each that is hard to read or has no place.
     fn strain(&self, session: &dyn Session) -> (usize, Vec<Slot>) {
         let mut sum = 0;
         let mut claims = Vec::new();

@@ -71,7 +71,8 @@ impl Notices {
         now: Key,
         name: &dyn Fn(NodeId) -> String,
     ) {
-        let (em, room) = (self.em, self.width);
+        let em = self.em;
+        let room = self.width;
         let all = view.focus.as_ref().map(|focus| remarks(session, focus)).unwrap_or_default();
         let name = |node| shorten(&name(node), em * BOLD, room / 3.0).unwrap_or_default() + ":";
         let indent = all.iter().map(|it| bold_width(&name(it.0.node), em)).fold(0.0, f64::max) + GAP * em;

@@ -1,4 +1,4 @@
-//! What a text's place can cost, all on one scale. A point is about as bad as standing one em farther away.
+//! The costs of a text's place, all on one scale. A point is about as bad as standing one em farther away.
 
 /// Another mark is nearly as near as the text's own.
 pub const CLOSE_RIVAL: usize = 2;

@@ -1,4 +1,4 @@
-//! What already stands on a page, in a uniform grid for quick queries.
+//! The obstacles on a page, in a uniform grid for quick queries.
 
 use crate::base::scene::Target;
 use crate::layout::geometry::{Area, Line};

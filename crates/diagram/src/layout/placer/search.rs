@@ -36,7 +36,7 @@ struct Form {
 }
 
 pub(super) struct Placement {
-    /// Its cost includes everything.
+    /// The spot's cost is the total, with wrapping, obstacles and leader line.
     pub spot: Spot,
     pub lines: Vec<String>,
     pub leader: Option<Line>,

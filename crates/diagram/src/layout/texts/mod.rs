@@ -92,7 +92,7 @@ pub(crate) enum Topic {
     Clock,
 }
 
-/// What a text appears, fades and changes with.
+/// A text's subject. The text appears, fades and changes with it.
 #[derive(Clone, Debug)]
 pub(crate) enum About {
     /// A lane index and an event.
