@@ -185,6 +185,14 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.marks(event)
     }
 
+    fn headlines(&self, event: EventId) -> Vec<String> {
+        self.engine.headlines(event)
+    }
+
+    fn reads_clock(&self, event: EventId) -> bool {
+        self.engine.reads_clock(event)
+    }
+
     fn call_of(&self, id: MsgId) -> Option<OpId> {
         self.engine.call_of(id)
     }

@@ -103,6 +103,16 @@ pub trait Session {
         Vec::new()
     }
 
+    /// The texts of an event's [headlines](crate::protocol::Ctx::headline), in the order of their declaration.
+    fn headlines(&self, _event: EventId) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Whether an event's handler read the node's wall clock.
+    fn reads_clock(&self, _event: EventId) -> bool {
+        false
+    }
+
     /// A logged event's text; `None` in a simulated run.
     fn words(&self, _event: EventId) -> Option<&str> {
         None

@@ -75,7 +75,8 @@ impl Engine {
     /// Validates the scenario and creates a run with no events yet.
     pub fn start(scenario: Scenario, factory: &'static Factory) -> Result<Box<Engine>, BadScenario> {
         crate::validate::check(&scenario)?;
-        let machine = Machine::new(factory, &scenario)?;
+        let mut machine = Machine::new(factory, &scenario)?;
+        machine.ctx.headlines = Some(Vec::new());
         let set = scenario.node_set();
         let plan = Plan::new(&scenario);
         let lanes = plan.clocks.iter().map(|clock| Lane::new(clock.clone()));

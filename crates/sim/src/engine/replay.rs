@@ -147,7 +147,9 @@ impl Engine {
         let index = activation.and(self.trace.nodes.index(event.node))?;
         let mut ctx = self.machine.replay_ctx();
         let mut past = self.replay(index, event.index - 1, &mut ctx);
-        (ctx.setting.detail, ctx.served) = (Detail::Notes, Some(Vec::new()));
+        ctx.setting.detail = Detail::Notes;
+        ctx.served = Some(Vec::new());
+        ctx.headlines = Some(Vec::new());
         self.repeat(Move { index, from: event.index - 1, to: event.index }, &mut past, &mut ctx);
         Some(ctx)
     }

@@ -210,6 +210,7 @@ impl Engine {
         line.statuses = head(&lane.statuses, lane.statuses.partition_point(|&(from, _)| from <= count));
         line.corrections =
             head(&lane.corrections, lane.corrections.partition_point(|&(from, _)| from <= count));
+        line.headlines = head(&lane.headlines, lane.headlines.partition_point(|it| it.event <= count));
         line.vectors = head(&lane.vectors, activations);
         line.writes = head(&lane.writes, lane.writes.partition_point(|write| write.event <= count));
         for write in line.writes.iter_mut().filter(|write| write.over > count) {

@@ -129,6 +129,16 @@ impl Session for Engine {
         marks
     }
 
+    fn headlines(&self, event: EventId) -> Vec<String> {
+        let ctx = self.repeated(event).filter(|_| !self.trace.begins_write(event));
+        let declared = ctx.and_then(|ctx| ctx.headlines).unwrap_or_default();
+        declared.into_iter().map(|headline| self.scenario.named_of_all(headline.text)).collect()
+    }
+
+    fn reads_clock(&self, event: EventId) -> bool {
+        self.repeated(event).is_some_and(|ctx| ctx.has_read_clock.into_inner())
+    }
+
     fn call_of(&self, id: MsgId) -> Option<OpId> {
         self.machine.protocol.call_of(self.payload(id)?)
     }
@@ -139,7 +149,7 @@ impl Session for Engine {
 
     fn explain(&self, event: EventId) -> Option<EventExplanation> {
         let record = self.trace.event(event)?;
-        let (title, sentence) = self.headline(event, record.kind, record.cause);
+        let (title, sentence) = self.title(event, record.kind, record.cause);
         let named = |text| self.scenario.named(text);
         let of_all = |text| self.scenario.named_of_all(text);
         let mut explained = EventExplanation {
@@ -328,7 +338,7 @@ impl Engine {
         Some(Pending { what, due: due(timer.due), doomed: false, label, epoch: None, routine: false })
     }
 
-    fn headline(&self, event: EventId, kind: EventKind, cause: Cause) -> (String, String) {
+    fn title(&self, event: EventId, kind: EventKind, cause: Cause) -> (String, String) {
         let node = event.node;
         match (kind, cause) {
             (EventKind::Message, Cause::Message(id)) => match self.named_view(id) {

@@ -5,6 +5,7 @@ use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::network::{Decider, SendResult, Sending};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::protocol::Effect;
+use crate::protocol::headline::{Declared, Headline};
 use crate::rewrite::Rewriter;
 use crate::time::Ns;
 use crate::trace::{
@@ -288,6 +289,10 @@ impl Engine {
         let writes = self.machine.activate(index, input);
         if self.machine.ctx.is_revised {
             self.trace.revised.get_or_insert(key);
+        }
+        // A step on a slow disk declares its headlines again in each part, and they count in the last.
+        for &Declared { rank, topic, .. } in self.machine.ctx.headlines.iter().flatten().filter(|_| !writes) {
+            self.trace.lanes[index].headlines.push(Headline { event, rank, topic });
         }
         self.carry_out(key, me, index, event);
         let crash = self.plan.crash_inside(id);

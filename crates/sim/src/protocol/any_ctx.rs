@@ -2,8 +2,10 @@
 
 use std::any::Any;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::any::{Column, Text, Value, cast, column};
+use super::headline::Declared;
 use super::{Effect, EffectOf, Protocol};
 use crate::chance::Chance;
 use crate::clock::Reading;
@@ -80,6 +82,10 @@ pub(crate) struct AnyCtx {
     pub served: Option<Vec<Served>>,
     /// The lines of pseudocode that the handler has run. Empty unless notes are wanted.
     pub marks: Vec<Mark>,
+    /// `None` if headlines are not being collected.
+    pub headlines: Option<Vec<Declared>>,
+    /// Whether an inspected handler has read its wall clock. It reads through a shared reference.
+    pub has_read_clock: AtomicBool,
     /// Whether the handler has called `Ctx::mark_revised`.
     pub is_revised: bool,
 }
@@ -100,6 +106,8 @@ impl AnyCtx {
             disks: None,
             served: None,
             marks: Vec::new(),
+            headlines: None,
+            has_read_clock: AtomicBool::new(false),
             is_revised: false,
         }
     }
@@ -121,6 +129,7 @@ impl AnyCtx {
         (self.picks, self.effect_count) = (0, 0);
         self.is_revised = false;
         self.effects.clear();
+        self.headlines.iter_mut().for_each(Vec::clear);
         self.served.iter_mut().for_each(Vec::clear);
         if std::mem::take(&mut self.message_count) > 0 {
             self.messages.clear();
@@ -134,6 +143,7 @@ impl AnyCtx {
     /// records its effects for the layer to carry out.
     pub fn enter(&mut self, inner: &mut AnyCtx) {
         inner.setting.crash_after = None;
+        inner.headlines = self.headlines.as_ref().map(|_| Vec::new());
         inner.served = self.served.as_ref().map(|_| Vec::new());
         inner.setting.detail = self.setting.detail.max(Detail::Effects);
         (inner.answers, inner.picks, inner.disks) = (self.answers.take(), self.picks, Some(Vec::new()));
@@ -143,6 +153,11 @@ impl AnyCtx {
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
         self.is_revised |= inner.is_revised;
+        *self.has_read_clock.get_mut() |= *inner.has_read_clock.get_mut();
+
+        for headline in inner.headlines.take().into_iter().flatten() {
+            self.declare(Declared { effects: self.effect_count + headline.effects, ..headline });
+        }
         for mark in inner.marks.drain(..) {
             self.keep(Mark { effects: self.effect_count + mark.effects, ..mark });
         }
@@ -262,6 +277,23 @@ impl AnyCtx {
         if mark.effects <= stop {
             self.marks.push(Mark { is_at_stop: mark.effects == stop, ..mark });
         }
+    }
+
+    /// Records a headline. If the node crashes in this step, a headline counts only after an effect that took place.
+    pub fn declare(&mut self, headline: Declared) {
+        if let Some(all) = &mut self.headlines
+            && self.setting.crash_after.is_none_or(|stop| (1..=stop).contains(&headline.effects))
+        {
+            all.push(headline);
+        }
+    }
+
+    #[inline]
+    pub fn read_clock(&self) -> Reading {
+        if self.wants_notes() {
+            self.has_read_clock.store(true, Ordering::Relaxed);
+        }
+        self.setting.clock
     }
 
     pub fn pick(&mut self, bound: u64) -> u64 {

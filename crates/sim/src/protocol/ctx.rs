@@ -49,7 +49,7 @@ impl<P: Protocol> Ctx<'_, P> {
 
     /// The local wall clock, with its offset, steps, slews and drift.
     pub fn now(&self) -> LocalNs {
-        self.any.setting.clock.wall
+        self.any.read_clock().wall
     }
 
     /// The local monotonic clock, on which timers run. Drifts but never steps, and is not comparable between nodes.
@@ -60,7 +60,7 @@ impl<P: Protocol> Ctx<'_, P> {
     /// Returns `(now - uncertainty, now + uncertainty)`, like TrueTime's `TT.now()`. The interval contains true time if
     /// the clock's error bound is correct.
     pub fn interval(&self) -> (LocalNs, LocalNs) {
-        self.any.setting.clock.interval()
+        self.any.read_clock().interval()
     }
 
     /// The contents of the disk, including this activation's writes.

@@ -7,6 +7,7 @@ pub(crate) mod any;
 pub(crate) mod any_ctx;
 mod ctx;
 pub mod given;
+pub mod headline;
 pub mod illustration;
 pub mod layer;
 pub mod monitor;
@@ -25,6 +26,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub use self::ctx::Ctx;
+pub use self::headline::Rank;
 use crate::given::Given;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::illustration::{Illustration, Kind, Replay};

@@ -13,6 +13,7 @@ use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
 use crate::monitor::Violation;
 use crate::order::Key;
 use crate::protocol::Status;
+use crate::protocol::headline::Headline;
 use crate::scenario::CHANCE_COPY;
 use crate::sorted::{Map, Set};
 use crate::time::Ns;
@@ -77,6 +78,8 @@ pub struct Lane {
     /// Changes of the node's own wall clock correction, as (event index, ns).
     pub corrections: Vec<(u32, i64)>,
     pub clock: Clock,
+    /// The outcomes that the node declared, in order.
+    pub headlines: Vec<Headline>,
     /// The vector clock after each activation, as a root in `Trace::vectors`.
     pub(crate) vectors: Vec<u32>,
     /// Messages received in addition to an event's cause, as (event index, message). A logged event can receive
@@ -95,6 +98,7 @@ impl Lane {
             writes: Vec::new(),
             statuses: Vec::new(),
             corrections: Vec::new(),
+            headlines: Vec::new(),
             clock,
             vectors: Vec::new(),
             also: Vec::new(),
