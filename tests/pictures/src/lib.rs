@@ -4,6 +4,7 @@
 mod course;
 mod runs;
 mod sketches;
+mod stories;
 mod tally;
 mod views;
 
@@ -39,6 +40,7 @@ pub type Source = fn(nth: usize, take: &mut dyn FnMut(Picture));
 pub const SOURCES: &[(&str, Source)] = &[
     ("course", course::pictures),
     ("runs", runs::pictures),
+    ("stories", stories::pictures),
     ("sketches", sketches::pictures),
     ("views", views::pictures),
     ("history", views::histories::pictures),

@@ -61,8 +61,8 @@ pub(crate) struct Folds {
     pub focus: Option<Marks>,
     /// By sender, then by message.
     pub messages: Vec<Vec<MessageSummary>>,
-    /// Summaries of the rewritten (forged) copies of messages, whose content differs from the original's.
-    pub forged: Map<MsgId, MessageSummary>,
+    /// The summaries that `messages` lacks: those of forged copies, and in a story those of all drawn messages.
+    pub single: Map<MsgId, MessageSummary>,
     /// By node, then by event: whether the event is folded away.
     pub quiet: Vec<Vec<bool>>,
     pub stretches: Vec<Stretch>,
@@ -96,7 +96,7 @@ pub(crate) fn fold(
             known.get(..known.len().min(lane.messages.partition_point(|message| message.sent < until)))
         });
         folds.messages.push(summaries(session, view, &folds.inked, node, lane, known.unwrap_or_default()));
-        folds.forged.extend(forged(session, view, node, lane));
+        folds.single.extend(forged(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
     folds.ends = trace.order().iter().filter_map(end).collect();
@@ -138,7 +138,7 @@ impl Folds {
     }
 
     pub fn summary(&self, sender: usize, id: MsgId) -> Option<MessageSummary> {
-        if let Some(summary) = self.forged.get(&id) {
+        if let Some(summary) = self.single.get(&id) {
             return Some(*summary);
         }
         self.messages.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
@@ -165,21 +165,23 @@ struct LastMessage {
 
 fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<(MsgId, MessageSummary)> {
     let forms = lane.copies.keys().map(|&(seq, copy)| MsgId { node, seq, copy });
-    let summary_of = |id| {
-        let MsgView { kind, epoch, routine, .. } = session.message(id)?;
-        let hidden = view.hidden_kinds.contains(kind);
-        Some((
-            id,
-            MessageSummary {
-                epoch: colour(session, node, epoch),
-                routine,
-                hidden,
-                folded: false,
-                inked: false,
-            },
-        ))
-    };
-    forms.filter(|&id| session.is_forged(id)).filter_map(summary_of).collect()
+    forms
+        .filter(|&id| session.is_forged(id))
+        .filter_map(|id| Some((id, summary_of(session, view, id)?)))
+        .collect()
+}
+
+/// The summary of a message that does not fold.
+pub(crate) fn summary_of(session: &dyn Session, view: &View, id: MsgId) -> Option<MessageSummary> {
+    let MsgView { kind, epoch, routine, .. } = session.message(id)?;
+    let hidden = view.hidden_kinds.contains(kind);
+    Some(MessageSummary {
+        epoch: colour(session, id.node, epoch),
+        routine,
+        hidden,
+        folded: false,
+        inked: false,
+    })
 }
 
 fn summaries(

@@ -1,5 +1,6 @@
 //! Stage 1, content: derives the data and text to show from a run and a view. Nothing here has a position.
 
+pub(crate) mod cast;
 pub mod critical;
 pub mod differences;
 pub(crate) mod flights;
@@ -19,6 +20,7 @@ pub(crate) mod stale;
 pub(crate) mod stamps;
 pub(crate) mod state;
 pub(crate) mod status;
+pub mod story;
 pub mod table;
 pub(crate) mod titles;
 pub(crate) mod two;

@@ -15,6 +15,9 @@ const MESSAGES: usize = 20_000;
 /// The step limit of the search for a lane order.
 const STEPS: usize = 5_000;
 
+/// The number of partitions that a story orders its lanes for.
+const LATEST_PARTITIONS: usize = 4;
+
 /// The side of each node that a partition names.
 pub(crate) type Sides = Map<NodeId, usize>;
 
@@ -64,6 +67,22 @@ pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
         .chain(nodes.iter())
         .filter(|&node| nodes.index(node).is_some() && placed.insert(node))
         .collect()
+}
+
+/// The first lanes of a story, which knows only the partitions up to `now`. If no order suits them all, the latest win.
+pub(crate) fn lane_order_at(session: &dyn Session, view: &View, now: Ns) -> Vec<NodeId> {
+    if !view.order.is_empty() || !view.groups.is_empty() {
+        return view.order.clone();
+    }
+
+    let known = session.scenario().script.iter().filter_map(|entry| match &entry.action {
+        Action::Partition { groups, .. } if entry.at <= now => Some(sides_of(groups)),
+        _ => None,
+    });
+    let known: Vec<Sides> = known.rev().take(LATEST_PARTITIONS).collect();
+    let nodes: Vec<NodeId> =
+        session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
+    (1..=known.len()).rev().find_map(|count| contiguous(&nodes, &known[..count])).unwrap_or_default()
 }
 
 /// One value of [`View::order`] for several pictures. If no order suits all their partitions, the earlier pictures

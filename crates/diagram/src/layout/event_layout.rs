@@ -105,7 +105,8 @@ pub(crate) struct EventLayout {
     pub lost: Vec<Instant>,
     /// By lane: the index in `arrows` of its first message.
     first: Vec<u32>,
-    copies: Map<MsgId, u32>,
+    /// The indices in `arrows` of copies, and of all messages of a story.
+    single: Map<MsgId, u32>,
     pub chunks: Vec<Chunk>,
     pub length: f64,
     /// The position of the run's end. Only messages still in flight extend beyond it.
@@ -157,7 +158,7 @@ impl EventLayout {
             arrows: Vec::new(),
             lost: Vec::new(),
             first: Vec::new(),
-            copies: Map::new(),
+            single: Map::new(),
             chunks: Vec::new(),
             length: 0.0,
             end: 0.0,
@@ -190,7 +191,7 @@ impl EventLayout {
             arrows: Vec::new(),
             lost: Vec::new(),
             first: Vec::new(),
-            copies: Map::new(),
+            single: Map::new(),
             chunks: Vec::new(),
             length: end + TAIL,
             end,
@@ -213,8 +214,8 @@ impl EventLayout {
 
     /// A message's index in `arrows`.
     pub fn place_of(&self, trace: &Trace, id: MsgId) -> Option<u32> {
-        if id.is_copy() {
-            return self.copies.get(&id).copied();
+        if id.is_copy() || self.first.is_empty() {
+            return self.single.get(&id).copied();
         }
         let lane = trace.nodes().index(id.node)?;
         let place = self.first.get(lane)? + id.seq.checked_sub(1)?;
@@ -228,7 +229,7 @@ impl EventLayout {
             self.first.push(self.arrows.len() as u32);
             for (message, seq) in lane.messages.iter().zip(1..) {
                 let id = MsgId::new(node, seq);
-                let mut arrow = self.arrow_of(trace, view, lanes, folds, gaps, (id, from, message));
+                let mut arrow = self.arrow_of(trace, view, lanes, folds, gaps.slant, (id, from, message));
                 self.part_twins(&mut arrow, TWINS * view.text_px / 12.0);
                 self.arrows.push(arrow);
             }
@@ -237,8 +238,8 @@ impl EventLayout {
         for (from, (node, lane)) in trace.lanes().enumerate() {
             for (&(seq, copy), message) in &lane.copies {
                 let id = MsgId { node, seq, copy };
-                self.copies.insert(id, self.arrows.len() as u32);
-                let arrow = self.arrow_of(trace, view, lanes, folds, gaps, (id, from, message));
+                self.single.insert(id, self.arrows.len() as u32);
+                let arrow = self.arrow_of(trace, view, lanes, folds, gaps.slant, (id, from, message));
                 self.arrows.push(arrow);
             }
         }
@@ -260,13 +261,19 @@ impl EventLayout {
         }
     }
 
-    fn arrow_of(
+    pub fn add_single(&mut self, mut arrow: Arrow, em: f64) {
+        self.part_twins(&mut arrow, TWINS * em / 12.0);
+        self.single.insert(arrow.id, self.arrows.len() as u32);
+        self.arrows.push(arrow);
+    }
+
+    pub fn arrow_of(
         &self,
         trace: &Trace,
         view: &View,
         lanes: &Lanes,
         folds: &Folds,
-        gaps: Gaps,
+        slant: f64,
         (id, from, message): (MsgId, usize, &MessageRecord),
     ) -> Arrow {
         let summary = folds.summary(from, id).unwrap_or(MessageSummary {
@@ -283,10 +290,10 @@ impl EventLayout {
             Some(x) if !id.is_copy() => x,
             _ => self.axis.x_on(from, message.sent),
         };
-        let least = if view.scale == TimeScale::True { 0.0 } else { gaps.slant };
+        let least = if view.scale == TimeScale::True { 0.0 } else { slant };
         let mut x1 = match self.event(to, fate.event) {
             Some(x) => x,
-            None if held => x0 + gaps.slant * 2.0,
+            None if held => x0 + slant * 2.0,
             None => self.axis.x_on(to, fate.at).max(x0 + least),
         };
         let (mut over, part) = ending(message);
@@ -318,7 +325,7 @@ impl EventLayout {
             routine: summary.routine,
             inked: summary.inked,
             client: id.node.is_client() || message.to.is_client(),
-            forged: folds.forged.contains_key(&id),
+            forged: id.is_copy() && folds.single.contains_key(&id),
             folded: summary.folded && !id.is_copy(),
             hidden: summary.hidden
                 || lanes.across_at(from).is_none()

@@ -3,6 +3,7 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
 
+use crate::base::scene::Target;
 use crate::base::view::{Flow, Frame, View};
 use crate::layout::Layout;
 use crate::layout::placer::Caption;
@@ -58,6 +59,7 @@ impl Layout {
         let trace = session.trace();
         let applies =
             self.view.is_live() && !trace.is_sketch() && self.related(session, frame.selected).is_none();
-        trace.last_event(frame.now).filter(|&id| applies && self.event_at(id).is_some())
+        let is_drawn = |id| self.event_at(id).is_some() && !self.folds.is_aside(Target::Event(id));
+        trace.last_event(frame.now).filter(|&id| applies && is_drawn(id))
     }
 }

@@ -30,6 +30,7 @@ mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stays;
+pub(crate) mod story;
 mod stretch;
 pub(crate) mod strips;
 pub(crate) mod tail;
@@ -69,6 +70,7 @@ use crate::layout::measures::CHUNK;
 use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::shaft::Shaft;
+use crate::layout::story::Told;
 use crate::layout::strips::{Strip, strips};
 use crate::layout::tail::Tail;
 use crate::layout::through::{IndirectArrow, throughs};
@@ -95,6 +97,7 @@ pub struct Layout {
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
+    pub(crate) told: Option<Told>,
     /// Whether `folds` can be reused for another layout. They cannot if an overview skipped computing them, or if
     /// fitting a focus to the viewport changed them.
     pub(crate) is_folded: bool,
@@ -194,26 +197,39 @@ impl Layout {
         let pulses = pulses(&folds, trace, &lanes, &event_layout);
         let lane_spans = lane_spans(trace, &event_layout);
         let throughs = throughs(session, &lanes, &event_layout, &folds);
-        let gutter = gutter(session, &lanes, &view);
         let numbers = Numbers::new(trace, &event_layout.axis, (&view, space.px_per_s), event_layout.end);
+        let gutter = gutter(session, &lanes, &view);
+        let bare = Layout::bare(session, (view, space), (lanes, gutter), stales, event_layout);
+        Layout { folds, bands, bars, strips, pulses, lane_spans, throughs, numbers, is_folded: true, ..bare }
+    }
+
+    /// A layout with lanes and an axis, and nothing on them.
+    fn bare(
+        session: &dyn Session,
+        (view, space): (View, Space),
+        (lanes, gutter): (Lanes, f64),
+        stales: Rc<Vec<Stale>>,
+        event_layout: EventLayout,
+    ) -> Layout {
         Layout {
             view,
             space,
-            nodes: trace.nodes(),
+            nodes: session.trace().nodes(),
             lanes,
-            folds,
+            folds: Rc::default(),
             event_layout,
-            bands,
-            bars,
-            strips,
-            pulses,
-            lane_spans,
+            bands: Vec::new(),
+            bars: Bars::default(),
+            strips: Vec::new(),
+            pulses: Vec::new(),
+            lane_spans: Vec::new(),
             stales,
-            throughs,
-            numbers,
+            throughs: Vec::new(),
+            numbers: Numbers::default(),
             gutter,
             tail: Tail::default(),
-            is_folded: true,
+            told: None,
+            is_folded: false,
             index: None,
             cache: RefCell::default(),
         }
@@ -237,26 +253,15 @@ impl Layout {
         };
         let numbers = Numbers::new(trace, &event_layout.axis, (&view, space.px_per_s), event_layout.end);
         let folds = known.filter(|known| known.folds_as(&view)).map(|known| known.folds.clone());
+        let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
+        let bare = Layout::bare(session, (view, space), (lanes, gutter), stales, event_layout);
         Layout {
-            nodes: trace.nodes(),
-            lanes,
             is_folded: folds.is_some(),
             folds: folds.unwrap_or_default(),
-            event_layout,
             bands,
-            bars: Bars::default(),
-            strips: Vec::new(),
-            pulses: Vec::new(),
-            lane_spans: Vec::new(),
-            stales: known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone()),
-            throughs: Vec::new(),
             numbers,
-            gutter,
-            tail: Tail::default(),
             index: Some(index),
-            cache: RefCell::default(),
-            view,
-            space,
+            ..bare
         }
     }
 

@@ -17,6 +17,10 @@ impl Curve {
         Curve { points: vec![((Ns::ZERO, 0), from)], rate: px_per_s / 1e9 }
     }
 
+    pub fn through(points: Vec<(Instant, f64)>, px_per_s: f64) -> Curve {
+        Curve { points, rate: px_per_s / 1e9 }
+    }
+
     /// Appends a point. If the last point has the same instant, keeps the larger position.
     fn add(&mut self, at: Instant, x: f64) {
         match self.points.last_mut() {

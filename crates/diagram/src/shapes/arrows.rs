@@ -175,7 +175,8 @@ pub(crate) fn under_way(
             .target(Target::Head(arrow.id))
             .title(format!("{} {outlook}", arrow.id));
     }
-    pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch);
+    pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch).target =
+        moment.hides_future.then_some(Target::Head(arrow.id));
 }
 
 /// The fraction of an arrow at which it crosses the playhead's line.

@@ -203,6 +203,8 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
     };
     let within = |half: f64| along.min(most - half - 1.0).max(least + half + 1.0);
     let (x, y) = match layout.view.flow {
+        // A story's headings take the upper margin.
+        Flow::LeftToRight if layout.told.is_some() => (within(half.0), layout.lanes.size - half.1 - 1.0),
         Flow::LeftToRight => (within(half.0), 4.0 + half.1),
         // A long label is wider than the margin, and must stay off the left edge.
         Flow::TopToBottom => ((layout.axis_across() - 2.0 - half.0).max(half.0 + 4.0), within(half.1)),
@@ -217,7 +219,8 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     let (pill, content) = pill(layout, moment, start.along);
     let (from, to) = pill.corners(pen.flow);
 
-    let mut way = pen.way().to(at(start.along, to.across));
+    let top = if from.across > start.across { 0.0 } else { to.across };
+    let mut way = pen.way().to(at(start.along, top));
     for &place in places {
         way = way.line(place);
     }

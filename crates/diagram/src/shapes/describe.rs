@@ -10,6 +10,7 @@ use crate::content::focus::MOST_GROUPS;
 use crate::content::titles::title as title_of_event;
 use crate::layout::Layout;
 use crate::shapes::moment::Moment;
+use crate::shapes::story::revealed;
 
 pub(crate) fn title(session: &dyn Session) -> String {
     let nodes = session.trace().nodes();
@@ -38,7 +39,9 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     if !roles.is_empty() {
         sentences.push(roles.join(", "));
     }
-    sentences.extend(focus(moment));
+    let titled = revealed(layout, moment.now).iter().filter(|column| column.event.is_some());
+    sentences.extend(titled.map(|column| column.heading.to_string()));
+    sentences.extend(focus(moment).filter(|_| layout.told.is_none()));
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
         sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }

@@ -22,7 +22,7 @@ use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
     arrows, axis, bands, cones, cut_lines, describe, edges, heads, intervals, last_event, lengths, marks,
-    ops, state, through, worldlines,
+    ops, state, story, through, worldlines,
 };
 
 impl Layout {
@@ -49,6 +49,9 @@ impl Layout {
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.now("heads", &|pen| {
             heads::heads(pen, self, session, frame.now);
+            if self.told.is_some() {
+                story::count(pen, self, &moment);
+            }
             heads::left_out(pen, self, &self.unplaced(session, frame));
         });
         let mut heads = painter.layers;
@@ -89,19 +92,27 @@ impl Painter<'_> {
         // The position along the axis at which drawing stops.
         let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let marked = self.layout.view.marked.map(Selected::Event);
+        let is_story = layout.told.is_some();
+        if is_story {
+            self.now("episodes", &|pen| story::ground(pen, layout, moment));
+        }
         self.still("cones", 0, false, true, &|pen| {
             if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
                 cones::cones(pen, moment, lanes, event_layout, related);
             }
         });
         for chunk in chunks.clone() {
-            self.on_axis("axis", chunk, &|pen| axis::numbers(pen, layout, (chunk, known)));
+            if !is_story {
+                self.on_axis("axis", chunk, &|pen| axis::numbers(pen, layout, (chunk, known)));
+            }
             self.still("bands", chunk, hides, false, &|pen| {
                 bands::draw(pen, moment, &layout.bands, event_layout, chunk)
             });
             self.still("ticks", chunk, hides, false, &|pen| {
                 let view = (&layout.view, layout.space.px_per_s);
-                worldlines::ticks(pen, moment, (lanes, event_layout), view, (chunk, known));
+                if !is_story {
+                    worldlines::ticks(pen, moment, (lanes, event_layout), view, (chunk, known));
+                }
             });
             self.still("lanes", chunk, hides, false, &|pen| {
                 let marked = (&layout.lane_spans[..], &layout.stales[..]);
@@ -145,6 +156,9 @@ impl Painter<'_> {
             current(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
+        if is_story {
+            self.now("headings", &|pen| story::headings(pen, layout, moment));
+        }
         self.now("now", &|pen| axis::now(pen, layout, moment));
         self.now("said", &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {

@@ -18,7 +18,7 @@ use lightcone_sim::time::Ns;
 use crate::base::scene::Target;
 use crate::base::view::Focus;
 pub use crate::content::focus::label::label_contains;
-pub(crate) use crate::content::focus::phases::Phase;
+pub(crate) use crate::content::focus::phases::{Phase, phases};
 use crate::content::focus::search::Search;
 pub(crate) use crate::content::focus::stays::Stay;
 

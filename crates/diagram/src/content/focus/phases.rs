@@ -31,7 +31,7 @@ struct OpenPhase {
 }
 
 /// Groups messages into phases, sorted by start time.
-pub(super) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId>) -> Vec<Phase> {
+pub(crate) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId>) -> Vec<Phase> {
     let mut records: Vec<_> = messages.filter_map(|id| Some((id, session.trace().message(id)?))).collect();
     records.sort_by_key(|(id, record)| (record.sent, *id));
     let mut phases: Vec<Phase> = Vec::new();

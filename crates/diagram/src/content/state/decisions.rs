@@ -68,3 +68,9 @@ fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
     let trace = session.trace();
     trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)
 }
+
+/// The counts that one event completes or raises.
+pub(crate) fn decisions_at(session: &dyn Session, event: EventId) -> Vec<(EventId, Picture)> {
+    let marks = Marks { events: [event].into_iter().collect(), ..Marks::default() };
+    decisions(session, &marks, session.trace().event(event).map_or(Ns::ZERO, |event| event.at()))
+}

@@ -9,12 +9,14 @@ use lightcone_sim::trace::EventKind;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
+use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::event_layout::{Arrow, events_between};
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::layout::pulses::pulses_in;
 use crate::layout::shaft::Shaft;
+use crate::layout::story::headings::row;
 
 struct Survey<'a> {
     layout: &'a Layout,
@@ -176,6 +178,14 @@ impl Survey<'_> {
                 rules.extend(here.map(|gap| ((gap.from + gap.to) / 2.0, 7.0)));
             }
         }
+        rules.extend(layout.told.as_ref().map(|_| (layout.event_layout.end, 1.0)));
+        for column in
+            layout.columns().iter().filter(|it| layout.view.flow == Flow::TopToBottom && it.episodes > 0)
+        {
+            let end = column.from + row(column.lines.len()) * layout.view.text_px;
+            self.rectangle(Kind::Text, at(column.from, 0.0), at(end, layout.lanes.size), None);
+        }
+
         for frame in layout.frames(self.session).0 {
             rules.extend([(frame.corners.0.along, 1.0), (frame.corners.1.along, 1.0)]);
             for line in &frame.words {

@@ -39,6 +39,9 @@ const APART: f64 = 1.2;
 const SHARE: (f64, f64) = (0.28, 0.42);
 /// The same for the pictures that the protocol chooses.
 const AUTO_SHARE: f64 = 0.31;
+
+/// The same beside a story, whose lanes keep two thirds of the viewport.
+const STORY_SHARE: f64 = 0.215;
 /// The number of rows always allowed below vertical lanes, however small the viewport.
 const ROWS: usize = 5;
 /// The fraction of the viewport's length that named pictures may take if that gives every node its row.
@@ -144,7 +147,9 @@ impl Layout {
         let px = match self.view.state {
             None => along * SHARE.0,
             Some(_) if self.view.has_auto_state() => {
-                (along * AUTO_SHARE).min(self.room_for_auto_state() - 1.0)
+                let is_beside_story = self.told.is_some() && self.view.flow == Flow::LeftToRight;
+                (along * if is_beside_story { STORY_SHARE } else { AUTO_SHARE })
+                    .min(self.room_for_auto_state() - 1.0)
             }
             Some(_) => along * SHARE.1,
         };

@@ -44,6 +44,7 @@ impl Collector<'_> {
             layout.nodes.iter().enumerate().filter(|&(lane, _)| layout.lanes.across_at(lane).is_some());
         let events = lanes.flat_map(|(lane, node)| {
             events_between(&layout.event_layout, lane, self.span)
+                .filter(move |&index| layout.told.is_none() || !layout.folds.is_quiet(lane, index))
                 .map(move |index| (lane, EventId { node, index }))
         });
         events.collect()
@@ -133,11 +134,10 @@ impl Collector<'_> {
                 }
             };
             let text = self.at_event(id, class, Topic::Fault, &word);
-            self.texts.extend(text.map(|text| Text {
-                need: Need::Required,
-                is_bold: true,
-                ..text.lasting(0.0)
-            }));
+            // A story names every timer that it draws, and no author has asked for that.
+            let is_extra = self.layout.told.is_some() && event.kind == EventKind::Timer;
+            let need = if is_extra { Need::Wanted } else { Need::Required };
+            self.texts.extend(text.map(|text| Text { need, is_bold: true, ..text.lasting(0.0) }));
         }
     }
 
@@ -163,9 +163,12 @@ impl Collector<'_> {
         if keeps_state { "back, disk kept" } else { "restart" }
     }
 
+    /// In a story, the headings tell the roles up to the last outcome.
     pub fn roles(&mut self) {
+        let told =
+            self.layout.columns().iter().rfind(|column| column.episodes > 0).map(|last| last.end.instant());
         for (_, id) in self.events() {
-            self.texts.extend(self.role(id));
+            self.texts.extend(self.role(id).filter(|role| Some(role.from) > told));
         }
     }
 
@@ -323,6 +326,9 @@ impl Collector<'_> {
     /// The local times at some ticks of inaccurate clocks.
     pub fn clocks(&mut self) {
         let layout = self.layout;
+        if layout.told.is_some() {
+            return self.deciding_readings();
+        }
         if !tells_clocks(self.session.trace(), &layout.view) {
             return;
         }
@@ -347,6 +353,20 @@ impl Collector<'_> {
                     self.reading(node, tick.x, reading, 9.0);
                 }
             }
+        }
+    }
+
+    /// The readings of wrong clocks at the events whose handlers read them.
+    fn deciding_readings(&mut self) {
+        for (_, id) in self.events() {
+            let Some(event) = self.session.trace().event(id) else { continue };
+            if event.local.abs_diff(event.at().0 as i64) < Ns::ms(1).0 || !self.session.reads_clock(id) {
+                continue;
+            }
+
+            let reading = format!("its clock: {}", seconds_text(event.local as f64 / 1e9, 2));
+            let text = self.at_event(id, "clock-reading", Topic::Stamp, &reading);
+            self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }
     }
 

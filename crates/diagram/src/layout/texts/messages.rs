@@ -108,7 +108,7 @@ impl Collector<'_> {
     fn label(&self, places: Vec<u32>) -> Text {
         let first = places[0];
         let wording = self.wording(first);
-        let in_focus = self.layout.folds.focus.is_some();
+        let in_focus = self.layout.view.focus.is_some();
         let text = Text {
             size: if in_focus && self.layout.view.flow == Flow::LeftToRight { 13.0 / 12.0 } else { 1.0 },
             is_bold: in_focus,
@@ -127,7 +127,8 @@ impl Collector<'_> {
             return;
         }
 
-        let senders = if phase.is_mesh() { Vec::new() } else { self.broadcasts(&places) };
+        let senders =
+            if phase.is_mesh() || self.layout.told.is_some() { Vec::new() } else { self.broadcasts(&places) };
         self.texts.push(Text { need: Need::Required, ..self.label(places) });
         for sent in senders {
             let label = self.label(sent);

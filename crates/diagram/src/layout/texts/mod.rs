@@ -195,6 +195,11 @@ impl Layout {
 
     /// The texts that are required while `event` is the last one: the role that it takes, and its message's label.
     pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
+        // A story's page has these texts already.
+        if self.told.is_some() {
+            return Vec::new();
+        }
+
         let collector = Collector::new(self, session, (0.0, f64::INFINITY));
         let texts = [collector.role(event), collector.last_message(event)].into_iter().flatten();
         texts.map(|text| Text { need: Need::Required, ..text }).collect()
@@ -202,16 +207,25 @@ impl Layout {
 
     /// The end of the focus, if the future is hidden. Later events must not influence the texts.
     pub(crate) fn hidden_after(&self) -> Option<Ns> {
-        self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
+        match &self.told {
+            Some(told) => Some(told.now.at),
+            None => self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to,
+        }
     }
 
     /// False if `at` lies after `hidden_after`.
     pub(crate) fn is_known(&self, at: Instant) -> bool {
-        self.hidden_after().is_none_or(|end| at.0 <= end)
+        match &self.told {
+            Some(told) => at <= told.now.instant(),
+            None => self.hidden_after().is_none_or(|end| at.0 <= end),
+        }
     }
 
     /// The position of `hidden_after` along the axis, or infinity.
     pub(crate) fn horizon(&self) -> f64 {
-        self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
+        match self.told {
+            Some(_) => self.event_layout.end,
+            None => self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0))),
+        }
     }
 }

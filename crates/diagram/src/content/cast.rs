@@ -1,0 +1,138 @@
+//! Chooses the events and messages that each column of a story draws.
+
+use lightcone_sim::ids::{EventId, MsgId, OpId};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::{EventKind, FateKind, Trace};
+
+use crate::content::story::{Episode, Story};
+
+/// A column draws at most this many of its episode's messages: the latest.
+const MESSAGES: usize = 64;
+
+/// The open column draws at most this many events: the latest.
+const OPEN_EVENTS: usize = 14;
+
+/// A closed column keeps room for unfinished waves if they have at most this many events in it.
+const KEPT_EVENTS: usize = 4;
+
+/// The number of events to search for unfinished waves.
+const SEARCHED: usize = 200;
+
+/// The marks of one column. They may lie in earlier columns.
+#[derive(Debug, Default)]
+pub(crate) struct Cast {
+    /// The events that get a dot.
+    pub events: Vec<EventId>,
+    /// The messages that get labels.
+    pub strong: Vec<MsgId>,
+    /// The rest of each broadcast, and the other messages of the open column.
+    pub faint: Vec<MsgId>,
+    /// The events that get room but no dot, since a later episode may draw them.
+    pub kept: Vec<EventId>,
+    pub calls: Vec<OpId>,
+}
+
+impl Cast {
+    /// The marks of an episode that begins after the moment `after`.
+    pub fn of(session: &dyn Session, story: &Story, episode: Episode<'_>, after: Key) -> Cast {
+        let trace = session.trace();
+        let end = episode.end();
+        let mut cast =
+            Cast { events: episode.events().collect(), calls: episode.calls().collect(), ..Cast::default() };
+        for id in episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)) {
+            cast.add(trace, id, end);
+        }
+        cast.complete_broadcasts(session, end);
+
+        let others = latest_first(trace, after, end).filter(|&id| {
+            story.is_unfinished(trace, id, end)
+                && !cast.events.iter().any(|&own| story.are_of_one_wave(own, id))
+                && !story.is_routine(session, id)
+        });
+        let kept: Vec<EventId> = others.take(KEPT_EVENTS + 1).collect();
+        if kept.len() <= KEPT_EVENTS {
+            cast.kept = kept;
+        }
+        cast
+    }
+
+    /// The marks since the last outcome: the last event with its wave, unfinished waves, and deliveries by hand.
+    pub fn open(session: &dyn Session, story: &Story, after: Key, now: Key) -> Cast {
+        let trace = session.trace();
+        let mut cast = Cast::default();
+        let Some(last) = latest_first(trace, after, now).next() else { return cast };
+
+        let is_step = |&id: &EventId| {
+            let kind = trace.event(id).map(|event| event.kind);
+            kind.is_some_and(|kind| {
+                kind.is_activation() && (kind != EventKind::Boot || !trace.sends(id).is_empty())
+            })
+        };
+        let goes_on = |id: EventId| {
+            story.are_of_one_wave(id, last)
+                || story.is_unfinished(trace, id, now)
+                || trace.received_at(id).any(|id| trace.message(id).is_some_and(|message| message.by_hand))
+        };
+        let is_stepped = |id: EventId| id == last && trace.event(id).is_some_and(|event| event.key == now);
+        let shown = latest_first(trace, after, now)
+            .filter(is_step)
+            .filter(|&id| is_stepped(id) || goes_on(id) && !story.is_routine(session, id));
+
+        for id in shown.take(OPEN_EVENTS) {
+            cast.events.push(id);
+            trace.received_at(id).for_each(|message| cast.add(trace, message, now));
+            if id == last && !holds_all(trace, now) { &mut cast.strong } else { &mut cast.faint }
+                .extend(sent(trace, id));
+        }
+        cast.complete_broadcasts(session, now);
+        cast
+    }
+
+    fn add(&mut self, trace: &Trace, id: MsgId, now: Key) {
+        self.strong.push(id);
+        self.events.extend(trace.sender(id).into_iter().chain(handler(trace, id, now)));
+    }
+
+    /// Adds the messages that a quorum did not need. A lost one is strong, since it shows why its receiver is silent.
+    fn complete_broadcasts(&mut self, session: &dyn Session, now: Key) {
+        let trace = session.trace();
+        self.events.sort();
+        self.events.dedup();
+
+        for &event in &self.events {
+            let is_broadcast = sent(trace, event).any(|id| self.strong.contains(&id));
+            for id in sent(trace, event).take(MESSAGES) {
+                let Some(message) = trace.message(id).filter(|_| !self.strong.contains(&id)) else {
+                    continue;
+                };
+                match message.fate_at(now.instant()) {
+                    FateKind::InFlight | FateKind::Delivered if is_broadcast => self.faint.push(id),
+                    FateKind::InFlight | FateKind::Delivered => {}
+                    _ => self.strong.push(id),
+                }
+            }
+        }
+    }
+}
+
+/// The events after `after` and up to `now`.
+fn latest_first(trace: &Trace, after: Key, now: Key) -> impl Iterator<Item = EventId> {
+    trace.order()[trace.count_until(after)..trace.count_until(now)].iter().rev().take(SEARCHED).copied()
+}
+
+pub(crate) fn sent(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> + use<> {
+    trace.sends(event).map(move |seq| MsgId::new(event.node, seq))
+}
+
+/// The event that has handled a message by `now`.
+pub(crate) fn handler(trace: &Trace, id: MsgId, now: Key) -> Option<EventId> {
+    let message = trace.message(id)?;
+    let event = EventId { node: message.to, index: message.fate.event };
+    (trace.event(event)?.key <= now).then_some(event)
+}
+
+/// Whether the user chooses each message at `now`.
+pub(crate) fn holds_all(trace: &Trace, now: Key) -> bool {
+    trace.held_spans().iter().any(|&(from, to)| from <= now.instant() && now.instant() < to)
+}

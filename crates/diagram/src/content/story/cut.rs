@@ -1,0 +1,333 @@
+//! The one forward pass that finds a run's outcomes, and gives each its messages.
+
+use std::cell::OnceCell;
+
+use lightcone_sim::ids::{EventId, MsgId, OpId, OpSource};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::headline::Headline;
+use lightcone_sim::protocol::{Rank, Status, Weight};
+use lightcone_sim::trace::{Cause, EventKind, EventRecord, Lane, Trace};
+
+use super::waves::{WaveId, Waves};
+use super::{Declaration, Kind, Outcome, Story};
+
+/// The number of earlier outcomes, or of a node's headlines, that a search looks at.
+const RECENT: usize = 64;
+
+/// An answer shows at most this many attempts at its call.
+const ATTEMPTS: usize = 3;
+
+struct Cutter<'a> {
+    trace: &'a Trace,
+    story: Story,
+    /// The index of the first outcome after the last fault. A fault makes earlier outcomes worth telling again.
+    since_fault: usize,
+    /// Whether there has been a call or a fault.
+    has_begun: bool,
+    /// The messages that the user has delivered since the last outcome.
+    by_hand: Vec<MsgId>,
+    /// The number of violations so far.
+    violations: usize,
+    /// By lane: the calls that have no answer yet, with the event that will bring it.
+    open_calls: Vec<Vec<(u32, OpId)>>,
+}
+
+pub(super) fn cut(trace: &Trace) -> Story {
+    let mut cutter = Cutter {
+        trace,
+        story: Story { outcomes: Vec::new(), faults: Vec::new(), waves: Waves::new(trace.nodes()) },
+        since_fault: 0,
+        has_begun: false,
+        by_hand: Vec::new(),
+        violations: 0,
+        open_calls: vec![Vec::new(); trace.nodes().len()],
+    };
+
+    for &id in trace.order() {
+        if let Some((lane, event)) = trace.lane(id.node).zip(trace.event(id)) {
+            cutter.lose_before(event.key);
+            cutter.enter(lane, id, event);
+        }
+    }
+    cutter.lose_before(Key::end_of(trace.reached()));
+    cutter.story
+}
+
+impl Cutter<'_> {
+    fn lose_before(&mut self, limit: Key) {
+        while let Some((at, wave)) = self.story.waves.next_loss(limit) {
+            self.settle(wave, at);
+        }
+    }
+
+    fn enter(&mut self, lane: &Lane, id: EventId, event: &EventRecord) {
+        let waves = self.story.waves.enter(self.trace, id, event);
+        let trigger = waves.map(|[trigger, _]| trigger);
+        self.has_begun |= waves.is_none() || event.kind == EventKind::Op;
+        if let Cause::Message(message) = event.cause
+            && self.trace.message(message).is_some_and(|message| message.by_hand)
+        {
+            self.by_hand.push(message);
+        }
+
+        let mut found = Vec::new();
+        match trigger {
+            Some(wave) => self.declared(lane, id, wave, &mut found),
+            None => self.fault(id, event),
+        }
+        if found.is_empty() {
+            found.extend(leadership(lane, id, event).map(|kind| (kind, Rank::Turn)));
+        }
+        self.answers(lane, id, event, &mut found);
+        while self.trace.violations().get(self.violations).is_some_and(|broken| broken.event == id) {
+            found.push((Kind::Violation(self.violations), Rank::Violation));
+            self.violations += 1;
+        }
+
+        for (kind, rank) in found {
+            self.tell(Outcome::new(event.key, id, kind, rank, trigger));
+        }
+        if let Some([trigger, own]) = waves {
+            self.settle(trigger, event.key);
+            if own != trigger {
+                self.settle(own, event.key);
+            }
+        }
+    }
+
+    /// A partition has an event at each node, and is one fault.
+    fn fault(&mut self, id: EventId, event: &EventRecord) {
+        let stop =
+            self.trace.step_back(event.key).and_then(|before| self.trace.step(before)).unwrap_or(event.key);
+        if self.story.faults.last().is_none_or(|&(last, _)| last != stop) {
+            self.story.faults.push((stop, id));
+        }
+        self.since_fault = self.story.outcomes.len();
+    }
+
+    fn declared(&mut self, lane: &Lane, id: EventId, wave: WaveId, found: &mut Vec<(Kind, Rank)>) {
+        let own = headlines_until(lane, id.index).chunk_by(|one, next| one.event == next.event).next_back();
+        for (place, headline) in own.into_iter().flatten().filter(|it| it.event == id.index).enumerate() {
+            let declaration = Declaration { place, topic: headline.topic };
+            match headline.rank {
+                Some(rank) => found.push((Kind::Declared(declaration), rank)),
+                None => self.story.waves[wave].progress = Some((id, declaration)),
+            }
+        }
+    }
+
+    fn answers(&mut self, lane: &Lane, id: EventId, event: &EventRecord, found: &mut Vec<(Kind, Rank)>) {
+        let Some(index) = self.trace.nodes().index(id.node) else { return };
+        let open = &mut self.open_calls[index];
+        if let Cause::Op(place) = event.cause {
+            open.extend(lane.ops.get(place as usize).and_then(|call| Some((call.returned?, call.id))));
+        }
+
+        for (_, call) in open.extract_if(.., |&mut (returned, _)| returned == id.index) {
+            found.push((Kind::Answer(call), if is_background(call) { Rank::Background } else { Rank::Turn }));
+        }
+    }
+
+    /// Tells of a stall if the wave has ended, and its call or its candidate still waits.
+    fn settle(&mut self, id: WaveId, now: Key) {
+        let trace = self.trace;
+        let wave = &mut self.story.waves[id];
+        if !wave.settle(now) || wave.unclaimed.is_empty() {
+            return;
+        }
+
+        let call = wave.open_call(trace, now).filter(|_| wave.has_lost).map(|call| call.id);
+        if call.is_none() && !still_stands(trace, wave.first, now) {
+            return;
+        }
+
+        // A count is out of date once its node has said more on that topic, or has taken another role.
+        let progress = wave.progress.filter(|&(event, Declaration { topic, .. })| {
+            let count = trace.node_count_until(event.node, now);
+            let said = trace.lane(event.node).map_or(&[][..], |lane| headlines_until(lane, count));
+            let last = said.iter().rfind(|headline| headline.topic == topic);
+            let status = trace.event(event).and_then(|then| trace.status(event.node, then.key));
+            last.is_some_and(|last| last.event == event.index && last.rank.is_none())
+                && status == trace.status(event.node, now)
+        });
+        let event = progress.map_or(if call.is_some() { wave.last } else { wave.first }, |(event, _)| event);
+        let kind = Kind::Stall { call, progress: progress.map(|(_, declaration)| declaration) };
+        self.tell(Outcome::new(now, event, kind, Rank::Turn, Some(id)));
+    }
+
+    fn tell(&mut self, mut outcome: Outcome) {
+        let told = &self.story.outcomes[self.since_fault..];
+        if told.iter().rev().take(RECENT).any(|earlier| self.repeats(earlier, &outcome)) {
+            return;
+        }
+
+        let call = outcome.wave.and_then(|wave| self.story.waves[wave].call);
+        outcome.rank = match outcome.rank {
+            Rank::Step | Rank::Turn if !self.has_begun => Rank::Setup,
+            Rank::Step if call.is_some_and(|call| is_background(call.id)) => Rank::Background,
+            rank => rank,
+        };
+
+        outcome.messages = self.claim(&outcome);
+        outcome.joins = self.last_episode().any(|earlier| self.follows(earlier, &outcome));
+        if !outcome.joins && self.overlaps(&outcome) {
+            outcome.messages.clear();
+            outcome.joins = true;
+        }
+
+        for message in std::mem::take(&mut self.by_hand) {
+            if self.story.waves.claim(self.trace, message) {
+                outcome.messages.push(message);
+            }
+        }
+        self.story.outcomes.push(outcome);
+    }
+
+    /// The outcomes of the last episode, latest first.
+    fn last_episode(&self) -> impl Iterator<Item = &Outcome> {
+        let recent = &self.story.outcomes[self.story.outcomes.len().saturating_sub(RECENT)..];
+        recent.chunk_by(|_, next| next.joins).next_back().into_iter().flatten().rev()
+    }
+
+    fn repeats(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
+        let is_same_node = earlier.event.node == outcome.event.node;
+        match (earlier.kind, outcome.kind) {
+            (Kind::Declared(one), Kind::Declared(other)) => {
+                is_same_node && one.topic == other.topic && earlier.event != outcome.event
+            }
+            (Kind::Violation(one), Kind::Violation(other)) => {
+                self.trace.violations()[one].monitor == self.trace.violations()[other].monitor
+            }
+            (Kind::Stall { call: None, .. }, Kind::Stall { call: None, .. }) => is_same_node,
+            // Another attempt is news only if it is the first that gets somewhere.
+            (Kind::Stall { call, progress }, Kind::Stall { call: other, progress: further }) => {
+                call == other && (progress.is_some() || further.is_none())
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether `outcome` belongs in the column of `earlier`: it has the same event or topic, or is the resulting answer.
+    fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
+        match (earlier.kind, outcome.kind) {
+            _ if earlier.event == outcome.event => true,
+            (Kind::Declared(one), Kind::Declared(other)) => one.topic == other.topic,
+            (Kind::Declared(_) | Kind::Violation(_), Kind::Answer(_)) => {
+                earlier.wave == outcome.wave && self.trace.happens_before(earlier.event, outcome.event)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether this is a background answer whose messages were mostly sent before the last episode's first outcome.
+    /// Its arrows would tangle with those of that episode.
+    fn overlaps(&self, outcome: &Outcome) -> bool {
+        let is_answer = outcome.rank == Rank::Background && matches!(outcome.kind, Kind::Answer(_));
+        let Some(first) = self.last_episode().last().filter(|_| is_answer) else { return false };
+        let sent = outcome.messages.iter().filter_map(|&id| self.trace.message(id));
+        2 * sent.filter(|message| message.sent < first.at.instant()).count() > outcome.messages.len()
+    }
+
+    /// Takes the messages that led to an outcome, unless an earlier outcome has them.
+    fn claim(&mut self, outcome: &Outcome) -> Vec<MsgId> {
+        let trace = self.trace;
+        let leads_there = |id: &mut MsgId| {
+            let handler = trace.message(*id).map(|it| EventId { node: it.to, index: it.fate.event });
+            matches!(outcome.kind, Kind::Stall { .. })
+                || handler.is_some_and(|it| {
+                    it == outcome.event || it.index > 0 && trace.happens_before(it, outcome.event)
+                })
+        };
+
+        let mut messages: Vec<MsgId> = trace.received_at(outcome.event).filter(|id| id.is_copy()).collect();
+        for wave in outcome.wave.into_iter().chain(self.attempts(outcome)) {
+            messages.extend(self.story.waves[wave].unclaimed.extract_if(.., leads_there));
+        }
+
+        match outcome.kind {
+            Kind::Declared(Declaration { topic, .. }) => {
+                let counted = counted(trace, outcome.event, topic);
+                messages.extend(counted.filter(|&id| id.is_copy() || self.story.waves.claim(trace, id)));
+            }
+            Kind::Violation(place) => {
+                messages
+                    .extend(trace.violations()[place].evidence.iter().flat_map(|&id| trace.received_at(id)));
+            }
+            _ => {}
+        }
+        messages
+    }
+
+    /// The last attempts at an answered call. An earlier attempt that lost messages was a stall of its own.
+    fn attempts(&self, outcome: &Outcome) -> Vec<WaveId> {
+        let Kind::Answer(call) = outcome.kind else { return Vec::new() };
+        let waves = &self.story.waves;
+        let is_of_call = |&wave: &WaveId| waves[wave].call.is_some_and(|own| own.id == call);
+
+        let last = outcome.wave.into_iter().chain(waves.attempt_of(call.client)).find(is_of_call);
+        let earlier = |&wave: &WaveId| waves[wave].earlier.filter(|&earlier| !waves[earlier].has_lost);
+        std::iter::successors(last, earlier).take(ATTEMPTS).collect()
+    }
+}
+
+impl Outcome {
+    fn new(at: Key, event: EventId, kind: Kind, rank: Rank, wave: Option<WaveId>) -> Outcome {
+        Outcome { at, event, kind, rank, wave, joins: false, messages: Vec::new(), heading: OnceCell::new() }
+    }
+}
+
+fn is_background(call: OpId) -> bool {
+    matches!(call.source, OpSource::Workload(_))
+}
+
+fn headlines_until(lane: &Lane, event: u32) -> &[Headline] {
+    &lane.headlines[..lane.headlines.partition_point(|headline| headline.event <= event)]
+}
+
+/// The messages that counted toward a topic at the node of `outcome`, each with the node's request for it.
+fn counted(trace: &Trace, outcome: EventId, topic: u64) -> impl Iterator<Item = MsgId> {
+    let said = trace.lane(outcome.node).map_or(&[][..], |lane| headlines_until(lane, outcome.index));
+    let steps = said.iter().rev().take(RECENT).filter(move |it| it.topic == topic && it.rank.is_none());
+    steps.filter_map(move |step| input(trace, EventId { index: step.event, ..outcome })).flat_map(
+        move |reply| {
+            let request = trace.sender(reply).and_then(|sender| input(trace, sender));
+            request.filter(|request| request.node == outcome.node).into_iter().chain([reply])
+        },
+    )
+}
+
+/// The message that a step handles. On a slow disk, the step began at an earlier event.
+fn input(trace: &Trace, event: EventId) -> Option<MsgId> {
+    match trace.event(event)?.cause {
+        Cause::Message(id) => Some(id),
+        Cause::Write(_) => input(trace, trace.cause(event)?),
+        _ => None,
+    }
+}
+
+/// A node's status before and after an event that changes it, if the node is up at both times.
+pub(super) fn change_at(lane: &Lane, event: u32) -> Option<(Status, Status)> {
+    let place = lane.statuses.binary_search_by_key(&event, |&(index, _)| index).ok()?;
+    lane.statuses[place.checked_sub(1)?].1.zip(lane.statuses[place].1)
+}
+
+/// A server that coordinates a client's request has won nothing, and one that is done with it has lost nothing.
+fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Option<Kind> {
+    let (before, after) = change_at(lane, id.index).filter(|_| !id.node.is_client())?;
+    let is_asked = matches!(event.cause, Cause::Message(request) if request.node.is_client());
+    match [before, after].map(|status| status.weight == Weight::Thick) {
+        [false, true] if !is_asked => Some(Kind::Leads),
+        [true, false] if after.epoch > before.epoch && !is_asked => Some(Kind::StepsDown),
+        _ => None,
+    }
+}
+
+/// Whether a timer made a server a candidate at `event`, and the server has not changed since.
+fn still_stands(trace: &Trace, event: EventId, now: Key) -> bool {
+    let is_timer =
+        !event.node.is_client() && trace.event(event).is_some_and(|it| it.kind == EventKind::Timer);
+    let change = trace.lane(event.node).filter(|_| is_timer).and_then(|lane| change_at(lane, event.index));
+    change.is_some_and(|(_, after)| {
+        after.weight == Weight::Dashed && trace.status(event.node, now) == Some(after)
+    })
+}

@@ -1,0 +1,124 @@
+//! Puts outcomes into words. A declared heading costs a replay, so each is computed when it is first read.
+
+use std::fmt;
+
+use lightcone_sim::ids::OpId;
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::FateKind;
+
+use super::{Declaration, Episode, Kind, Outcome, Story};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Heading {
+    /// `x=2 is committed`.
+    pub title: String,
+    /// `3 of 5 have it`. May be empty.
+    pub detail: String,
+}
+
+impl fmt::Display for Heading {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let colon = if self.detail.is_empty() { "" } else { ": " };
+        write!(f, "{}{colon}{}", self.title, self.detail)
+    }
+}
+
+impl Story {
+    /// The heading of the outcomes at exactly this moment.
+    pub fn heading_at(&self, session: &dyn Session, at: Key) -> Option<Heading> {
+        let outcomes = self.outcomes_at(at);
+        (!outcomes.is_empty()).then(|| Episode { outcomes }.heading(session))
+    }
+}
+
+impl Episode<'_> {
+    /// If the event has a second outcome, that takes the place of the detail.
+    pub fn heading(self, session: &dyn Session) -> Heading {
+        let lead = self.lead();
+        let mut heading = lead.heading(session).clone();
+
+        let others =
+            self.outcomes.iter().filter(|other| other.event == lead.event && other.kind != lead.kind);
+        let mut others = others.filter(|other| other.call().is_none() || heading.detail.is_empty());
+        if let Some(second) = others.next() {
+            let title = &second.heading(session).title;
+            heading.detail = match (heading.title.split_once(' '), title.split_once(' ')) {
+                (Some((subject, _)), Some((same, rest))) if subject == same && same == lead.name(session) => {
+                    format!("and {rest}")
+                }
+                _ => title.clone(),
+            };
+        }
+        heading
+    }
+}
+
+impl Outcome {
+    fn heading(&self, session: &dyn Session) -> &Heading {
+        self.heading.get_or_init(|| self.words(session).unwrap_or_default())
+    }
+
+    fn name(&self, session: &dyn Session) -> String {
+        session.scenario().named_of_all(self.event.node.to_string())
+    }
+
+    fn words(&self, session: &dyn Session) -> Option<Heading> {
+        let trace = session.trace();
+        let node = self.name(session);
+        let role = || Some(session.role_words(trace.status(self.event.node, self.at)?));
+        let client = |call: OpId| session.scenario().named_of_all(call.client.to_string());
+
+        let (title, detail) = match self.kind {
+            Kind::Declared(Declaration { place, .. })
+            | Kind::Stall { progress: Some(Declaration { place, .. }), .. } => {
+                let text = session.headlines(self.event).into_iter().nth(place)?;
+                let (title, detail) = text.split_once(": ").unwrap_or((&text, ""));
+                (title.to_owned(), detail.to_owned())
+            }
+            Kind::Leads => (format!("{node} becomes {}", role()?), String::new()),
+            Kind::StepsDown => (format!("{node} steps down"), format!("to {}", role()?)),
+            Kind::Answer(call) => {
+                let (request, answer) = session.op(call)?;
+                (format!("{request} → {}", answer?), format!("for {}", client(call)))
+            }
+            Kind::Violation(place) => {
+                (format!("“{}” is broken", trace.violations()[place].monitor), String::new())
+            }
+            Kind::Stall { call: Some(call), .. } => {
+                (format!("{} has to wait", session.op(call)?.0), self.loss(session).unwrap_or_default())
+            }
+            Kind::Stall { call: None, .. } => {
+                (format!("{node} stays {}", role()?), self.loss(session).unwrap_or_default())
+            }
+        };
+        Some(Heading { title, detail })
+    }
+
+    /// Names the fault that met a stall's last lost message, and the others that it met.
+    fn loss(&self, session: &dyn Session) -> Option<String> {
+        let messages = self.messages.iter().filter_map(|&id| Some((id.node, session.trace().message(id)?)));
+        let lost = messages.filter(|(_, message)| message.fate.kind != FateKind::Delivered);
+        let (from, last) = lost.clone().next_back()?;
+
+        let mut receivers = Vec::new();
+        for (_, message) in
+            lost.filter(|&(node, message)| node == from && message.fate.kind == last.fate.kind)
+        {
+            if !receivers.contains(&message.to.to_string()) {
+                receivers.push(message.to.to_string());
+            }
+        }
+        let to =
+            if receivers.len() > 3 { format!("{} nodes", receivers.len()) } else { receivers.join(", ") };
+
+        Some(session.scenario().named_of_all(match (last.fate.kind, receivers.len()) {
+            (FateKind::Cut, _) => format!("{from} cannot reach {to}"),
+            (FateKind::ToCrashed, 1) => format!("{to} is down"),
+            (FateKind::ToCrashed, _) => format!("{to} are down"),
+            (_, 1) => format!("{from}'s message to {to} is lost"),
+            _ => format!("{from}'s messages to {to} are lost"),
+        }))
+    }
+}

@@ -1,0 +1,184 @@
+//! Cuts a run into episodes, as a textbook's figure would.
+//!
+//! An *outcome* is an event that a teacher would name. Protocols declare theirs with `Ctx::headline`. Leadership,
+//! answers, violations and stalls are derived. An *episode* is an outcome with the messages that led to it. A *wave* is
+//! all that one call, timer or boot sets off.
+//!
+//! Each outcome depends only on its past, so one [`Story`] serves every position of the playhead.
+
+mod cut;
+mod headings;
+mod routine;
+mod waves;
+
+use std::cell::OnceCell;
+
+use lightcone_sim::ids::{EventId, MsgId, OpId};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::trace::Trace;
+
+pub use self::headings::Heading;
+use self::waves::{WaveId, Waves};
+
+/// The outcomes of a run, as far as it was computed when the story was cut.
+#[derive(Debug)]
+pub struct Story {
+    outcomes: Vec<Outcome>,
+    /// The moment and an event of each fault, and of each fault's end.
+    faults: Vec<(Key, EventId)>,
+    waves: Waves,
+}
+
+#[derive(Debug)]
+struct Outcome {
+    /// A stall is known only when its last message is lost, which may be after `event`.
+    at: Key,
+    event: EventId,
+    kind: Kind,
+    rank: Rank,
+    /// `None` for a violation at a fault.
+    wave: Option<WaveId>,
+    /// Whether it extends the episode of the previous outcome.
+    joins: bool,
+    messages: Vec<MsgId>,
+    heading: OnceCell<Heading>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Declared(Declaration),
+    Leads,
+    StepsDown,
+    Answer(OpId),
+    /// An index into the trace's violations.
+    Violation(usize),
+    /// Nothing of a wave is in flight, and its call or else its candidate still waits.
+    Stall {
+        call: Option<OpId>,
+        progress: Option<Declaration>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Declaration {
+    /// An index into its event's headlines.
+    place: usize,
+    topic: u64,
+}
+
+/// One column of a story: an outcome, those that joined it, and the messages that led there.
+#[derive(Clone, Copy, Debug)]
+pub struct Episode<'a> {
+    /// Never empty.
+    outcomes: &'a [Outcome],
+}
+
+impl Story {
+    /// Takes one pass over the trace, and replays nothing.
+    pub fn of(trace: &Trace) -> Story {
+        cut::cut(trace)
+    }
+
+    /// Whether the run has no outcome.
+    pub fn is_empty(&self) -> bool {
+        self.outcomes.is_empty()
+    }
+
+    /// The episodes as known at `now`. All but the last are closed: no later event changes them.
+    pub fn episodes(&self, now: Key) -> Vec<Episode<'_>> {
+        let known = &self.outcomes[..self.outcomes.partition_point(|outcome| outcome.at <= now)];
+        known.chunk_by(|_, next| next.joins).map(|outcomes| Episode { outcomes }).collect()
+    }
+
+    /// One event for each fault and each fault's end up to `now`, in order.
+    pub fn faults(&self, now: Key) -> &[(Key, EventId)] {
+        &self.faults[..self.faults.partition_point(|&(at, _)| at <= now)]
+    }
+
+    /// The moments at which a clicker stops, in order: each fault, each episode's end, and each turn within one.
+    pub fn stops(&self) -> Vec<Key> {
+        let mut stops: Vec<Key> = self.faults.iter().map(|&(at, _)| at).collect();
+        for (place, outcome) in self.outcomes.iter().enumerate() {
+            let goes_on = self.outcomes.get(place + 1).is_some_and(|next| next.joins);
+            if !goes_on || outcome.rank >= Rank::Turn {
+                stops.push(outcome.at);
+            }
+        }
+
+        stops.sort();
+        stops.dedup();
+        stops
+    }
+
+    /// The moment at which a call has its first result: its answer, or its stall.
+    pub fn result_of(&self, call: OpId) -> Option<Key> {
+        Some(self.outcomes.iter().find(|outcome| outcome.call() == Some(call))?.at)
+    }
+
+    /// Whether the wave of `event` goes on at `now`: it has messages in flight, or its call waits without a loss.
+    pub fn is_unfinished(&self, trace: &Trace, event: EventId, now: Key) -> bool {
+        self.waves.id_of(event).is_some_and(|id| self.waves[id].is_unfinished(trace, now))
+    }
+
+    pub fn are_of_one_wave(&self, one: EventId, other: EventId) -> bool {
+        self.waves.id_of(one) == self.waves.id_of(other)
+    }
+
+    fn outcomes_at(&self, at: Key) -> &[Outcome] {
+        let later = &self.outcomes[self.outcomes.partition_point(|outcome| outcome.at < at)..];
+        &later[..later.partition_point(|outcome| outcome.at == at)]
+    }
+}
+
+impl Outcome {
+    fn call(&self) -> Option<OpId> {
+        match self.kind {
+            Kind::Answer(call) => Some(call),
+            Kind::Stall { call, .. } => call,
+            _ => None,
+        }
+    }
+}
+
+impl<'a> Episode<'a> {
+    /// The moment of its first outcome, which identifies the episode.
+    pub fn first(self) -> Key {
+        self.outcomes[0].at
+    }
+
+    /// The moment of its last outcome.
+    pub fn end(self) -> Key {
+        self.outcomes[self.outcomes.len() - 1].at
+    }
+
+    pub fn rank(self) -> Rank {
+        self.outcomes.iter().map(|outcome| outcome.rank).fold(Rank::Setup, Rank::max)
+    }
+
+    /// The event that the heading is about.
+    pub fn event(self) -> EventId {
+        self.lead().event
+    }
+
+    /// The events of all its outcomes.
+    pub fn events(self) -> impl Iterator<Item = EventId> + 'a {
+        self.outcomes.iter().map(|outcome| outcome.event)
+    }
+
+    /// The messages that led to its outcomes. A violation's evidence may belong to an earlier episode too.
+    pub fn messages(self) -> impl Iterator<Item = MsgId> + 'a {
+        self.outcomes.iter().flat_map(|outcome| outcome.messages.iter().copied())
+    }
+
+    /// The calls that are answered or stall in it.
+    pub fn calls(self) -> impl Iterator<Item = OpId> + 'a {
+        self.outcomes.iter().filter_map(Outcome::call)
+    }
+
+    /// The first outcome of the highest rank. An answer only repeats what led to it.
+    fn lead(self) -> &'a Outcome {
+        let weight = |outcome: &&Outcome| (!matches!(outcome.kind, Kind::Answer(_)), outcome.rank);
+        self.outcomes.iter().rev().max_by_key(weight).unwrap_or(&self.outcomes[0])
+    }
+}

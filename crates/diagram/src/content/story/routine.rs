@@ -1,0 +1,71 @@
+//! Tells routine from news, so that a reader who goes message by message is spared heartbeats and futile repeats.
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::{Cause, FateKind};
+
+use super::Story;
+use super::cut::change_at;
+
+/// The number of a node's earlier messages in which to look for the last one on a link.
+const EARLIER: u32 = 32;
+
+impl Story {
+    /// Whether an event has no outcome, changes no role, and handles and sends only routine messages.
+    pub fn is_routine(&self, session: &dyn Session, id: EventId) -> bool {
+        let trace = session.trace();
+        let Some((lane, event)) = trace.lane(id.node).zip(trace.event(id)) else { return false };
+        if change_at(lane, id.index).is_some() || !self.outcomes_at(event.key).is_empty() {
+            return false;
+        }
+
+        let has_routine_cause = match event.cause {
+            Cause::Message(message) => {
+                trace.message(message).is_some_and(|it| !it.by_hand)
+                    && session.message(message).is_some_and(|it| it.routine)
+            }
+            Cause::Timer(_) => !trace.sends(id).is_empty(),
+            _ => false,
+        };
+        has_routine_cause && trace.sends(id).all(|seq| says_nothing_new(session, MsgId::new(id.node, seq)))
+    }
+
+    /// The next moment that is no routine: a step, or a stall. `None` if the computed run has none.
+    pub fn step(&self, session: &dyn Session, now: Key) -> Option<Key> {
+        let trace = session.trace();
+        let outcome = self.outcomes.get(self.outcomes.partition_point(|it| it.at <= now)).map(|it| it.at);
+        let steps = std::iter::successors(trace.step(now), |&at| trace.step(at));
+        let mut before = steps.take_while(|&at| outcome.is_none_or(|outcome| at < outcome));
+        before.find(|&at| self.is_news_at(session, at)).or(outcome)
+    }
+
+    /// The inverse of [`Story::step`].
+    pub fn step_back(&self, session: &dyn Session, now: Key) -> Option<Key> {
+        let trace = session.trace();
+        let outcome = self.outcomes[..self.outcomes.partition_point(|it| it.at < now)].last().map(|it| it.at);
+        let last = trace.step(trace.step_back(now)?);
+        let steps = std::iter::successors(last, |&at| trace.step_back(at)).filter(|&at| at < now);
+        steps.take_while(|&at| Some(at) > outcome).find(|&at| self.is_news_at(session, at)).or(outcome)
+    }
+
+    fn is_news_at(&self, session: &dyn Session, at: Key) -> bool {
+        session.trace().last_event(at).is_none_or(|id| !self.is_routine(session, id))
+    }
+}
+
+/// Whether a message is routine, or repeats one that could not get through.
+fn says_nothing_new(session: &dyn Session, id: MsgId) -> bool {
+    let trace = session.trace();
+    let Some((record, content)) = trace.message(id).zip(session.message(id)) else { return false };
+    if content.routine {
+        return true;
+    }
+
+    let earlier = (id.seq.saturating_sub(EARLIER)..id.seq).rev().map(|seq| MsgId { seq, ..id });
+    let last = earlier.filter_map(|id| Some((id, trace.message(id)?))).find(|(_, last)| last.to == record.to);
+    last.is_some_and(|(id, last)| {
+        matches!(last.fate_at(record.sent), FateKind::Cut | FateKind::ToCrashed)
+            && session.message(id).is_some_and(|last| last.label == content.label)
+    })
+}

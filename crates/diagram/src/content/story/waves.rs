@@ -1,0 +1,196 @@
+//! Assigns each step to a wave, and notices when nothing of a wave is in flight.
+
+use std::collections::VecDeque;
+use std::ops::{Index, IndexMut};
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes};
+use lightcone_sim::order::Key;
+use lightcone_sim::trace::{Cause, EventRecord, FateKind, OpRecord, Trace};
+
+use super::Declaration;
+
+/// A wave remembers at least this many of its latest messages. Some waves never end.
+const REMEMBERED: usize = 200;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct WaveId(u32);
+
+#[derive(Debug)]
+pub(super) struct Wave {
+    pub first: EventId,
+    pub last: EventId,
+    /// The call of which this wave is an attempt.
+    pub call: Option<OpRecord>,
+    /// The same call's previous attempt.
+    pub earlier: Option<WaveId>,
+    /// The messages that no outcome has taken.
+    pub unclaimed: Vec<MsgId>,
+    /// The latest step that counted toward an outcome which has not come.
+    pub progress: Option<(EventId, Declaration)>,
+    pub has_lost: bool,
+    pub in_flight: u32,
+    /// The first moment at which nothing was in flight, and whether a message had been lost by then.
+    ended: Option<(Key, bool)>,
+}
+
+#[derive(Debug)]
+pub(super) struct Waves {
+    nodes: Nodes,
+    all: Vec<Wave>,
+    /// By lane and event. A fault belongs to no wave.
+    ids: Vec<Vec<Option<WaveId>>>,
+    /// By lane: a client's latest attempt.
+    attempts: Vec<Option<WaveId>>,
+    /// The coming losses of messages in flight, in order.
+    losses: VecDeque<(Key, WaveId)>,
+}
+
+impl Wave {
+    /// The wave's call, if it has no answer at `now`.
+    pub fn open_call(&self, trace: &Trace, now: Key) -> Option<OpRecord> {
+        self.call.filter(|call| {
+            let answer = call.returned.and_then(|index| trace.event(EventId { node: call.id.client, index }));
+            answer.is_none_or(|answer| answer.key > now)
+        })
+    }
+
+    pub fn is_unfinished(&self, trace: &Trace, now: Key) -> bool {
+        self.ended.is_none_or(|(at, has_lost)| at > now || !has_lost && self.open_call(trace, now).is_some())
+    }
+
+    /// Returns whether nothing is in flight at `now`, and remembers the first such moment.
+    pub fn settle(&mut self, now: Key) -> bool {
+        if self.in_flight == 0 {
+            self.ended.get_or_insert((now, self.has_lost));
+        }
+        self.in_flight == 0
+    }
+}
+
+impl Waves {
+    pub fn new(nodes: Nodes) -> Waves {
+        Waves {
+            nodes,
+            all: Vec::new(),
+            ids: vec![Vec::new(); nodes.len()],
+            attempts: vec![None; nodes.len()],
+            losses: VecDeque::new(),
+        }
+    }
+
+    pub fn id_of(&self, event: EventId) -> Option<WaveId> {
+        *self.ids[self.nodes.index(event.node)?].get(event.index.checked_sub(1)? as usize)?
+    }
+
+    pub fn attempt_of(&self, client: NodeId) -> Option<WaveId> {
+        self.attempts[self.nodes.index(client)?]
+    }
+
+    /// Enters the run's next event. For a step, returns the wave that triggered it and the wave of its messages. They
+    /// differ if another wave answers a client, whose messages stay with its own attempt.
+    pub fn enter(&mut self, trace: &Trace, id: EventId, event: &EventRecord) -> Option<[WaveId; 2]> {
+        let lane = self.nodes.index(id.node)?;
+        if !event.kind.is_activation() {
+            self.ids[lane].push(None);
+            return None;
+        }
+
+        let cause = trace.cause(id).and_then(|cause| self.id_of(cause));
+        let trigger = match (event.cause, cause) {
+            (Cause::Message(message), Some(wave)) if message.is_copy() => wave,
+            (Cause::Message(_) | Cause::Write(_), Some(wave)) => {
+                self[wave].in_flight = self[wave].in_flight.saturating_sub(1);
+                wave
+            }
+            _ => self.start(trace, id, event, cause),
+        };
+
+        let is_own = self[trigger].call.is_some_and(|call| call.id.client == id.node);
+        if is_own && self[trigger].first == id {
+            self.attempts[lane] = Some(trigger);
+        }
+        let attempt =
+            self.attempts[lane].filter(|&attempt| self[attempt].open_call(trace, event.key).is_some());
+        let wave = attempt.filter(|_| !is_own).unwrap_or(trigger);
+
+        self.ids[lane].push(Some(wave));
+        self[wave].last = id;
+        self[wave].in_flight += u32::from(trace.begins_write(id));
+        for seq in trace.sends(id) {
+            self.send(trace, wave, MsgId::new(id.node, seq), event.key);
+        }
+        Some([trigger, wave])
+    }
+
+    /// A client's timer starts another attempt at the call for which it was set.
+    fn start(&mut self, trace: &Trace, id: EventId, event: &EventRecord, cause: Option<WaveId>) -> WaveId {
+        let earlier = cause.filter(|_| id.node.is_client());
+        let call = match event.cause {
+            Cause::Op(place) => trace.lane(id.node).and_then(|lane| lane.ops.get(place as usize).copied()),
+            _ => earlier.and_then(|earlier| self[earlier].call).filter(|call| {
+                call.id.client == id.node && call.returned.is_none_or(|returned| returned >= id.index)
+            }),
+        };
+
+        self.all.push(Wave {
+            first: id,
+            last: id,
+            call,
+            earlier: call.and(earlier),
+            unclaimed: Vec::new(),
+            progress: None,
+            has_lost: false,
+            in_flight: 0,
+            ended: None,
+        });
+        WaveId(self.all.len() as u32 - 1)
+    }
+
+    fn send(&mut self, trace: &Trace, wave: WaveId, id: MsgId, sent: Key) {
+        let Wave { unclaimed, in_flight, .. } = &mut self[wave];
+        if unclaimed.len() == 2 * REMEMBERED {
+            unclaimed.drain(..REMEMBERED);
+        }
+        unclaimed.push(id);
+        *in_flight += 1;
+
+        // A forged message travels in its original's place, so the wave does not count as stalled.
+        if let Some(message) = trace.message(id)
+            && !matches!(message.fate.kind, FateKind::Delivered | FateKind::InFlight)
+            && trace.replaced_by(id).is_none()
+        {
+            let lost = Key::fate(message.fate.lost.min(message.fate.at), message.to, id).max(sent);
+            self.losses.insert(self.losses.partition_point(|&(at, _)| at <= lost), (lost, wave));
+        }
+    }
+
+    /// Takes the next loss before `limit`.
+    pub fn next_loss(&mut self, limit: Key) -> Option<(Key, WaveId)> {
+        let (at, id) = self.losses.front().copied().filter(|&(at, _)| at < limit)?;
+        self.losses.pop_front();
+        self[id].in_flight = self[id].in_flight.saturating_sub(1);
+        self[id].has_lost = true;
+        Some((at, id))
+    }
+
+    /// Takes a message for an outcome. Returns false if another outcome has it.
+    pub fn claim(&mut self, trace: &Trace, message: MsgId) -> bool {
+        let Some(id) = trace.sender(message).and_then(|sender| self.id_of(sender)) else { return false };
+        let unclaimed = &mut self[id].unclaimed;
+        unclaimed.iter().rposition(|&it| it == message).map(|place| unclaimed.remove(place)).is_some()
+    }
+}
+
+impl Index<WaveId> for Waves {
+    type Output = Wave;
+
+    fn index(&self, id: WaveId) -> &Wave {
+        &self.all[id.0 as usize]
+    }
+}
+
+impl IndexMut<WaveId> for Waves {
+    fn index_mut(&mut self, id: WaveId) -> &mut Wave {
+        &mut self.all[id.0 as usize]
+    }
+}

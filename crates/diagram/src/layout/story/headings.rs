@@ -1,0 +1,84 @@
+//! Wraps an episode's heading, and finds the least length of its column. Lengths are in em.
+
+use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
+use crate::content::story::Heading;
+use crate::layout::story::Fold;
+
+/// The number of lines above horizontal lanes.
+pub(crate) const LINES: usize = 3;
+
+/// The space on either side of a heading.
+pub(crate) const INSET: f64 = 0.5;
+
+/// A heading widens its column up to this length. Beyond it the heading ends in an ellipsis.
+const WIDEST: f64 = 22.0;
+
+/// A title up to this wide is not wrapped to save room, unless its episode is folded.
+const SHORT: f64 = 8.0;
+
+/// The word under the number of a strip's episodes.
+const MORE: &str = "more";
+
+#[derive(Debug, Default)]
+pub(super) struct Head {
+    pub heading: Heading,
+    /// The length that it needs along the time axis: with its detail, and without.
+    lengths: [f64; 2],
+}
+
+/// A line of a heading, and whether it belongs to the title.
+pub(crate) type Line = (String, bool);
+
+impl Head {
+    /// `across` is the room across the lanes, if time runs down.
+    pub fn new(heading: Heading, across: Option<f64>) -> Head {
+        let mut head = Head { heading, lengths: [0.0; 2] };
+        let title = |lines: usize| widest(&wrap_into(&head.heading.title, lines)) * BOLD;
+        let whole = |lines: usize| title(lines).max(widest(&wrap_into(&head.heading.detail, LINES - lines)));
+
+        head.lengths = match across {
+            Some(room) => [Fold::Open, Fold::Narrow].map(|fold| row(head.lines(fold, 1, room).len())),
+            None => [whole(1).min(whole(2).max(SHORT)), title(LINES)]
+                .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1),
+        };
+        head
+    }
+
+    pub fn length(&self, fold: Fold, across: Option<f64>) -> f64 {
+        match fold {
+            Fold::Open => self.lengths[0],
+            Fold::Narrow => self.lengths[1],
+            Fold::Strip if across.is_some() => row(1),
+            Fold::Strip => width(MORE, 1.0) + 2.0 * INSET + 0.1,
+        }
+    }
+
+    /// The lines in a column that is `room` wide, and has `count` episodes.
+    pub fn lines(&self, fold: Fold, count: usize, room: f64) -> Vec<Line> {
+        let room = room - 2.0 * INSET;
+        let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
+            let lines = wrap(text, if is_title { BOLD } else { 1.0 }, room);
+            lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
+        };
+
+        let mut lines = match fold {
+            Fold::Strip => wrapped(&format!("{count} {MORE}"), false),
+            _ => wrapped(&self.heading.title, true),
+        };
+        if fold == Fold::Open {
+            lines.append(&mut wrapped(&self.heading.detail, false));
+        }
+
+        if lines.len() > LINES {
+            lines.truncate(LINES);
+            let last = &mut lines[LINES - 1].0;
+            *last = shorten(&format!("{last} …"), BOLD, room).unwrap_or_default();
+        }
+        lines
+    }
+}
+
+/// The height of so many lines with their margins.
+pub(crate) fn row(lines: usize) -> f64 {
+    lines as f64 * LEADING + INSET
+}

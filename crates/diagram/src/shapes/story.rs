@@ -1,0 +1,125 @@
+//! Draws a story's columns: their borders, headings and times, the shapes of folded episodes, and the count of folded
+//! messages.
+
+use lightcone_sim::order::Key;
+
+use crate::base::palette::hue;
+use crate::base::place::{PlacedText, at};
+use crate::base::scene::{Anchor, Target};
+use crate::base::text::{LEADING, brief, grouped, width};
+use crate::base::view::Flow;
+use crate::layout::Layout;
+use crate::layout::geometry::Area;
+use crate::layout::story::headings::{INSET, row};
+use crate::layout::story::{Column, Fold};
+use crate::shapes::axis;
+use crate::shapes::moment::Moment;
+use crate::shapes::pen::Pen;
+
+/// The columns that have ended by `now`.
+pub(crate) fn revealed(layout: &Layout, now: Key) -> &[Column] {
+    let columns = layout.columns();
+    &columns[..columns.partition_point(|column| column.end <= now)]
+}
+
+/// Draws everything that lies below the lanes.
+pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+    let columns = revealed(layout, moment.now);
+    if let Some(last) = columns.last() {
+        pen.rect("present", "episode-present", at(last.from, 0.0), at(last.to, layout.lanes.size), 0.0);
+    }
+
+    for column in columns {
+        let key = column.first.to_string();
+        pen.line(
+            format!("{key}-border"),
+            "episode-border",
+            at(column.to, 0.0),
+            at(column.to, layout.lanes.size),
+        );
+        if column.fold == Fold::Narrow && pen.flow == Flow::LeftToRight {
+            folded(pen, layout, moment, column);
+        }
+    }
+
+    // The lanes go on to their state, and can be pointed at there.
+    let now = layout.frontier(0, moment.now);
+    for &node in layout.lanes.shown() {
+        let across = layout.lanes.across(node).unwrap_or_default();
+        pen.line(format!("{node}-ahead"), "lane-ahead", at(now, across), at(layout.length(), across))
+            .target(Target::Lane(node));
+    }
+}
+
+/// A kite over the lanes that took part, with its tip at the outcome.
+fn folded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column) {
+    let Some((event, (x, y))) = column.event.and_then(|id| Some((id, layout.event_at(id)?))) else { return };
+    let em = layout.view.text_px;
+    let from = (x - 3.0 * em).max(column.from + INSET * em);
+    let middle = (from + x) / 2.0;
+
+    let way = pen.way().to(at(from, y)).line(at(middle, column.reach.0.min(y - em / 2.0))).line(at(x, y));
+    let way = way.line(at(middle, column.reach.1.max(y + em / 2.0))).close();
+    let epoch = moment.trace.status(event.node, column.first).and_then(|status| status.epoch);
+    pen.path(format!("{}-folded", column.first), "episode-folded", way).hue(epoch.map(hue));
+}
+
+pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+    let em = layout.view.text_px;
+    let pill = axis::pill(layout, moment, layout.frontier(0, moment.now)).0;
+
+    for column in revealed(layout, moment.now).iter().filter(|column| column.episodes > 0) {
+        let key = column.first.to_string();
+        let (left, top) = match pen.flow {
+            Flow::LeftToRight => (column.from, 0.0),
+            Flow::TopToBottom => {
+                let end = at(column.from + row(column.lines.len()) * em, layout.lanes.size);
+                pen.rect(format!("{key}-row"), "episode-row", at(column.from + 1.0, 0.0), end, 0.0);
+                (layout.lanes.from, column.from)
+            }
+        };
+
+        let alarm = if column.is_violation { " broken" } else { "" };
+        for (place, (line, is_title)) in column.lines.iter().enumerate() {
+            let y = top + (1.2 + LEADING * place as f64) * em;
+            let words =
+                PlacedText { x: left + INSET * em, y, ..PlacedText::unplaced(line.as_str(), em, *is_title) };
+            let class = if *is_title { "episode-title" } else { "episode-detail" };
+            let shape = pen.words(format!("{key}~{place}"), [class, alarm].concat(), &words);
+            shape.title = column.event.map(|_| column.heading.to_string());
+        }
+
+        let (x, y) = match pen.flow {
+            Flow::LeftToRight => (column.to - INSET * em, layout.lanes.size - 0.7 * em),
+            Flow::TopToBottom => (left - INSET * em, top + 1.2 * em),
+        };
+        let time =
+            PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(brief(column.end.at), em, false) };
+        let fits = pen.flow == Flow::TopToBottom || x - time.width() > column.from;
+        if fits && !Area::of(&time).overlaps(&pill) {
+            pen.words(format!("{key}-time"), "axis-number", &time);
+        }
+    }
+}
+
+/// Says in a corner of the heads how many messages are not drawn.
+pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+    let count = layout.folded_messages(moment.trace, moment.now);
+    let em = layout.view.text_px;
+    let messages = format!("{} message{}", grouped(count), if count == 1 { "" } else { "s" });
+    let (top, room) = match pen.flow {
+        Flow::LeftToRight => (layout.lanes.size - 2.9 * em, layout.gutter),
+        Flow::TopToBottom => (0.0, layout.lanes.from),
+    };
+
+    let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
+    for (place, line) in [first.as_str(), "folded"].into_iter().enumerate().filter(|_| count > 0) {
+        let y = top + (1.2 + 1.1 * place as f64) * em;
+        pen.words(
+            format!("folded~{place}"),
+            "folded-count",
+            &PlacedText { x: 0.9 * em, y, ..PlacedText::unplaced(line, em, false) },
+        )
+        .title(format!("The story leaves out {messages}"));
+    }
+}
