@@ -4,6 +4,7 @@ use std::cell::{Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
+use lightcone_diagram::story::Story;
 use lightcone_formats::checksum::Seal;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::order::Key;
@@ -52,6 +53,11 @@ pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
     std::ptr::eq(one, other) || one.script == other.script && one.is_same_world(other)
 }
 
+/// A run's event count, and the time that it has reached.
+type Extent = (usize, Ns);
+/// A story, and the extent of the run from which it was cut.
+type CachedStory = Option<(Extent, Rc<Story>)>;
+
 /// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past.
 /// Handles to one session are equal until `drawn` requests a redraw.
 #[derive(Clone)]
@@ -59,11 +65,12 @@ pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,
     /// The checksum cached by `Run::seal`.
     seal: Rc<RefCell<Option<Seal>>>,
+    story: Rc<RefCell<CachedStory>>,
     version: u32,
     progress: Progress,
     wanted: Ns,
-    /// The event count and time reached at the last redraw.
-    seen: (usize, Ns),
+    /// The extent at the last redraw.
+    seen: Extent,
     is_stopped: bool,
     /// Whether computation stopped for lack of memory.
     is_full: bool,
@@ -132,6 +139,7 @@ impl Run {
         Run {
             session: Rc::new(RefCell::new(session)),
             seal: Rc::default(),
+            story: Rc::default(),
             version: 0,
             progress,
             wanted,
@@ -178,8 +186,7 @@ impl Run {
         self
     }
 
-    /// The event count and time reached so far.
-    fn extent(&self) -> (usize, Ns) {
+    fn extent(&self) -> Extent {
         let session = self.session();
         (session.trace().order().len(), session.trace().reached())
     }
@@ -231,6 +238,14 @@ impl Run {
 
     pub fn session(&self) -> Ref<'_, dyn Session> {
         Ref::map(self.session.borrow(), |session| &**session)
+    }
+
+    /// The run's episodes, at least as far as it is drawn. They are cut once for each redraw.
+    pub fn story(&self) -> Rc<Story> {
+        let mut cached = self.story.borrow_mut();
+        cached.take_if(|(extent, _)| *extent < self.seen);
+        let cut = || (self.extent(), Rc::new(Story::of(self.session().trace())));
+        cached.get_or_insert_with(cut).1.clone()
     }
 
     /// Returns the checksum to put in the URL of a run that ends at `until`.
