@@ -13,6 +13,7 @@ pub mod fast;
 pub mod generalized;
 pub mod humming;
 pub mod multi;
+mod named;
 pub mod paxos;
 pub mod pbft;
 pub mod raft;

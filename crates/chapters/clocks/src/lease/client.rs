@@ -3,7 +3,7 @@
 use lightcone_kit::client::Call;
 use lightcone_kit::readings::ms;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::time::{LocalNs, Ns};
 
 use super::{Client, HeldLease, LOCK_SERVICE, Lease, Msg, Params, Ret, STORAGE, Timer};
@@ -84,6 +84,9 @@ impl Client {
             ctx.note(|| {
                 format!("{me} stops: its clock shows {}, and its lease ended at {}.", ms(now), ms(held.until))
             });
+            ctx.headline(Rank::Turn, ("stop", held.token), || {
+                format!("{me} gives up lease {}: it is over on its clock", held.token)
+            });
             return self.finish(Ret::TooLate(held.token), params, ctx);
         }
         ctx.note(|| {
@@ -94,6 +97,19 @@ impl Client {
             )
         });
         ctx.set_timer_after(Timer::Prepared, params.prepare);
+
+        // The check is worth telling if the clock has lost time: it leaves more of the lease than the writes can have.
+        let spent = Ns(params.prepare.0.saturating_mul(u64::from(params.writes.saturating_sub(held.left))));
+        let left = Ns(held.until.abs_diff(now));
+        if left > params.lease.since(spent) {
+            ctx.headline(Rank::Turn, ("trust", held.token), || {
+                format!(
+                    "{me} trusts its clock: {} ms of lease {} left",
+                    left.0.div_ceil(1_000_000),
+                    held.token
+                )
+            });
+        }
     }
 
     fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Lease>) {

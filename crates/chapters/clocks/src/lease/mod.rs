@@ -17,7 +17,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::{LocalNs, Ns};
 
@@ -194,10 +194,22 @@ impl Protocol for Lease {
                     ctx.note(|| {
                         format!("{me} refuses the write: token {token} is older than token {greatest}.")
                     });
-                    return ctx.send(from, Msg::Refused(token));
+                    ctx.send(from, Msg::Refused(token));
+                    return ctx.headline(Rank::Turn, ("stale", token), || {
+                        format!("{from}'s write is refused: token {token} is older than {greatest}")
+                    });
                 }
                 ctx.persist(|seen| *seen = token.max(greatest));
                 (*last, *taken) = (Some((token, from)), *taken + 1);
+                if token < greatest {
+                    ctx.headline(Rank::Turn, ("stale", token), || {
+                        format!("{from} writes on old lease {token}: after lease {greatest}'s write")
+                    });
+                } else {
+                    ctx.headline(Rank::Step, ("lease", token), || {
+                        format!("{from} writes on lease {token}: {me} accepts it")
+                    });
+                }
                 ctx.send(from, Msg::Written(token));
             }
             (State::Client(client), event) => client.on(&self.params, event, ctx),
@@ -342,6 +354,9 @@ impl Lease {
                 ctx.persist(|token| *token += 1);
                 let token = *ctx.stable();
                 ctx.send(from, Msg::Granted(op, token, asked));
+                ctx.headline(Rank::Step, ("lease", token), || {
+                    format!("{from} is granted lease {token}: for {}", self.params.lease)
+                });
                 ctx.set_timer_after(Timer::End, self.params.lease);
             }
             Event::Message { msg: &Msg::Release(token), .. } if token == *ctx.stable() => {
@@ -350,6 +365,11 @@ impl Lease {
             }
             Event::Timer(Timer::End) => {
                 ctx.note(|| "The lease expires: the lock is free, whatever its holder believes.".to_owned());
+                let token = *ctx.stable();
+                ctx.headline(Rank::Turn, ("expiry", token), || match holder.flatten() {
+                    Some(holder) => format!("{holder}'s lease {token} expires: on the service's clock"),
+                    None => "The lock is free: one lease after restart".to_owned(),
+                });
                 *holder = None;
             }
             _ => {}

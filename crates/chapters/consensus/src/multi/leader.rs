@@ -6,11 +6,13 @@ use itertools::Itertools;
 use lightcone_kit::replicated::{Command, Index, Request, Sent, Serial};
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::Variant;
 use super::messages::{Answer, Msg, Promise, Proposal, Timer};
 use super::server::Step;
+use crate::named;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
@@ -99,6 +101,15 @@ impl Step<'_, '_> {
             let (ballot, first, promises) = (*ballot, *first, promises.clone());
             self.ctx.rule("lead");
             self.lead(ballot, first, &promises);
+        } else {
+            self.ctx.toward(("ballot", ballot), || {
+                let servers = self.multi.servers;
+                format!(
+                    "{ballot} is not prepared: {} has {} of {servers} promises",
+                    ballot.proposer,
+                    promises.len()
+                )
+            });
         }
     }
 
@@ -118,6 +129,10 @@ impl Step<'_, '_> {
                 found.insert(*slot, proposal);
             }
         }
+        let reported = found
+            .values()
+            .map(|&proposal| &proposal.command)
+            .find(|command| matches!(command, Command::Client(_)));
         let ignores_reports = self.multi.is(Variant::IgnoreAccepted) && !found.is_empty();
         if ignores_reports {
             found = Map::new();
@@ -140,6 +155,16 @@ impl Step<'_, '_> {
         self.server.lease.answered = Map::new();
         self.ctx.cancel(Timer::Leader);
         self.ctx.set_timer_after(Timer::Heartbeat, self.multi.params.heartbeat_interval);
+
+        let topic = ("ballot", ballot);
+        self.ctx.headline(Rank::Turn, topic, || {
+            format!("{me} leads with {ballot}: {}", named::doing(promises.keys(), "promise"))
+        });
+        if let Some(command) = reported {
+            let verb = if ignores_reports { "ignores" } else { "adopts" };
+            self.ctx.headline(Rank::Turn, topic, || format!("{me} {verb} {}", named::command(command)));
+        }
+
         for slot in (open.0..=last.0).map(Index) {
             let command = found.get(&slot).map_or(Command::NoOp, |proposal| proposal.command.clone());
             self.ctx.rule(if found.contains_key(&slot) { "adopt" } else { "fill" });
@@ -156,6 +181,7 @@ impl Step<'_, '_> {
         pending.insert(slot, Pending { command, accepted: Set::from([me]), overdue: false });
         self.ctx.rule("own-accept");
         self.ctx.persist(|disk| _ = disk.accepted.insert(slot, proposal.clone()));
+        self.tell_acceptors(slot);
         self.ctx.rule("propose");
         for peer in self.multi.peers(self.ctx.me()) {
             self.ctx.send(peer, Msg::Accept { slot, proposal: proposal.clone(), chosen });
@@ -179,6 +205,7 @@ impl Step<'_, '_> {
             && !from.is_client()
             && let Some(pending) = pending.get_mut(&slot)
         {
+            let was_chosen = self.multi.have_chosen(&pending.accepted);
             pending.accepted.insert(from);
             self.ctx.rule("count-accept");
             let is_chosen = self.multi.have_chosen(&pending.accepted);
@@ -187,6 +214,10 @@ impl Step<'_, '_> {
                 .check("accepts", is_chosen, || format!("quorum({})", pending.accepted.iter().join(", ")))
             {
                 self.ctx.rule("chosen");
+            }
+
+            if !was_chosen {
+                self.tell_acceptors(slot);
             }
 
             let open = self.first_open();
@@ -300,8 +331,12 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn follow(&mut self, leader: Option<NodeId>) {
-        if matches!(self.server.role, Role::Leader { .. }) {
+        if let Role::Leader { ballot, .. } = self.server.role {
             self.ctx.cancel(Timer::Heartbeat);
+            self.ctx.headline(Rank::Turn, ("step down", ballot), || match leader {
+                Some(leader) => format!("{} steps down: it follows {leader}", ballot.proposer),
+                None => format!("{} steps down: {ballot} is overruled", ballot.proposer),
+            });
         }
         self.server.role = Role::Follower { leader };
         self.wait_for_leader();

@@ -47,6 +47,7 @@ mod client;
 mod describe;
 mod explored;
 mod grid;
+mod headlines;
 mod leader;
 mod lease;
 mod messages;

@@ -6,11 +6,12 @@ use lightcone_kit::synod::Ballot;
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 use super::{Lease, Multi, Variant};
+use crate::named;
 
 /// The maximum number of commands in a reply to `Ask`.
 const MOST_AT_ONCE: u32 = 64;
@@ -241,6 +242,12 @@ impl Step<'_, '_> {
         if first > open || new.is_empty() {
             return;
         }
+        let overruled = (open.0..).map(Index).zip(new).find_map(|(slot, chosen)| {
+            let accepted = &self.disk().accepted.get(&slot)?.command;
+            (matches!(accepted, Command::Client(_)) && accepted != chosen)
+                .then(|| (slot, accepted.clone(), chosen))
+        });
+
         self.ctx.rule("record");
         self.ctx.persist(|disk| {
             for command in new {
@@ -248,6 +255,17 @@ impl Step<'_, '_> {
                 disk.chosen.push(command.clone());
             }
         });
+        if let Some((slot, accepted, chosen)) = overruled {
+            let me = self.ctx.me();
+            self.ctx.headline(Rank::Turn, ("overruled", slot), || {
+                format!(
+                    "{me} drops {}: for {} in slot {slot}",
+                    named::command(&accepted),
+                    named::command(chosen)
+                )
+            });
+        }
+
         self.ctx.rule("apply");
         self.execute();
     }

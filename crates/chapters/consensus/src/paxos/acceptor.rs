@@ -8,7 +8,7 @@
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::messages::{Msg, Proposal};
 use super::{Paxos, Server, Stable, Variant};
@@ -46,6 +46,9 @@ impl Paxos {
         if let Some(promised) = acceptor.higher_promise(ballot, "may-promise", ctx) {
             ctx.rule("nack-prepare");
             ctx.note(|| format!("{me} rejects prepare {ballot}: it has promised ballot {promised}."));
+            ctx.headline(Rank::Step, ("rejection", ballot), || {
+                format!("{me} rejects {ballot}: it has promised {promised}")
+            });
             return self.send(server, from, Msg::Nack { ballot, promised }, ctx);
         }
         ctx.rule("promise");
@@ -91,6 +94,9 @@ impl Paxos {
             ctx.rule("nack-accept");
             ctx.note(|| {
                 format!("{me} rejects {value} in ballot {ballot}: it has promised ballot {promised}.")
+            });
+            ctx.headline(Rank::Turn, ("rejection", proposal), || {
+                format!("{me} rejects {value}: it has promised {promised}")
             });
             return self.send(server, from, Msg::Nack { ballot: *ballot, promised }, ctx);
         }

@@ -7,12 +7,13 @@
 
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 
 use super::messages::{Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Stable};
+use crate::named;
 
 /// A learner needs no durable state, since it can ask the acceptors again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -97,8 +98,11 @@ impl Paxos {
         let mut who = server.learner.heard.get(proposal).cloned().unwrap_or_default();
         who.insert(from);
         let (count, Proposal { ballot, value }) = (who.len(), proposal);
-        server.learner.heard.insert(proposal.clone(), who);
         if !ctx.check("accepts", count >= quorum, || format!("{count} ≥ {quorum}")) {
+            server.learner.heard.insert(proposal.clone(), who);
+            ctx.toward(("chosen", value), || {
+                format!("{me} has not learned {value}: it counts {count} of {acceptors}")
+            });
             return ctx
                 .note(|| format!("{me} knows that {count} of {acceptors} acceptors accepted {value} in {ballot}. It takes {quorum} to choose."));
         }
@@ -107,11 +111,34 @@ impl Paxos {
                 if self.is_choice_final() { "it is chosen, for good" } else { "it counts as chosen" };
             format!("{count} of {acceptors} acceptors accepted {value} in {ballot}: {outcome}.")
         });
+        ctx.headline(Rank::Turn, ("chosen", value), || {
+            let acceptors = named::doing(&who, "accept");
+            if self.is_choice_final() {
+                format!("{value} is chosen: {acceptors}")
+            } else {
+                format!("{me} learns {value}: {acceptors}")
+            }
+        });
         ctx.rule("learn");
         self.learn(server, value, ctx);
     }
 
-    pub(super) fn learn(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
+    pub(super) fn on_chosen(
+        &self,
+        server: &mut Server,
+        from: NodeId,
+        value: &Value,
+        ctx: &mut Ctx<'_, Paxos>,
+    ) {
+        let me = ctx.me();
+        ctx.rule("on-chosen");
+        if server.learner.learned.is_none() {
+            ctx.headline(Rank::Step, ("chosen", value), || format!("{me} learns {value}: from {from}"));
+        }
+        self.learn(server, value, ctx);
+    }
+
+    fn learn(&self, server: &mut Server, value: &Value, ctx: &mut Ctx<'_, Paxos>) {
         let learner = &mut server.learner;
         if learner.learned.is_some() {
             return;

@@ -214,10 +214,7 @@ impl Paxos {
             Msg::Accepted { proposal } => self.on_accepted(server, from, proposal, ctx),
             Msg::Nack { ballot, promised } => self.on_nack(server, *ballot, *promised, ctx),
             Msg::Ask => self.on_ask(server, from, ctx),
-            Msg::Chosen { value } => {
-                ctx.rule("on-chosen");
-                self.learn(server, value, ctx);
-            }
+            Msg::Chosen { value } => self.on_chosen(server, from, value, ctx),
         }
     }
 }

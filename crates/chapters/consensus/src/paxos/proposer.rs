@@ -6,12 +6,13 @@
 
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
 use super::messages::{Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Variant};
+use crate::named;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Proposer {
@@ -55,6 +56,33 @@ impl Phase {
 }
 
 const BACK_OFF_STEPS_MAX: u32 = 8;
+
+fn highest_reported(promises: &Map<NodeId, Option<Proposal>>) -> Option<&Proposal> {
+    promises.values().flatten().max_by_key(|proposal| proposal.ballot)
+}
+
+/// Declares the end of phase 1, and any surprise in the choice of the value.
+fn tell_prepared(
+    proposal: &Proposal,
+    promises: &Map<NodeId, Option<Proposal>>,
+    wish: &Value,
+    ctx: &mut Ctx<'_, Paxos>,
+) {
+    let me = ctx.me();
+    let Proposal { ballot, value } = proposal;
+    let topic = ("ballot", ballot);
+    ctx.headline(Rank::Turn, topic, || {
+        format!("{me} prepares {ballot}: {}", named::doing(promises.keys(), "promise"))
+    });
+
+    let (verb, value) = match highest_reported(promises) {
+        Some(reported) if reported.value != *value => ("ignores", &reported.value),
+        _ if value == wish => return,
+        Some(_) => ("adopts", value),
+        None => ("invents", value),
+    };
+    ctx.headline(Rank::Turn, topic, || format!("{me} {verb} {value}"));
+}
 
 impl Paxos {
     pub(super) fn on_request(
@@ -143,13 +171,17 @@ impl Paxos {
         promises.insert(from, accepted.clone());
         if !ctx.check("promises", promises.len() >= quorum, || format!("{} ≥ {quorum}", promises.len())) {
             let so_far = promises.len();
+            ctx.toward(("ballot", ballot), || {
+                format!("{ballot} is not prepared: {me} has {so_far} of {acceptors} promises")
+            });
             return ctx.note(|| {
                 format!("{me} has promises from {so_far} of {acceptors} acceptors, and needs {quorum}.")
             });
         }
         let proposal = Proposal { ballot, value: self.value_to_propose(promises, wish, ctx) };
-        proposer.phase = Phase::Accept { proposal: proposal.clone() };
         self.give_the_phase_time(ctx);
+        tell_prepared(&proposal, promises, wish, ctx);
+        proposer.phase = Phase::Accept { proposal: proposal.clone() };
         ctx.rule("propose");
         self.broadcast(server, &self.acceptors.clone(), &Msg::Accept { proposal }, ctx);
     }
@@ -162,7 +194,7 @@ impl Paxos {
         ctx: &mut Ctx<'_, Paxos>,
     ) -> Value {
         let me = ctx.me();
-        let highest = promises.values().flatten().max_by_key(|proposal| proposal.ballot);
+        let highest = highest_reported(promises);
         ctx.check("reported", highest.is_some(), || format!("{} > 0", promises.values().flatten().count()));
         match (self.params.variant, highest) {
             // Broken: the accepted value may already be chosen.

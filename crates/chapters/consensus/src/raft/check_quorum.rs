@@ -41,6 +41,7 @@ impl Step<'_, '_> {
             )
         });
         self.become_follower(None);
+        self.tell_step_down(|| "no majority answers".to_owned());
     }
 
     pub(super) fn has_answered(&mut self, follower: NodeId) {

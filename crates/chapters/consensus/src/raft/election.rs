@@ -180,11 +180,12 @@ impl Step<'_, '_> {
             let (needed, is_joint) = (majority(config.voters.len()), config.is_joint());
             if self.ctx.check("won", has_won, || format!("majority({})", votes.iter().join(", "))) {
                 self.ctx.rule("lead");
-                self.become_leader();
+                self.become_leader(&votes.clone());
             } else {
                 let (me, have) = (self.ctx.me(), votes.len());
                 let half = if is_joint { ", and a majority of the old configuration" } else { "" };
                 self.ctx.note(|| format!("{me} has {have} of the {needed} votes it needs{half}."));
+                self.tell_votes();
             }
         }
     }
@@ -216,16 +217,20 @@ impl Step<'_, '_> {
         self.plan_transfer();
     }
 
-    fn become_leader(&mut self) {
+    fn become_leader(&mut self, votes: &Set<NodeId>) {
         let (me, term, last) = (self.me(), self.term(), self.log().last_index());
         self.ctx.note(|| format!("{me} has the votes of a majority: it leads term {term} (§5.2)."));
         self.set_up_leader();
+        self.tell_win(votes);
+
         let uncommitted = self.server.commit_index.next();
         if self.raft.is(Variant::LeaderTruncates) && uncommitted <= last {
             self.ctx.rule("truncate");
             // The broken variant deletes the entries above its commit index, although they may be committed.
             self.ctx.note(|| format!("{me} deletes its own log from {uncommitted} on."));
+            let deleted = self.log().entries_from(uncommitted, u32::MAX);
             self.ctx.persist(|disk| disk.log.delete_from(uncommitted));
+            self.tell_deletion(uncommitted, &deleted, || "above its commit index".to_owned());
         }
         self.ctx.rule("announce");
         if self.raft.params.noop {

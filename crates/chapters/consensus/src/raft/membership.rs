@@ -165,6 +165,7 @@ impl Step<'_, '_> {
             let me = self.me();
             self.ctx.note(|| format!("{me} is removed, and that is committed: it leads no more (§4.2.2)."));
             self.become_follower(None);
+            self.tell_step_down(|| "it is no longer a voter".to_owned());
         }
     }
 }

@@ -60,6 +60,7 @@ mod describe;
 mod election;
 mod explored;
 mod given;
+mod headlines;
 mod lease;
 mod membership;
 mod messages;

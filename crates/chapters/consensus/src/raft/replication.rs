@@ -1,6 +1,6 @@
 //! Log replication and the commit rule (§5.3, §5.4.2).
 
-use lightcone_kit::replicated::{Command, Entry, Index, Sent};
+use lightcone_kit::replicated::{Command, Entry, Index, Sent, command_text};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
 
@@ -30,6 +30,7 @@ impl Step<'_, '_> {
         }
         // In a single-server cluster, the entry commits immediately.
         self.commit();
+        self.tell_copies(index.prev(), index);
     }
 
     fn commit(&mut self) {
@@ -143,14 +144,15 @@ impl Step<'_, '_> {
         let index = index.min(self.log().last_index());
         let Some(progress) = self.progress(from) else { return };
         // Replies can be reordered, so never decrease an index here.
-        let has_more = index > progress.match_index;
+        let before = progress.match_index;
         progress.overdue &= index < progress.next_index;
         progress.match_index = progress.match_index.max(index);
         progress.next_index = progress.next_index.max(index.next());
         progress.sent_index = progress.sent_index.max(index);
         self.ctx.rule("matched");
-        if has_more {
+        if index > before {
             self.commit();
+            self.tell_copies(before, index);
             self.hand_over(from);
         }
         self.send_unsent(from);
@@ -212,6 +214,7 @@ impl Step<'_, '_> {
                 format!("By now a majority stores the log up to {n}: it is committed, and {me} executes it (§5.3).")
             }
         });
+        self.tell_commits(committed);
     }
 }
 
@@ -317,14 +320,16 @@ impl Step<'_, '_> {
         if new.is_empty() {
             return last_new;
         }
-        if let Some(term) = log.term_at(index) {
+
+        let deleted = log.get(index).map(|_| log.entries_from(index, u32::MAX)).unwrap_or_default();
+        if let Some(Entry { term, command }) = deleted.first() {
             self.ctx.rule("delete");
             let (me, leader_term) =
                 (self.ctx.me(), new.first().map_or(Default::default(), |entry| entry.term));
             self.ctx.note(|| {
                 format!(
-                    "{me} deletes its log from {index} on: its entry there is of term {term}, the leader's of term \
-                     {leader_term} (§5.3)."
+                    "{me} deletes its log from {index} on: its entry {} is of term {term}, the leader's of term \
+                     {leader_term} (§5.3).", command_text(command)
                 )
             });
         }
@@ -333,7 +338,16 @@ impl Step<'_, '_> {
             disk.log.delete_from(index);
             new.iter().for_each(|entry| disk.log.append(entry.clone()));
         });
+        self.tell_deletion(index, &deleted, || format!("{}'s log differs there", rpc.leader_id));
         last_new
+    }
+
+    /// Whether `rpc` continues this server's log with an entry that conflicts with one of its own.
+    pub(super) fn is_overwritten_by(&self, rpc: &AppendEntries) -> bool {
+        let log = self.log();
+        let mine = (rpc.prev_log_index.next().0..=log.last_index().0).map(|index| log.term_at(Index(index)));
+        log.term_at(rpc.prev_log_index) == Some(rpc.prev_log_term)
+            && mine.zip(&rpc.entries).any(|(term, entry)| term != Some(entry.term))
     }
 
     fn answer(&mut self, to: NodeId, rpc: &AppendEntries, result: Appended) {

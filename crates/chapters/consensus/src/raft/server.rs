@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Request, Ret, Term};
 use lightcone_sim::given::EARLIER_CALL;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::messages::{Answer, Msg, Reply, Timer};
 use super::state::{Reads, Role, Server, Stable};
@@ -34,10 +34,16 @@ impl Raft {
         }
 
         let me = ctx.me();
-        if self.is(Variant::VoteNotPersisted) && ctx.stable().voted_for.is_some() {
+        if self.is(Variant::VoteNotPersisted)
+            && let Some(candidate) = ctx.stable().voted_for
+        {
             // The broken variant erases the vote, as if it had never been persisted.
             ctx.note(|| format!("{me} has forgotten its vote."));
             ctx.persist(|disk| disk.voted_for = None);
+            let term = ctx.stable().current_term;
+            ctx.headline(Rank::Turn, ("forgotten vote", term), || {
+                format!("{me} forgets its vote: for {candidate} in term {term}")
+            });
         }
         ctx.rule("boot");
         ctx.note(|| format!("{me} starts as a follower and waits for a leader to be heard (§5.2)."));
@@ -84,9 +90,31 @@ impl Step<'_, '_> {
             Msg::PreVote(rpc) if self.raft.is(Variant::PreVoteBeginsTerm) => Some(rpc.term),
             _ => msg.sender_term(),
         };
-        if let Some(term) = term.filter(|&term| term > self.term()) {
-            self.enter_term(term, from);
+        let Some(term) = term.filter(|&term| term > self.term()) else { return self.dispatch(from, msg) };
+
+        let me = self.me();
+        let before = self.term();
+        let role = if self.is_leader() { " and gives up leading" } else { "" };
+        let note = || {
+            format!(
+                "{me} hears of term {term} from {from}: newer than its {before}. It enters it{role} (§5.1)."
+            )
+        };
+
+        // The first note stands for the step, and a deletion matters more than the term.
+        let deletes =
+            self.ctx.is_inspected() && matches!(msg, Msg::AppendEntries(rpc) if self.is_overwritten_by(rpc));
+        if !deletes {
+            self.ctx.note(note);
         }
+        self.enter_term(term);
+        self.dispatch(from, msg);
+        if deletes {
+            self.ctx.note(note);
+        }
+    }
+
+    fn dispatch(&mut self, from: NodeId, msg: &Msg) {
         match msg {
             Msg::RequestVote(rpc) | Msg::RequestVoteNow(rpc) => self.request_vote(from, rpc),
             Msg::RequestVoteReply(reply) => self.request_vote_reply(from, reply),
@@ -116,14 +144,8 @@ impl Step<'_, '_> {
     }
 
     /// Enters a newer term as a follower, with no vote and no known leader (§5.1).
-    fn enter_term(&mut self, term: Term, from: NodeId) {
-        let (me, before, was_leader) = (self.me(), self.term(), self.is_leader());
-        self.ctx.note(|| {
-            let role = if was_leader { " and gives up leading" } else { "" };
-            format!(
-                "{me} hears of term {term} from {from}: newer than its {before}. It enters it{role} (§5.1)."
-            )
-        });
+    fn enter_term(&mut self, term: Term) {
+        let before = self.term();
         self.ctx.check("newer", term > before, || format!("{term} > {before}"));
         self.ctx.rule("enter");
         self.ctx.persist(|disk| {
@@ -131,8 +153,9 @@ impl Step<'_, '_> {
             disk.voted_for = None;
         });
         self.ctx.rule("step-down");
-        if was_leader {
+        if self.is_leader() {
             self.ctx.rule("deposed");
+            self.tell_step_down(|| format!("it hears of term {term}"));
         }
         self.become_follower(None);
     }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use lightcone_kit::replicated::{LastMembers, Log, Sent, Snapshot};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::time::Ns;
 
 use super::messages::{AppendEntriesReply, Appended, InstallSnapshot, Msg, Timer};
@@ -117,6 +118,9 @@ impl Step<'_, '_> {
             self.load_snapshot();
             self.ctx.note(|| {
                 format!("{me} takes over the state up to entry {index} from {from}'s snapshot (§7).")
+            });
+            self.ctx.headline(Rank::Step, ("snapshot", index), || {
+                format!("{me} installs a snapshot: from {from}, up to entry {index}")
             });
         }
         self.answer_snapshot(from, Appended::Match(index));

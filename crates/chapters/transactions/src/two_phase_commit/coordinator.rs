@@ -5,7 +5,7 @@ use lightcone_kit::commit::{Decision, Vote};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::given::EARLIER_CALL;
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Msg, Record, Timer, Txn};
@@ -157,14 +157,22 @@ impl TwoPhaseCommit {
             Vote::No => {
                 ctx.rule("veto");
                 ctx.note(|| format!("{from} voted no, so {COORDINATOR} aborts {txn}."));
-                self.decide(coordinator, txn, Decision::Abort, ctx);
+                self.decide(coordinator, txn, Decision::Abort, &|| format!("{from} voted no"), ctx);
             }
             Vote::Yes => {
                 missing.remove(&from);
                 if have_all_answered(missing, "all-yes", ctx) {
                     ctx.note(|| format!("All voted yes. {COORDINATOR} decides to commit {txn}."));
                     ctx.rule("commit");
-                    self.decide(coordinator, txn, Decision::Commit, ctx);
+                    self.decide(coordinator, txn, Decision::Commit, &|| "all voted yes".to_owned(), ctx);
+                } else {
+                    let all = ctx.server_count() - 1;
+                    ctx.toward(("decision", txn), || {
+                        format!(
+                            "{txn} is not decided: {COORDINATOR} has {} of {all} votes",
+                            all - missing.len()
+                        )
+                    });
                 }
             }
         }
@@ -190,15 +198,21 @@ impl TwoPhaseCommit {
             )
         });
         ctx.rule("give-up");
-        self.decide(coordinator, txn, Decision::Abort, ctx);
+        let missing = missing.clone();
+        let why = || match missing.len() {
+            ..=3 => format!("no answer from {}", missing.iter().join(", ")),
+            count => format!("no answer from {count} nodes"),
+        };
+        self.decide(coordinator, txn, Decision::Abort, &why, ctx);
     }
 
-    /// Phase two: logs the decision, then announces it.
+    /// Phase two: logs the decision, then announces it. `why` gives the reason for the story's heading.
     fn decide(
         &self,
         coordinator: &mut Coordinator,
         txn: Txn,
         decision: Decision,
+        why: &dyn Fn() -> String,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         // Log the decision first. Otherwise a crash could lose a decision that participants have already carried out.
@@ -223,7 +237,16 @@ impl TwoPhaseCommit {
         let before =
             coordinator.open.insert(txn, TxnPhase::Telling { decision, missing: self.participants() });
         ctx.rule("announce");
-        send_all(self.participants(), &Msg::Decision { txn, decision }, ctx);
+        let announcement = Msg::Decision { txn, decision };
+        let mut participants = self.participants().into_iter();
+        if self.params.variant == Variant::DecisionNotForced {
+            // Without a record, the decision outlasts a crash only in its first message.
+            send_all(participants.next(), &announcement, ctx);
+        }
+        let rank = if decision == Decision::Commit { Rank::Step } else { Rank::Turn };
+        ctx.headline(rank, ("decision", txn), || format!("{COORDINATOR} {decision}s {txn}: {}", why()));
+        send_all(participants, &announcement, ctx);
+
         if let Some(op) = before.and_then(|open| open.op()).filter(|&op| op != EARLIER_CALL) {
             ctx.send(op.client, Msg::Outcome { op, txn, decision });
         }
@@ -303,12 +326,21 @@ impl TwoPhaseCommit {
                 ctx.note(|| format!("{COORDINATOR} finds {decision} {txn} in its log, but no end. It sends the decision again."));
                 ctx.rule("retell");
                 self.on_acks_timeout(&mut coordinator, txn, ctx);
+                ctx.headline(Rank::Turn, ("recovery", txn), || {
+                    format!("{COORDINATOR} resends {decision} {txn}: from its log")
+                });
             } else {
                 ctx.note(|| {
                     format!("{COORDINATOR} finds start-2pc {txn} in its log, but no decision. So it aborts.")
                 });
                 ctx.rule("reabort");
-                self.decide(&mut coordinator, txn, Decision::Abort, ctx);
+                self.decide(
+                    &mut coordinator,
+                    txn,
+                    Decision::Abort,
+                    &|| "its log has no decision".to_owned(),
+                    ctx,
+                );
             }
         }
         coordinator
@@ -331,5 +363,8 @@ impl Coordinator {
         });
         ctx.rule("presume");
         ctx.send(from, Msg::Decision { txn, decision: Decision::Abort });
+        ctx.headline(Rank::Turn, ("recovery", txn), || {
+            format!("{COORDINATOR} presumes abort: it has no record of {txn}")
+        });
     }
 }

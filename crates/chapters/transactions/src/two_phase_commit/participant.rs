@@ -3,7 +3,7 @@
 use lightcone_kit::commit::{Decision, Vote};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::{Ctx, Rank};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::LocalNs;
 
@@ -45,6 +45,13 @@ impl Participant {
             ctx.cancel(Timer::Decision(txn));
         }
     }
+
+    /// Aborts without being told to.
+    fn abort_alone(&mut self, txn: Txn, why: &str, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
+        let me = ctx.me();
+        self.decide(txn, Decision::Abort, ctx);
+        ctx.headline(Rank::Turn, ("alone", txn), || format!("{me} aborts {txn} alone: {why}"));
+    }
 }
 
 impl TwoPhaseCommit {
@@ -58,7 +65,7 @@ impl TwoPhaseCommit {
         match *msg {
             Msg::Work { txn, breaks_a_rule } => self.on_work(participant, txn, breaks_a_rule, ctx),
             Msg::VoteRequest { txn } => self.on_vote_request(participant, txn, ctx),
-            Msg::Decision { txn, decision } => on_decision(participant, txn, decision, ctx),
+            Msg::Decision { txn, decision } => on_decision(participant, from, txn, decision, ctx),
             Msg::DecisionRequest { txn } => on_decision_request(participant, from, txn, ctx),
             Msg::Run { .. } | Msg::Done { .. } | Msg::Vote { .. } | Msg::Ack { .. } | Msg::Outcome { .. } => {
             }
@@ -128,6 +135,7 @@ impl TwoPhaseCommit {
         participant.working.remove(&txn);
         participant.uncertain.insert(txn, Uncertain { since: ctx.now(), asked: 0 });
         ctx.send(COORDINATOR, Msg::Vote { txn, vote: Vote::Yes });
+        ctx.headline(Rank::Step, ("yes", txn), || format!("{me} votes yes on {txn}: and keeps its locks"));
         ctx.cancel(Timer::VoteRequest(txn));
         self.wait_for_decision(txn, ctx);
     }
@@ -149,7 +157,7 @@ impl TwoPhaseCommit {
             ctx.note(|| {
                 format!("{me} gets no vote request for {txn}. It has not voted yes, so it is free to abort.")
             });
-            participant.decide(txn, Decision::Abort, ctx);
+            participant.abort_alone(txn, "no vote request came", ctx);
         }
     }
 
@@ -166,7 +174,7 @@ impl TwoPhaseCommit {
             let me = ctx.me();
             ctx.note(|| format!("{me} times out waiting for the decision, and aborts {txn} on its own."));
             ctx.rule("alone");
-            return participant.decide(txn, Decision::Abort, ctx);
+            return participant.abort_alone(txn, "although it voted yes", ctx);
         }
         uncertain.asked = uncertain.asked.saturating_add(1);
         let me = ctx.me();
@@ -177,6 +185,9 @@ impl TwoPhaseCommit {
         });
         ctx.rule("blocked");
         self.ask(txn, ctx);
+        ctx.headline(Rank::Turn, ("blocked", txn), || {
+            format!("{me} is blocked on {txn}: voted yes, no decision")
+        });
     }
 
     /// The termination protocol: asks the coordinator for the decision and, with `cooperative`, the other participants
@@ -213,6 +224,9 @@ impl TwoPhaseCommit {
             ctx.note(|| format!("{me} finds yes {txn} in its log, but no decision. It must ask."));
             ctx.rule("reask");
             self.ask(txn, ctx);
+            ctx.headline(Rank::Turn, ("blocked", txn), || {
+                format!("{me} is blocked on {txn}: its log has only a yes")
+            });
         }
         participant
     }
@@ -230,21 +244,29 @@ fn vote_no(participant: &mut Participant, txn: Txn, why: &str, ctx: &mut Ctx<'_,
 /// Applies a decision from the coordinator or another participant. The acknowledgement always goes to the coordinator.
 fn on_decision(
     participant: &mut Participant,
+    from: NodeId,
     txn: Txn,
     decision: Decision,
     ctx: &mut Ctx<'_, TwoPhaseCommit>,
 ) {
-    if participant.uncertain.contains_key(&txn) {
+    let me = ctx.me();
+    if let Some(&Uncertain { asked, .. }) = participant.uncertain.get(&txn) {
         ctx.rule("obey");
         participant.decide(txn, decision, ctx);
+        if asked > 0 {
+            ctx.headline(Rank::Turn, ("unblocked", txn), || {
+                format!("{me} {decision}s {txn}: {from} ends its wait")
+            });
+        }
     } else if participant.has_not_voted(txn) {
         ctx.rule("unvoted");
         if decision == Decision::Commit {
             // A commit implies an earlier yes vote, so this participant must have lost both the vote and its work.
-            let me = ctx.me();
             ctx.note(|| format!("{me} is told to commit {txn}, but has lost its vote and its work."));
+            participant.abort_alone(txn, "it has lost its vote", ctx);
+        } else {
+            participant.decide(txn, Decision::Abort, ctx);
         }
-        participant.decide(txn, Decision::Abort, ctx);
     }
     ctx.rule("ack");
     ctx.send(COORDINATOR, Msg::Ack { txn });
@@ -267,7 +289,7 @@ fn on_decision_request(
         let me = ctx.me();
         ctx.rule("free");
         ctx.note(|| format!("{me} has no record of a yes vote on {txn}. It aborts, which frees {from}."));
-        participant.decide(txn, Decision::Abort, ctx);
+        participant.abort_alone(txn, "its log has no yes", ctx);
     }
     if let Some(&decision) = participant.decided.get(&txn) {
         ctx.rule("share");
