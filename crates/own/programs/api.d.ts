@@ -37,6 +37,8 @@ declare function now(): number;
 declare function pick(bound: number): number;
 declare function param<Value extends number | string | boolean>(name: string, usual: Value): Value;
 declare function note(...values: unknown[]): void;
+declare function headline(topic: string | number, text: string, rank?: "turn" | "step"): void;
+declare function toward(topic: string | number, text: string): void;
 
 declare function agree(name: string, values: () => unknown): void;
 declare function invariant(name: string, holds: (nodes: ServerState[]) => boolean | string): void;

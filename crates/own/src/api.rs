@@ -9,13 +9,14 @@ use lightcone_sim::time::Ns;
 use serde_json::Value as Json;
 
 use crate::declarations::{Declared, Purpose, Settings, time};
+use crate::headline::Headline;
 use crate::js::{Graph, Heap, Host, Kind, Result, Value, refuse};
 use crate::names::LONGEST;
 use crate::protocol::{Msg, Own, World};
 
 pub(crate) const VALUES: [&str; 4] = ["me", "servers", "peers", "majority"];
 
-pub(crate) const NAMES: [&str; 27] = [
+pub(crate) const NAMES: [&str; 29] = [
     "me",
     "servers",
     "peers",
@@ -34,6 +35,8 @@ pub(crate) const NAMES: [&str; 27] = [
     "pick",
     "param",
     "note",
+    "headline",
+    "toward",
     "agree",
     "invariant",
     "converge",
@@ -83,6 +86,8 @@ pub(crate) struct Api<'a, 'c> {
     lists: [Option<Value>; 2],
     reported_lines: BTreeSet<u32>,
     conditions: usize,
+    /// Headlines wait for the write of the changes before them, which a crash may prevent.
+    headlines: Vec<Headline>,
 }
 
 /// A word of a call or of a timer's name. Numbers and `nil` become values.
@@ -125,6 +130,7 @@ impl<'a, 'c> Api<'a, 'c> {
             lists: [None, None],
             reported_lines: BTreeSet::new(),
             conditions: 0,
+            headlines: Vec::new(),
         }
     }
 
@@ -194,6 +200,7 @@ impl<'a, 'c> Api<'a, 'c> {
     fn emit(&mut self, heap: &mut Heap, function: &str, receivers: &[NodeId], msg: &Msg) -> Result<()> {
         heap.burn(EFFECT * receivers.len())?;
         self.write_disk(heap)?;
+        self.declare_headlines();
         if let Some(ctx) = self.ctx(function)? {
             receivers.iter().for_each(|&to| ctx.send(to, msg.clone()));
         }
@@ -348,6 +355,22 @@ impl<'a, 'c> Api<'a, 'c> {
         Ok(())
     }
 
+    fn headline(&mut self, heap: &mut Heap, function: &str, arguments: [&Value; 3]) -> Result<()> {
+        heap.burn(EFFECT / 2)?;
+        self.ctx(function)?;
+        self.headlines.push(Headline::read(heap, function, arguments)?);
+        if !heap.has_unwritten {
+            self.declare_headlines();
+        }
+        Ok(())
+    }
+
+    pub fn declare_headlines(&mut self) {
+        if let Effects::Real(ctx) = &mut self.effects {
+            self.headlines.drain(..).for_each(|headline| headline.declare(ctx));
+        }
+    }
+
     /// Calls one of the functions that return nothing.
     fn perform(&mut self, heap: &mut Heap, function: &'static str, arguments: [&Value; 3]) -> Result<()> {
         let [first, second, _] = arguments;
@@ -355,6 +378,7 @@ impl<'a, 'c> Api<'a, 'c> {
             "send" => return self.send(heap, arguments),
             "reply" | "refuse" => return self.answer(heap, function, first, second),
             "setTimer" => return self.set_timer(heap, arguments),
+            "headline" | "toward" => return self.headline(heap, function, arguments),
             "every" => return self.every(heap, arguments),
             "protocol" => return self.start(function)?.settings.read(heap, first),
             "cancelTimer" => {

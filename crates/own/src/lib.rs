@@ -10,6 +10,7 @@ mod api;
 mod client;
 mod declarations;
 mod drawing;
+mod headline;
 mod js;
 mod names;
 mod protocol;

@@ -164,6 +164,7 @@ impl Script {
         } else {
             api.write_disk(heap).err()
         };
+        api.declare_headlines();
         world.spend(spent + heap.burnt);
 
         let server = Server { values: values.into(), shared: (!is_plain).then_some(graph), ..before };

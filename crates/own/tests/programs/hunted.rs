@@ -51,7 +51,7 @@ const MISTAKES: [(&str, &str, &str, &str); 10] = [
         "convergence of delivered",
     ),
     (PAXOS, "best = m.accepted;", ";", CHOSEN),
-    (PAXOS, "if (m.ballot < disk.promised) return;", "", CHOSEN),
+    (PAXOS, "disk.promised > m.ballot", "false", CHOSEN),
     (PAXOS, "votes.add(from).size >= majority", "votes.add(from).size >= 1", CHOSEN),
 ];
 

@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::exercise::with_code;
 use crate::base::dom;
 
-const ENTRIES: [(&str, &str); 15] = [
+const ENTRIES: [(&str, &str); 16] = [
     (
         "let x = 0",
         "Top-level variables are the server's memory. A crash loses them, and a restart runs the program from the top.",
@@ -36,6 +36,10 @@ const ENTRIES: [(&str, &str); 15] = [
     (
         "now(), pick(n), note(text)",
         "The local clock in ms, a random whole number below n, and a note in the panel of the event.",
+    ),
+    (
+        "headline(topic, text), toward(topic, text)",
+        "Names an outcome for the run's story, and a step that counts toward it.",
     ),
     ("param(name, usual)", "A value that Set-up can change."),
     (
