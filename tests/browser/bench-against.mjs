@@ -75,13 +75,13 @@ async function repeat(targets, repeats, input) {
   return inTurn(repeats, targets.map((target, side) => (count) => once(target, inputs[side], count)));
 }
 
-/** Opens a long run in each page, for the time of `use`. @type {(bases: string[], events: number, use: (targets: Target[]) => Promise<void>) => Promise<void>} */
-async function withRun(bases, events, use) {
+/** Opens a long run in each page, for the time of `use`. @type {(bases: string[], events: number, use: (targets: Target[]) => Promise<void>, view?: object) => Promise<void>} */
+async function withRun(bases, events, use, view) {
   const targets = await Promise.all(
     bases.map(async (base) => {
       const target = await fresh();
       target.context.setDefaultTimeout(180_000);
-      await target.page.goto(base + longRun(Math.min(events, MOST_EVENTS)));
+      await target.page.goto(base + longRun(Math.min(events, MOST_EVENTS), 0.5, view));
       await ready(target.page);
       return target;
     }),
@@ -167,6 +167,9 @@ try {
       print("  without what follows", await repeat(targets, 20, key), "thread");
     });
   }
+  // A page without the story ignores the option, and draws all messages.
+  const inStory = async (targets) => print("step in the story, 10^4: main thread, ms", await repeat(targets, 25, step), "thread", { ratio: 0.6 });
+  await withRun(bases, 1e4, inStory, { story: true });
   await withRun(bases, 1e5, gestures);
   const profiles = await Promise.all(bases.map(fresh));
   const opened = await inTurn(7, bases.map((base, side) => (count) => lab(profiles[side], base, count)));

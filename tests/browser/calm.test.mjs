@@ -31,11 +31,10 @@ const chooser = (page) => page.getByRole("switch", { name: "Choose the next mess
 
 /**
  * The words on all controls that are shown, without the links of the site; a control with only an icon has none.
- * The list of the pseudocode's folded sections counts once, as a menu does.
  * @param {Page} page
  */
 function controls(page) {
-  const all = page.locator("button:not(.rule-fold), .rule-others, select, input, textarea, summary, a[href]:not(.site-links a)");
+  const all = page.locator("button, select, input, textarea, summary, a[href]:not(.site-links a)");
   return all.evaluateAll((all) => all.filter((one) => one.checkVisibility()).map((one) => one.innerText.trim()));
 }
 
@@ -51,7 +50,7 @@ for (const [place, viewport] of [["laptop", LAPTOP], ["phone", PHONE]]) {
   test(`${place}: the first screen has one bar, at most 25 controls, and a word for what the page is for`, async (t) => {
     const { page, shot } = await open(t, { viewport });
     await firstScreen(page);
-    const rule = place === "laptop" ? await page.locator(".rule-card").boundingBox() : { width: 0, height: 0 };
+    const rule = place === "laptop" ? await page.locator(".rule-strip").boundingBox() : { width: 0, height: 0 };
     await shot(`calm-${place}`);
     const words = await controls(page);
     assert.ok(words.length <= 25, `${words.length} controls`);

@@ -4,9 +4,9 @@
 //     import test from "node:test";
 //     import { open } from "./harness.mjs";
 //
-//     test("a click on Step moves the playhead", async (t) => {
+//     test("a click on One message moves the playhead", async (t) => {
 //       const { page, shot } = await open(t, { viewport: { width: 1440, height: 900 } });
-//       await page.getByRole("button", { name: "Step" }).click();
+//       await page.getByRole("button", { name: "One message" }).click();
 //       await shot("after-a-step");
 //     });
 //
@@ -44,12 +44,14 @@ const PATIENCE = 30_000;
  * @param options.expect patterns of errors that this test provokes on purpose
  * @param options.routed whether the test adds routes to a page that is already open. Such a page can miss its first route for a
  *   moment, so routing is switched on from the start
+ * @param options.story whether scenarios open as a story, as for a first visitor. Otherwise the reader has turned that option off,
+ *   and gets All messages
  * @param options.context further options of Playwright's browser.newContext, such as hasTouch or reducedMotion
  * @returns page (Playwright's), context, shot(name) which takes a screenshot, and problems seen so far
  */
 export async function open(
   t,
-  { url = "#raft", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, context: more = {} } = {},
+  { url = "#raft", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, story = false, context: more = {} } = {},
 ) {
   // What the service worker fetches ahead would be told from what the page wants only with pains.
   const options = { viewport, colorScheme, serviceWorkers: "block", ...more };
@@ -57,6 +59,7 @@ export async function open(
   context.setDefaultTimeout(PATIENCE);
   if (routed) await context.route("**/no-such-file", (route) => route.continue());
   if (!inFirefox) await context.addInitScript(pinOrderOfChoices);
+  if (!story) await context.addInitScript(preferAllMessages, new URL(base).origin);
   const problems = [];
   const frameFailures = [];
   context.on("page", (page) => watch(page, problems, frameFailures));
@@ -83,6 +86,18 @@ function pinOrderOfChoices() {
     if (location.pathname.endsWith("/labs/")) localStorage["lightcone.seed"] ??= "1";
   } catch {
     // Without storage, the order is fixed anyway.
+  }
+}
+
+/**
+ * Runs in each page, and stores what a reader stores who unticks *Open each scenario as a story*.
+ * @param {string} origin the sandbox's
+ */
+function preferAllMessages(origin) {
+  try {
+    if (location.origin === origin && !location.search.includes("embed")) localStorage["lightcone.habits"] ??= '{"story":false}';
+  } catch {
+    // Without storage, the test gets the story.
   }
 }
 

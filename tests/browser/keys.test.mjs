@@ -183,12 +183,12 @@ test("“d” and a button go to the next highlight, “a” to the one before, 
   await pause(page);
   const told = page.locator(".last-event");
   await press(page, "d");
-  assert.match(await told.textContent(), /election/i);
-  const { event } = await playhead(page);
-  await telling(page, () => page.getByRole("button", { name: "Next highlight" }).click());
-  assert.ok((await playhead(page)).event > event + 1, "votes on their way are skipped");
+  assert.match(await told.textContent(), /leader|wins/i);
   const leader = await page.locator('article[data-role="leader"]').getAttribute("data-node");
   assert.ok((await told.textContent()).includes(leader));
+  const { event } = await playhead(page);
+  await telling(page, () => page.getByRole("button", { name: "Next highlight" }).click());
+  assert.ok((await playhead(page)).event > event + 1, "the messages on the way are skipped");
   await shot("highlight");
   await press(page, "a");
   assert.equal((await playhead(page)).event, event);

@@ -44,8 +44,8 @@ test("only the diagram and what it shows are left, large, and Escape brings all 
   }
   const box = await page.locator(".pane").boundingBox();
   const { width, height } = await size(page);
-  const rule = await page.locator(".rule-place").boundingBox();
-  assert.ok(box.width + rule.width > width - 40 && box.width > 2 * rule.width && box.height > height - 160, JSON.stringify([box, rule]));
+  const rule = await page.locator(".rule-strip").boundingBox();
+  assert.ok(box.width > width - 40 && rule.y >= box.y + box.height && box.height > height - 160, JSON.stringify([box, rule]));
   const text = await page.locator(".caption").evaluate((caption) => Number.parseFloat(getComputedStyle(caption).fontSize));
   assert.ok(text >= 22, `${text} px`);
   await shot("lecture-light");

@@ -134,7 +134,7 @@ test("on a phone the diagram comes first, from top to bottom, and the transport 
   const side = await page.getByRole("complementary", { name: "Panels" }).boundingBox();
   assert.ok(pane.y < side.y, "the diagram is above the panels");
   assert.ok(pane.y < 160, `the diagram begins ${pane.y} px down`);
-  const step = await page.getByRole("button", { name: "Step", exact: true }).boundingBox();
+  const step = await page.getByRole("button", { name: "One message", exact: true }).boundingBox();
   assert.ok(step.y + step.height <= PHONE.height, "Step is in the window");
   const protocol = await page.getByRole("combobox", { name: "Protocol" }).boundingBox();
   assert.ok(protocol.width >= 76, `"Raft" is to be read, in ${protocol.width} px`);

@@ -40,7 +40,7 @@ test("the page works in a sandboxed frame: it steps, is edited, and other protoc
   await ready(frame);
   const before = await playhead(frame);
   assert.equal(before.clock, "0.900 s");
-  await frame.getByRole("button", { name: "Step", exact: true }).click();
+  await frame.getByRole("button", { name: "One message", exact: true }).click();
   await until(async () => (await playhead(frame)).event === before.event + 1, "a step");
   await frame.evaluate(() => (location.hash = "paxos?t=1s"));
   await until(async () => (await playhead(frame)).clock === "1.000 s", "Paxos");

@@ -59,7 +59,7 @@ for (const url of ["#raft?until=1s&t=700ms", "#2pc?seed=4&view.scale=logical&vie
     const time = (name) => picture.getByRole("textbox", { name }).inputValue();
     assert.ok((await time("From")) || !url.startsWith("#raft"), "all of a long run");
     // A link leaves out what the page shows by default.
-    const scene = ["--state", "auto", ...((await page.locator(".rule-place").count()) ? ["--rule"] : [])];
+    const scene = ["--state", "auto", ...((await page.locator(".rule-place, .rule-strip").count()) ? ["--rule"] : [])];
     for (const [size, name] of [["Natural size"], ["A slide (16:9)", "slide"], ["A column of a paper", "column"]]) {
       await choose(page, "For", size);
       const [from, to] = [await time("From"), await time("To")];

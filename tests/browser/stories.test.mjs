@@ -54,7 +54,7 @@ test("keys work wherever one has clicked before", async (t) => {
   const { page } = await raft(t);
   const pane = await page.locator(".scroll").boundingBox();
   const clicks = {
-    "the step button": () => telling(page, () => page.getByRole("button", { name: "Step", exact: true }).click()),
+    "the step button": () => telling(page, () => page.getByRole("button", { name: "One message", exact: true }).click()),
     "an empty place of the diagram": () => page.mouse.click(pane.x + pane.width - 60, pane.y + pane.height - 120),
     "a panel's heading": () => page.getByRole("button", { name: "Script", exact: true }).click(),
     "a node's card": () => page.locator('article[data-node="B"] .card-body').click(),

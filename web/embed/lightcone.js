@@ -162,7 +162,7 @@
   }
 
   class Diagram extends HTMLElement {
-    static observedAttributes = ["lab", "src", "step", "view", "rule", "theme", "keys", "title", "base", "still"];
+    static observedAttributes = ["lab", "src", "step", "view", "rule", "story", "theme", "keys", "title", "base", "still"];
 
     #container = document.createElement("div");
     #authorSlot = document.createElement("slot");
@@ -466,7 +466,8 @@
       }
       if (!PAGES.test(home ?? "")) return { problem: "This diagram needs a `base`: the address or folder of Lightcone's page." };
       const rule = this.hasAttribute("rule") ? "1" : null;
-      const options = { view: this.getAttribute("view"), rule, ...this.#theme(), keys: this.getAttribute("keys") };
+      const story = this.hasAttribute("story") ? "1" : null;
+      const options = { view: this.getAttribute("view"), rule, story, ...this.#theme(), keys: this.getAttribute("keys") };
       const query = Object.entries(options).filter(([, value]) => value);
       const words = query.map(([name, value]) => `&${name}=${encodeURIComponent(value)}`);
       // At the address of a folder there may be a list of its files, or a page of the server's own.

@@ -1,4 +1,5 @@
-//! Stops within one run: a first moment, and each event after it. They follow the reader's edits.
+//! Stops within one run: a first moment, and each event or each stop of the story after it. They follow the
+//! reader's edits.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -17,6 +18,7 @@ const MOST: usize = 10_000;
 
 pub struct Events {
     first: Key,
+    by_episodes: bool,
     cache: RefCell<Option<Rc<Moments>>>,
 }
 
@@ -30,22 +32,37 @@ struct Moments {
 
 impl Events {
     pub fn starting_at(first: Key) -> Events {
-        Events { first, cache: RefCell::default() }
+        Events { first, by_episodes: false, cache: RefCell::default() }
+    }
+
+    pub fn of_story() -> Events {
+        Events { by_episodes: true, ..Events::starting_at(Key::START) }
     }
 
     fn moments(&self, work: &Work) -> Rc<Moments> {
         let mut cache = self.cache.borrow_mut();
         cache.take_if(|moments| moments.run != work.run);
-        cache.get_or_insert_with(|| Rc::new(Moments::of(work, self.first))).clone()
+        cache.get_or_insert_with(|| Rc::new(Moments::of(work, self))).clone()
     }
 }
 
 impl Moments {
-    fn of(work: &Work, first: Key) -> Moments {
+    fn of(work: &Work, &Events { first, by_episodes, .. }: &Events) -> Moments {
         let session = work.run.session();
         let end = work.origin.until.max(first.at);
         let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
-        let keys: Vec<Key> = std::iter::successors(Some(first), next).take(MOST).collect();
+        let keys: Vec<Key> = if by_episodes {
+            let mut stops = work.run.story().stops();
+            // Deliveries by hand continue from the last event, which need not be an outcome.
+            let last = session.trace().last_event(Key::end_of(end)).and_then(|id| session.trace().event(id));
+            let held = last
+                .map(|last| last.key)
+                .filter(|&last| gesture::holds_all(&*session, last) && stops.last() < Some(&last));
+            stops.extend(held);
+            std::iter::once(first).chain(stops).filter(|stop| stop.at <= end).take(MOST).collect()
+        } else {
+            std::iter::successors(Some(first), next).take(MOST).collect()
+        };
 
         let last = keys.last().copied().unwrap_or(first);
         let is_held = gesture::holds_all(&*session, last) && !gesture::pending(&*session, last).is_empty();

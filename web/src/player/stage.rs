@@ -2,10 +2,8 @@
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Action;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
@@ -14,6 +12,7 @@ use crate::base::icons::Sign;
 use crate::base::lazy;
 use crate::base::parts::button::Button;
 use crate::player::channel::{PresenterState, use_channel};
+use crate::sandbox::rule;
 use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
 use crate::state::actions::{Pop, use_actions};
@@ -30,7 +29,7 @@ lazy::chunk! {
 
 #[component]
 fn Stage(props: &StageProps) -> Html {
-    let StageProps { work, lecture, caption, lesson } = props;
+    let StageProps { work, lecture, caption, lesson, has_strip } = props;
     let (actions, lecture) = (&use_actions(), *lecture);
     let obey = use_callback(actions.clone(), |order, actions| actions.order(order));
     use_channel(lecture.window, lecture.window.map(|_| presenter_state(work, lecture)), obey.clone());
@@ -42,11 +41,12 @@ fn Stage(props: &StageProps) -> Html {
     let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
     let end = obey.reform(|_| Order::Present);
     html! {
-        <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
+        <section class={classes!("stage-caption", has_strip.then_some("with-rule"), work.is_story().then_some("of-story"))} aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
             <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
                 { trouble.unwrap_or_else(|| caption.text.clone()) }
                 <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
             </p>
+            { has_strip.then(rule::strip) }
             <p class="caption-place">{ format!("event {events}") }</p>
             // Buttons for presenters without a keyboard.
             <div class="row caption-keys" role="group" aria-label="Lecture">
@@ -115,13 +115,13 @@ fn Laser(props: &LaserProps) -> Html {
 }
 
 /// Describes the next event, or the first pending item if all messages are held.
-fn upcoming(session: &dyn Session, scenario: &Scenario, now: Key) -> String {
-    if gesture::holds_all(session, now) {
-        let first = gesture::pending(session, now).into_iter().next();
+fn upcoming(work: &Work) -> String {
+    let session = work.run.session();
+    if gesture::holds_all(&*session, work.now) {
+        let first = gesture::pending(&*session, work.now).into_iter().next();
         return first.map_or("Nothing waits.".to_owned(), |pending| pending.label);
     }
-    let next = session.trace().step(now);
-    next.map_or("The run is over.".to_owned(), |next| words::happened(session, scenario, next))
+    work.step_in(&work.run, work.now).map_or("The run is over.".to_owned(), |next| work.sentence_at(next))
 }
 
 /// Describes the clicker's next stop. Empty during playback, when it is not needed.
@@ -132,8 +132,7 @@ fn upcoming_highlight(work: &Work) -> String {
     let Some(next) = work.highlights().into_iter().find(|&stop| stop > work.now) else {
         return String::new();
     };
-    let happened = || words::happened(&*work.run.session(), &work.scenario, next);
-    work.story_at(next).map_or_else(happened, str::to_owned)
+    work.sentence_at(next)
 }
 
 fn presenter_state(work: &Work, lecture: Lecture) -> PresenterState {
@@ -150,8 +149,8 @@ fn presenter_state(work: &Work, lecture: Lecture) -> PresenterState {
     PresenterState {
         title: protocol(&scenario.protocol).map_or(String::new(), |entry| entry.title.to_owned()),
         place: format!("{} · event {} of {}", words::moment(trace, work.now.at), place.0, place.1),
-        now: words::happened(&*session, scenario, work.now),
-        next: upcoming(&*session, scenario, work.now),
+        now: work.sentence_at(work.now),
+        next: upcoming(work),
         highlight: upcoming_highlight(work),
         coming: coming
             .take(3)

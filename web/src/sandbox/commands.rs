@@ -68,10 +68,14 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
         Command::Play | Command::Space | Command::Blank => order(Order::Play),
         Command::Step => order(Order::Step),
         Command::StepBack => order(Order::StepBack),
-        Command::Click(on) if !presenting => {
+        Command::Click(on) if !presenting && !work.is_story() => {
             order(if on { Order::Step } else { Order::StepBack });
         }
         Command::Click(on) | Command::Highlight(on) => order(Order::Highlight(on)),
+        Command::Veil if work.is_story() => {
+            actions.look.dispatch(LookAction::AllMessages);
+            dispatch(WorkAction::Reveal);
+        }
         Command::Veil => {
             dispatch(if work.hides() { WorkAction::Reveal } else { WorkAction::Veil(true) });
         }

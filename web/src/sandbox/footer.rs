@@ -8,6 +8,7 @@ use crate::base::hooks::store::use_store;
 use crate::sandbox::hooks::computing::use_computing;
 use crate::sandbox::hooks::playback::use_playback;
 use crate::sandbox::popped::Overlay;
+use crate::sandbox::rule;
 use crate::sandbox::top::bar::slim_buttons;
 use crate::sandbox::top::chrome::Chrome;
 use crate::sandbox::top::teach::use_scenes;
@@ -24,12 +25,16 @@ use crate::state::words;
 pub struct FooterProps {
     pub chrome: Chrome,
     pub lesson: Option<String>,
+    /// Whether the rule's deciding lines stand beside the sentence.
+    pub has_strip: bool,
+    /// Whether the transport has a wide window to itself.
+    pub is_wide: bool,
     /// The route's replacement for the transport and the announcement.
     pub own_transport: Option<Html>,
 }
 
 #[component]
-pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Html {
+pub fn Footer(FooterProps { chrome, lesson, has_strip, is_wide, own_transport }: &FooterProps) -> Html {
     let actions = use_actions();
     let (work, pop) = (use_store(&actions.work), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
@@ -44,11 +49,12 @@ pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Ht
             lecture,
             caption: caption.clone(),
             lesson: lesson.clone(),
+            has_strip: *has_strip,
         })
     } else {
         html! { <div key="stage" hidden=true /> }
     };
-    let keys = use_html(work.playing, || keys(&actions, work.playing));
+    let keys = use_html((work.playing, work.is_story()), || keys(&actions, &work));
     let speeds = use_html(speed, || speeds(&actions, speed));
     let buttons =
         use_html((chrome.clone(), work.run.clone(), work.can_undo(), holds_all(&work), pop.clone()), || {
@@ -66,6 +72,8 @@ pub fn Footer(FooterProps { chrome, lesson, own_transport }: &FooterProps) -> Ht
 
     let shown = Transport {
         caption,
+        rule: (*has_strip && !lecture.on).then(rule::strip),
+        is_wide: *is_wide,
         now: work.now,
         when: words::moment(work.run.session().trace(), work.now.at),
         until: work.scenario.until,

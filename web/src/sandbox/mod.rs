@@ -20,6 +20,7 @@ pub mod popped;
 pub mod program;
 pub mod rule;
 pub mod sketch;
+mod story;
 pub mod top;
 pub mod topics;
 pub mod transport;
@@ -175,9 +176,10 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
     let has_room = spare_columns > u8::from(if is_bare { chrome.has_inboxes } else { chrome.only.is_none() });
     let is_cramped = narrow || (is_bare && !has_room);
     let has_editor = chrome.has_editor == Some(true) && !is_bare && work.branches.shown().is_none();
-    let is_rule_usual = has_room && rule::is_usual(&actions.offer, &work, &look);
-    let wants_rule = embedding.map_or(is_rule_usual, |embedding| embedding.wants_rule);
+    let wants_rule = embedding.is_some_and(|embedding| embedding.wants_rule);
     let has_rule = !has_editor && rule::is_wanted(&work, &look, is_cramped, wants_rule);
+    let is_strip_usual = spare_columns > 0 && rule::is_usual(&actions.offer, &work, &look);
+    let has_strip = !has_editor && !has_rule && rule::is_wanted(&work, &look, true, is_strip_usual);
     let has_side = !is_bare && chrome.only.as_ref().is_none_or(|only| !only.is_empty());
     let class = classes!(
         "page",
@@ -225,7 +227,7 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
                 }
                 { has_rule.then(rule::place) }
             </@>
-            <Footer {chrome} {lesson} own_transport={embedding.map(|embedding| embedding.transport.clone())} />
+            <Footer {has_strip} is_wide={!narrow && !is_hosted} {chrome} {lesson} own_transport={embedding.map(|embedding| embedding.transport.clone())} />
         </div>
     }
 }

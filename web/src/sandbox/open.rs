@@ -88,7 +88,7 @@ pub(crate) fn not_opened(what: &str, why: &str) -> String {
 impl Actions {
     /// Creates the stores of a sandbox that shows this document, and ignores the reader's requests to open others.
     pub fn new((work, look): (Work, Look), offer: Offer) -> Actions {
-        Actions {
+        let actions = Actions {
             pick: Store::new(picked(&work, &look)),
             work: Store::new(work),
             look: Store::new(look),
@@ -110,7 +110,9 @@ impl Actions {
             root: NodeRef::default(),
             open: Callback::noop(),
             back: Callback::noop(),
-        }
+        };
+        actions.look.set(actions.with_usual_view(&actions.work.get(), (*actions.look.get()).clone()));
+        actions
     }
 
     /// Creates the stores of a sandbox for a lab or a lecture. Until the first scene opens, they hold an empty run with number 0.
@@ -161,6 +163,7 @@ impl Actions {
             self.pop.set(None);
         }
         let pick = picked(&work, &look);
+        let look = self.with_usual_view(&work, look);
         // Replace the document first, because a route may store each look under the current document.
         self.work.dispatch(WorkAction::Replace(Box::new(work)));
         self.look.dispatch(LookAction::Replace(Box::new(look)));

@@ -50,6 +50,7 @@ pub fn compared(work: &Work, look: &Look, preferences: &Preferences) -> (Option<
 pub fn Views(props: &ViewsProps) -> Html {
     let &ViewsProps { text_px, narrow, dark, steady, .. } = props;
     let actions = use_actions();
+    use_memo(actions.clone(), Actions::track_story);
     let (work, look, pick) = (use_store(&actions.work), use_store(&actions.look), *use_store(&actions.pick));
     let (preferences, chosen) = (use_store(&actions.preferences), use_store(&actions.chosen));
     let options_open = *use_store(&actions.pop) == Some(Pop::Options);

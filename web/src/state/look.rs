@@ -59,11 +59,16 @@ const REQUEST: &str = "request";
 const PANELS: &str = "panels";
 const CHARTS: &str = "charts";
 const RULE: &str = "rule";
+const STORY: &str = "story";
 pub const LESSON: &str = "lesson";
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Look {
     pub sight: ViewKind,
+    /// Whether the diagram should be the story rather than all messages. `None` until a sandbox opens a plain scenario.
+    pub story: Option<bool>,
+    /// Whether all messages stand in for the story, because the reader is inspecting something that it folds away.
+    pub is_inspecting: bool,
     /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
     pub illustration: Option<IllustrationView>,
     /// The diagram's options. `view.flow` applies only if `turned` is set.
@@ -114,6 +119,8 @@ impl Default for Look {
     fn default() -> Look {
         Look {
             sight: ViewKind::default(),
+            story: None,
+            is_inspecting: false,
             illustration: None,
             view: View::default(),
             turned: false,
@@ -138,6 +145,10 @@ impl Default for Look {
 pub enum LookAction {
     Replace(Box<Look>),
     See(ViewKind),
+    /// Shows the story, and resets the options that it cannot follow.
+    Story,
+    AllMessages,
+    Inspect(bool),
     Illustrate(IllustrationView),
     Scale(TimeScale),
     /// Sets the direction of time. `None` follows the window's shape.
@@ -173,7 +184,7 @@ pub enum LookAction {
     /// Sets the focus and state pictures of a lesson's scene. `None` clears them.
     Scene(Option<Focus>, Option<Vec<String>>),
     Charts(Vec<Value>),
-    Rule(bool),
+    Rule(Option<bool>),
     /// Sets the focus, and resets the zoom.
     Focus(Option<Focus>),
     OtherPanels,
@@ -190,6 +201,11 @@ impl Look {
     /// Reads a document's view. A system of services opens as tiers, unless the document has options for the diagram.
     pub fn of(document: &Document) -> Look {
         let mut look = Look::from_map(&document.view);
+        // A shared or saved run names the story if it was made there.
+        if document.playhead.is_some() || !document.view.is_empty() {
+            look.story.get_or_insert(false);
+        }
+
         if document.scenario.protocol == "services" && look.panels.is_none() {
             look.illustration.get_or_insert(Kind::Tiers.into());
             if document.view.keys().all(|name| [CHARTS, BARE].contains(&name.as_str())) {
@@ -197,6 +213,45 @@ impl Look {
             }
         }
         look
+    }
+
+    /// Whether the story is chosen, and no option needs all messages.
+    pub fn wants_story(&self) -> bool {
+        let view = &self.view;
+        let is_framed =
+            self.zoom != 1.0 || self.fitted.is_some() || self.opens.from.is_some() || view.focus.is_some();
+        let is_searched = !self.search.text.is_empty() || self.search.request.is_some();
+        let is_usual = view.scale == TimeScale::Warped
+            && view.stamps == Stamps::None
+            && view.fold_routine
+            && view.groups.is_empty();
+
+        let is_chosen = self.story == Some(true) && self.sight == ViewKind::SpaceTime;
+        is_chosen && is_usual && !is_framed && !is_searched && !self.is_inspecting
+    }
+
+    /// Returns this look with all that `wants_story` asks for.
+    #[must_use]
+    pub fn into_story(self) -> Look {
+        let view = View {
+            scale: TimeScale::Warped,
+            stamps: Stamps::None,
+            fold_routine: true,
+            groups: Vec::new(),
+            focus: None,
+            ..self.view
+        };
+        Look {
+            story: Some(true),
+            sight: ViewKind::SpaceTime,
+            is_inspecting: false,
+            view,
+            zoom: 1.0,
+            fitted: None,
+            opens: Opens::default(),
+            search: Search::default(),
+            ..self
+        }
     }
 
     pub fn illustration_view(&self, kind: Kind) -> IllustrationView {
@@ -256,6 +311,9 @@ impl Look {
         }
         if self.sight != ViewKind::default() || self.illustration.is_some() {
             map.insert(SIGHT.to_owned(), Value::from(self.sight_name()));
+        }
+        if self.story == Some(true) {
+            map.insert(STORY.to_owned(), Value::Bool(true));
         }
         if self.bare {
             map.insert(BARE.to_owned(), Value::Bool(true));
@@ -317,6 +375,8 @@ impl Look {
         let sight = sight.or(illustration.as_ref().map(|view| ViewKind::Illustration(view.kind())));
         Look {
             sight: sight.unwrap_or_default(),
+            story: map.get(STORY).and_then(Value::as_bool),
+            is_inspecting: false,
             illustration,
             view,
             turned: map.contains_key("flow"),
@@ -359,6 +419,10 @@ impl Reducible for Look {
                 look = Look { replaced: self.replaced + 1, other_panels, ..*other };
             }
             LookAction::See(sight) => look.sight = sight,
+            LookAction::Story => look = look.into_story(),
+            LookAction::AllMessages => look.story = Some(false),
+            LookAction::Inspect(on) if on == look.is_inspecting => return self,
+            LookAction::Inspect(on) => look.is_inspecting = on,
             LookAction::Illustrate(view) => look.illustration = Some(view),
             LookAction::Scale(scale) => look.view.scale = scale,
             LookAction::Turn(flow) => {
@@ -385,6 +449,8 @@ impl Reducible for Look {
             LookAction::Unfold(event) => drop(look.view.unfolded.insert(event)),
             LookAction::Order(order) => look.view.order = order,
             LookAction::Zoom(factor) => {
+                // Otherwise the story would come back whenever the zoom passes 1.
+                look.story = Some(false);
                 look.zoom = (look.zoom * factor).clamp(ZOOM.0, ZOOM.1);
                 look.fitted = None;
             }
@@ -416,7 +482,7 @@ impl Reducible for Look {
                 (look.view.focus, look.view.state, look.zoom) = (focus, state, 1.0);
             }
             LookAction::Charts(charts) => look.charts = Some(charts),
-            LookAction::Rule(rule) => look.rule = Some(rule),
+            LookAction::Rule(rule) => look.rule = rule,
             LookAction::Focus(focus) => {
                 (look.view.focus, look.zoom, look.fitted) = (focus, 1.0, None);
                 (look.opens, look.replaced) = (Opens::default(), look.replaced + 1);

@@ -36,4 +36,6 @@ pub struct StageProps {
     pub lecture: Lecture,
     pub caption: Caption,
     pub lesson: Option<String>,
+    /// Whether the rule's deciding lines stand beside the caption.
+    pub has_strip: bool,
 }

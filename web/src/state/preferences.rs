@@ -45,6 +45,8 @@ pub struct Preferences {
     pub over: bool,
     /// Disables single-character shortcuts, which speech input or stray presses could trigger.
     pub keyless: bool,
+    /// Whether a plain scenario opens as a story rather than with all messages.
+    pub story: bool,
     /// Whether these preferences came from the storage, so that changes go back there.
     #[serde(skip)]
     is_stored: bool,
@@ -63,6 +65,7 @@ impl Default for Preferences {
             taught: false,
             over: false,
             keyless: false,
+            story: true,
             is_stored: false,
         }
     }
@@ -88,6 +91,7 @@ pub enum PreferencesAction {
     /// Toggles `over`.
     TurnOver,
     Keyless(bool),
+    Story(bool),
 }
 
 const KEPT: &str = "lightcone.habits";
@@ -138,6 +142,7 @@ impl Preferences {
             PreferencesAction::Over(over) => self.over = over,
             PreferencesAction::TurnOver => self.over = !shows.over,
             PreferencesAction::Keyless(keyless) => self.keyless = keyless,
+            PreferencesAction::Story(story) => self.story = story,
         }
         self
     }

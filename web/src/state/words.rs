@@ -1,5 +1,6 @@
 //! The page's descriptions of nodes, times, entries and steps, in a teacher's words.
 
+use lightcone_diagram::story::Heading;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
@@ -82,6 +83,14 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
     // Lines of a log may have a full stop of their own.
     let stop = if explained.title.ends_with(['.', '!', '?']) { "" } else { "." };
     format!("{at}: {}{stop}{why}", explained.title)
+}
+
+/// Describes an outcome: its heading, and then the reasons that its event gives.
+pub fn outcome(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
+    let heading = heading.to_string().replacen(": and ", " and ", 1);
+    let mut sentences = vec![format!("{}: {}.", clock(at.at), heading.trim_end_matches('.'))];
+    sentences.extend(event.and_then(|id| session.explain(id)).unwrap_or_default().notes);
+    sentences.join(" ")
 }
 
 /// Describes a crash in the middle of a step, or the end of a partition, which the script entry's own sentence does not

@@ -258,15 +258,15 @@ fn a_crash_inside_an_event_falls_between_its_effects() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_highlight_is_many_steps_on_and_the_way_back_is_the_same() {
-    let work = after(&raft(Ns::ZERO), [WorkAction::ToStart, WorkAction::Highlight(true)]);
-    let elected = after(&work, [WorkAction::Highlight(true)]);
-    assert!(elected.place().0 > work.place().0 + 1);
+    let elected = after(&raft(Ns::ZERO), [WorkAction::ToStart, WorkAction::Highlight(true)]);
+    let later = after(&elected, [WorkAction::Highlight(true)]);
+    assert!(later.place().0 > elected.place().0 + 1);
     let leader = elected.last_event().expect("somebody is elected").node;
     let status = elected.run.session().trace().status(leader, elected.now);
     assert_eq!(status.map(|status| status.role), Some("leader"));
     assert_eq!(after(&elected, [WorkAction::Step, WorkAction::Highlight(false)]).now, elected.now);
-    let back = after(&elected, [WorkAction::Highlight(false)]);
-    assert_eq!(back.now, work.now);
+    let back = after(&later, [WorkAction::Highlight(false)]);
+    assert_eq!(back.now, elected.now);
     assert_eq!(after(&back, [WorkAction::Highlight(false)]).now, Key::START);
 }
 
@@ -296,4 +296,17 @@ fn going_back_clears_the_notice_of_the_last_highlight() {
     let work = after(&raft(Ns::s(1)), at_end);
     assert!(work.trouble.as_ref().is_some_and(|trouble| trouble.text.contains("last highlight")));
     assert_eq!(after(&work, [WorkAction::Highlight(false)]).trouble, None);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_story_plays_to_its_next_outcome_and_a_second_press_jumps_there() {
+    let start = after(&raft(Ns::ZERO), [WorkAction::WantStory(true)]);
+    let outcome = start.run.story().stops()[0];
+    let playing = after(&start, [WorkAction::Highlight(true), WorkAction::Advance(1)]);
+    assert!(playing.playing && start.now < playing.now && playing.now < outcome);
+
+    for action in [WorkAction::Highlight(true), WorkAction::Advance(1_000)] {
+        let there = after(&playing, [action]);
+        assert_eq!((there.now, there.playing), (outcome, false));
+    }
 }

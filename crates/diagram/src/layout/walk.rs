@@ -74,6 +74,17 @@ impl Layout {
         Some(self.view.flow.xy(at(along, self.lanes.across(node)?)))
     }
 
+    /// Whether an event has a mark of its own, or a message an arrow.
+    pub fn draws(&self, trace: &Trace, mark: Selected) -> bool {
+        match mark {
+            Selected::Event(id) => {
+                self.event_at(id).is_some()
+                    && self.nodes.index(id.node).is_some_and(|lane| !self.folds.is_quiet(lane, id.index))
+            }
+            Selected::Message(id) => self.event_layout.arrow(trace, id).is_some_and(|arrow| !arrow.hidden),
+        }
+    }
+
     /// A mark's node and position along the axis.
     pub(crate) fn position(&self, trace: &Trace, mark: Selected) -> Option<(NodeId, f64)> {
         let (node, index) = match mark {

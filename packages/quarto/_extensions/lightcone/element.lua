@@ -1,6 +1,6 @@
 -- Writes the element <lightcone-diagram>, for the shortcode and for fenced blocks.
 
-local ATTRIBUTES = { "lab", "src", "step", "steps", "view", "theme", "keys", "title", "still", "style" }
+local ATTRIBUTES = { "lab", "src", "step", "steps", "view", "story", "theme", "keys", "title", "still", "style" }
 
 local function text(value)
   return value and pandoc.utils.stringify(value) or ""

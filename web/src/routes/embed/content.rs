@@ -6,10 +6,11 @@ use lightcone_protocols::chunk;
 use lightcone_sim::time::Ns;
 
 use crate::routes::embed::lesson::{LESSON, Lesson};
+use crate::routes::embed::options::Options;
 use crate::routes::lab::place::Place;
 use crate::routes::lab::text;
 use crate::sandbox::open::ready;
-use crate::state::look::{Look, ViewKind};
+use crate::state::look::Look;
 use crate::state::work::Work;
 use crate::state::{code, link};
 
@@ -62,7 +63,7 @@ impl Content {
     }
 
     /// Opens a step's document. `number` is its sequence number among the documents that this frame has loaded.
-    pub fn open(&self, number: u32, step: usize, view: Option<ViewKind>) -> Result<(Work, Look), String> {
+    pub fn open(&self, number: u32, step: usize, options: &Options) -> Result<(Work, Look), String> {
         let document = match self {
             Content::Run(document) => (**document).clone(),
             Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
@@ -70,17 +71,20 @@ impl Content {
         let (mut work, look) = ready(number, &document)?;
         work.gone = number;
         work.playing = false;
-        Ok((work, shaped(look, view)))
+
+        let is_story = options.story && matches!(self, Content::Run(_)) && work.can_be_story();
+        let look = if is_story { look.into_story() } else { look };
+        let look = Look { bare: true, sight: options.view.unwrap_or(look.sight), ..look };
+        work.wants_story = look.wants_story();
+        Ok((work, look))
     }
 }
 
-fn shaped(look: Look, view: Option<ViewKind>) -> Look {
-    Look { bare: true, sight: view.unwrap_or(look.sight), ..look }
-}
-
-/// The smallest font size in a frame of this size. It grows with the frame, to be legible when projected.
-pub fn text_px((width, height): (f64, f64)) -> f64 {
-    (width / 71.0).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
+/// The smallest font size in a frame of this size. It grows with the frame, to be legible when projected. A story has
+/// fewer marks, and so has room for larger type.
+pub fn text_px((width, height): (f64, f64), is_story: bool) -> f64 {
+    let ems = if is_story { 62.0 } else { 71.0 };
+    (width / ems).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
 }
 
 pub fn is_narrow((width, height): (f64, f64)) -> bool {

@@ -1,6 +1,6 @@
 //! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
 
-use lightcone_diagram::{Caption, Flow, Frame, Layout, View, lit, svg_with_caption};
+use lightcone_diagram::{AUTO_STATE, Caption, Flow, Frame, Layout, Telling, View, lit, svg_with_caption};
 
 use crate::routes::embed::content::{is_narrow, text_px};
 use crate::sandbox::diagram::plan::space;
@@ -44,12 +44,17 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     };
     let session = work.run.session();
     let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
-    let space = space(picture_size(frame_size), flow, zoom);
-    if events < SHORT_RUN {
-        view.stretch = Layout::stretch(&*session, &view, space);
-    }
-    let lay = if view.focus.is_some() { Layout::framed } else { Layout::new };
-    let layout = lay(&*session, &view, space);
+    let space = space(picture_size(frame_size, work.is_story()), flow, zoom);
+    let layout = if work.is_story() {
+        view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
+        Layout::story(None, &*session, &work.run.story(), &Telling::at(work.now), &view, space)
+    } else {
+        if events < SHORT_RUN {
+            view.stretch = Layout::stretch(&*session, &view, space);
+        }
+        let lay = if view.focus.is_some() { Layout::framed } else { Layout::new };
+        lay(&*session, &view, space)
+    };
 
     let length = (space.along_px - layout.pinned()).max(1.0);
     let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
@@ -62,7 +67,7 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
 
 /// The picture's size without the caption, chosen so that its text matches the frame's text size once it is scaled to
 /// fit.
-fn picture_size((width, height): (f64, f64)) -> (f64, f64) {
-    let scale = TEXT_PX / text_px((width, height));
+fn picture_size((width, height): (f64, f64), is_story: bool) -> (f64, f64) {
+    let scale = TEXT_PX / text_px((width, height), is_story);
     ((width * scale).min(MAX_WIDTH_PX), height * scale - CAPTION_PX)
 }

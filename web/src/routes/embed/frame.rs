@@ -179,7 +179,7 @@ fn use_opening(
             if superseded() {
                 return fail(SUPERSEDED.to_owned());
             }
-            match content.open(number, step, options.view) {
+            match content.open(number, step, &options) {
                 Ok(first) => {
                     is_here.set(true);
                     let id = id.clone();

@@ -82,6 +82,8 @@ pub struct Options {
     pub controls: bool,
     /// Whether to show the protocol's pseudocode.
     pub rule: bool,
+    /// Whether a run is shown as a story, and steps by its episodes.
+    pub story: bool,
     /// The origins to accept messages from. `None` accepts the parent window at any origin.
     pub origins: Option<Vec<String>>,
 }
@@ -101,6 +103,7 @@ impl Options {
             caption: word("caption") != "0",
             controls: word("controls") != "0",
             rule: word("rule") == "1",
+            story: word("story") == "1",
             origins,
         }
     }

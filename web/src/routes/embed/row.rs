@@ -83,7 +83,7 @@ pub fn whole(content: &Content, step: usize, work: &Work) -> String {
         }
         Content::Lab(..) => format!("{page}#{}", link::fragment(&link::document(work, &Look::default()))),
         Content::Run(document) => {
-            let look = Look::from_map(&document.view);
+            let look = Look { story: Some(work.is_story()), ..Look::from_map(&document.view) };
             format!("{page}#{}", link::fragment(&link::document(work, &look)))
         }
     }

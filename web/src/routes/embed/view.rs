@@ -25,9 +25,7 @@ use crate::routes::embed::row::{Row, row, whole};
 use crate::sandbox::{Embedding, Sandbox, chart};
 use crate::state::actions::Actions;
 use crate::state::lecture::{Lecture, Order};
-use crate::state::look::ViewKind;
 use crate::state::offer::Offer;
-use crate::state::words;
 use crate::state::work::{Work, WorkAction};
 
 /// A command from a key, a button or the host page.
@@ -62,7 +60,7 @@ pub struct Props {
 pub fn View(props: &Props) -> Html {
     let Props { opened, options, host, .. } = props;
     let content = &opened.content;
-    let player = use_memo((), |()| mount(opened, options.view));
+    let player = use_memo((), |()| mount(opened, options));
     let actions = &player.actions;
     let (work, pick, pop) = (use_store(&actions.work), use_store(&actions.pick), use_store(&actions.pop));
     let look = use_store(&actions.look);
@@ -129,15 +127,16 @@ pub fn View(props: &Props) -> Html {
     let charts = chart::wanted(&work, &look, has_own_charts);
     // A sketch has clocks and labels between its lanes, so allow two extra rows.
     let rows = work.run.nodes().len() + 2 * usize::from(work.run.session().trace().is_sketch());
+    let is_story = opened.first.0.is_story();
     // Charts take a third of the frame.
-    let height = wanted_height(size.0, rows) * if charts.is_some() { 3 } else { 2 } / 2;
+    let height = wanted_height(size.0, rows, is_story) * if charts.is_some() { 3 } else { 2 } / 2;
     use_wanting(host, size.0, height);
 
     let embedding = Embedding {
         class: classes!(props.class.clone(), held.then_some("held")),
         dark: props.dark,
         narrow: is_narrow(size),
-        text_px: text_px(size),
+        text_px: text_px(size, is_story),
         wants_rule: options.rule,
         has_own_charts,
         step,
@@ -146,8 +145,8 @@ pub fn View(props: &Props) -> Html {
     html! { <Sandbox actions={actions.clone()} embedding={Rc::new(embedding)} /> }
 }
 
-/// Creates the stores, and the player of a run's events or a lab's steps. `view` overrides the view of each step.
-fn mount(opened: &Opened, view: Option<ViewKind>) -> Player<dyn Stops> {
+/// Creates the stores, and the player of a run's events or a lab's steps.
+fn mount(opened: &Opened, options: &Options) -> Player<dyn Stops> {
     let offer = Offer {
         is_hosted: dom::is_framed(),
         fills_window: true,
@@ -159,8 +158,10 @@ fn mount(opened: &Opened, view: Option<ViewKind>) -> Player<dyn Stops> {
     actions.lecture.set(Lecture { on: true, ..Lecture::default() });
 
     let stops: Rc<dyn Stops> = match &opened.content {
+        Content::Run(_) if options.story && opened.first.0.can_be_story() => Rc::new(Events::of_story()),
         Content::Run(_) => Rc::new(Events::starting_at(opened.first.0.now)),
         Content::Lab(_, lesson) => {
+            let view = options.view;
             let scene = lesson.scene;
             let scene = Callback::from(move |beat| {
                 let mut document = scene(&beat)?;
@@ -180,18 +181,16 @@ fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue
             let (heading, text) = lesson.captions[step].clone();
             (heading, text.into())
         }
-        Content::Run(_) => {
-            let text = words::happened(&*work.run.session(), &work.scenario, work.now);
-            (String::new(), text.into())
-        }
+        Content::Run(_) => (String::new(), work.sentence_at(work.now).into()),
     }
 }
 
 /// The preferred height in px of the diagram and its button row.
-fn wanted_height(width: f64, lanes: usize) -> u32 {
+fn wanted_height(width: f64, lanes: usize, is_story: bool) -> u32 {
     // Derive the font size from the width alone, or resizing to this height would increase it again.
-    let text = text_px((width, f64::INFINITY));
-    ((lanes as f64 * 3.7 + 9.0) * text).round() as u32
+    let text = text_px((width, f64::INFINITY), is_story);
+    let least = if is_story { 30.0 } else { 0.0 };
+    ((lanes as f64 * 3.7 + 9.0).max(least) * text).round() as u32
 }
 
 #[hook]

@@ -23,12 +23,15 @@ pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View
     let is_arranged = *use_memo(work.number, |_| offer.arranges_views || props.look.opens.to.is_some());
     let (nodes, compares) = (work.run.nodes().len(), props.fixed || work.branches.shown().is_some());
     let is_framed = view.focus.is_some() || props.look.fitted.is_some();
-    if is_arranged || compares || is_framed || nodes > MOST_NODES || is_recorded(&work.scenario) {
+    let is_plain = is_arranged || compares || is_framed || nodes > MOST_NODES || is_recorded(&work.scenario);
+    if is_plain && !work.is_story() {
         return view;
     }
     let mut view = View { state: view.state.or_else(|| Some(vec![AUTO_STATE.to_owned()])), ..view };
     view.hide_future |= has_inboxes;
-    if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (nodes + 2) as f64 * LANE_PX) {
+    // A story hides spare clients, and draws the others close together.
+    let lanes = if work.is_story() { usize::from(work.scenario.nodes) } else { nodes };
+    if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (lanes + 2) as f64 * LANE_PX) {
         view.text_px = view.text_px.max(TEXT_PX);
     }
     view

@@ -2,6 +2,7 @@
 
 pub mod beside;
 pub mod click;
+mod columns;
 pub mod compared;
 pub mod drag;
 pub mod edges;

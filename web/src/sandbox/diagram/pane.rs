@@ -18,6 +18,7 @@ use crate::base::lazy::{Lazy, Wanted};
 use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::click::{clicked, meaning};
+use crate::sandbox::diagram::columns::{use_column_motion, use_columns, use_inspection};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
 use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
@@ -25,14 +26,15 @@ use crate::sandbox::diagram::live::{MOST_NODES, use_live};
 use crate::sandbox::diagram::marks::{MARKS, MarksProps};
 use crate::sandbox::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
-use crate::sandbox::diagram::plan::{self, use_ghosts, use_plan, use_stretch};
+use crate::sandbox::diagram::plan::{self, use_ghosts, use_plan, use_story_plan, use_stretch};
 use crate::sandbox::diagram::room::{Room, use_room};
 use crate::sandbox::diagram::scene::{Staged, use_motion, use_scene, zoomed};
-use crate::sandbox::diagram::scroll::{Playing, use_in_sight, use_scroll};
+use crate::sandbox::diagram::scroll::{Playing, before_inboxes, use_in_sight, use_scroll};
 use crate::sandbox::diagram::tail::{Tail, TailProps};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::find::{FIND, Find, field};
 use crate::sandbox::pointing::use_pointing;
+use crate::sandbox::story;
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::use_actions;
 use crate::state::look::{Look, LookAction, ViewKind};
@@ -111,17 +113,28 @@ pub fn Pane(props: &PaneProps) -> Html {
     let stretch = use_stretch(work, &view, size, *natural);
     let view = View { stretch, ..view };
     let has_formatter = use_ghosts(view.stamps, &actions);
-    let plan = use_plan(&work.run, view.clone(), space, has_formatter);
+    let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
+
+    let columns = use_columns(work);
+    let is_story = columns.telling.is_some();
+    let story_space =
+        space.map(|space| if has_inboxes { before_inboxes(space, view.text_px) } else { space });
+    let story_plan = use_story_plan(&work.run, view.clone(), columns.telling.zip(story_space));
+    let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story), has_formatter).or(story_plan);
+    use_inspection(props, plan.clone());
+    let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
+    let has_switch = is_offered && !props.fixed && props.look.view.focus.is_none() && work.can_be_story();
+
     props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
     let fits = props.look.fitted.is_some();
     let opens = (props.look.opens.from, props.look.replaced);
     let steady = props.steady;
-    let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
     let playing =
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
     let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     let scroll = viewport.window;
     use_motion(&node, plan.clone(), work.scenario.seed);
+    use_column_motion(&node, plan.clone(), work);
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
     use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
@@ -141,6 +154,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     };
     let onclick = {
         let act = act.clone();
+        let columns = columns.clone();
         let (actions, run, plan, node, drag) =
             (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
@@ -149,6 +163,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
                     Some(action) => actions.look.dispatch(action),
+                    None if columns.take_click(&plan.0, &node, &click, &event) => {}
                     None => act(click, &event),
                 }
             }
@@ -181,7 +196,8 @@ pub fn Pane(props: &PaneProps) -> Html {
         now: work.now,
         selected: props.pick.map(selected),
         window: scroll,
-        glow: glow.filter(|_| props.lit.is_none() && (!has_inboxes || work.changed() == Some(true))),
+        glow: glow
+            .filter(|_| props.lit.is_none() && (!(has_inboxes || is_story) || work.changed() == Some(true))),
     };
     let lit_words = match &props.lit {
         Some(lit) => (!lit.stretches.is_empty()).then(|| format!("only in {}", lit.name)),
@@ -219,7 +235,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let found = found.and_then(|plan| Find::marks(plan, work.run.clone(), &props.look.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
     let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*work.run.session(), &frame));
-    let is_at_rest = !work.playing && !fits && drag.pull().is_none();
+    let is_at_rest = !is_story && !work.playing && !fits && drag.pull().is_none();
     let last = last_marks(work.run.session().trace(), work.now).filter(|_| is_at_rest);
     let last_texts = scene.as_ref().zip(last).map(|(scene, marks)| scene.text_spans(&marks));
     use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());
@@ -253,13 +269,20 @@ pub fn Pane(props: &PaneProps) -> Html {
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
             let tail = TailProps { plan: plan.clone(), run: work.run.clone(), now: work.now, drawn: None };
             let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(work.clone(), plan.clone())));
-            stage(&plan.0, &*session, (&scene, viewport.edges), (&drag, marks, tail), inboxes)
+            stage(
+                &plan.0,
+                &*session,
+                (&scene, viewport.edges),
+                (&drag, marks, tail),
+                columns.buttons(&plan.0),
+                inboxes,
+            )
         }
     };
     let map = plan
         .clone()
         .zip(size)
-        .filter(|_| !props.fixed && view.focus.is_none())
+        .filter(|_| !props.fixed && !is_story && view.focus.is_none())
         .filter(|(plan, size)| is_of_use(plan, &work.run, *size, is_log && !compares));
     let map = map.map(|(plan, _)| {
         let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
@@ -268,7 +291,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         html! { <Lazy part={MINIMAP.with(with)} /> }
     });
     html! {
-        <section class={classes!("pane", view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
+        <section class={classes!("pane", is_story.then_some("story"), view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
             if !props.fixed { { tools } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
             <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
@@ -278,6 +301,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <button type="button" class="to-playhead" onclick={to_playhead}>{ "Back to the playhead" }</button>
+            <div class="story-corner">{ has_switch.then(|| story::switch(&actions, is_story)) }</div>
             <div class="corner">{ staged.button }</div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
             <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
@@ -338,7 +362,7 @@ fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
         (false, true) => Flow::TopToBottom,
         (false, false) => Flow::LeftToRight,
     };
-    let overview = staged.focus.is_none() && is_far(look, natural, &props.work.run);
+    let overview = !props.work.is_story() && staged.focus.is_none() && is_far(look, natural, &props.work.run);
     let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
@@ -389,6 +413,7 @@ fn stage(
     session: &dyn Session,
     (scene, edges): (&Scene, Edges),
     (drag, marks, tail): (&Drag, Html, TailProps),
+    headings: Html,
     inboxes: Option<Wanted>,
 ) -> Html {
     let drawn =
@@ -412,6 +437,7 @@ fn stage(
                     <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), tail.now) }</g>
                 </ContextProvider<Edges>>
             </svg>
+            { headings }
             <Tail key="tail" {drawn} ..tail />
             { inboxes.map_or_else(|| html! { <span key="no inboxes" hidden=true /> }, |part| html! { <Lazy key="inboxes" {part} /> }) }
         </div>

@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Layout, Space, Stamps, View, can_format, format_logical_clock, with_ghosts};
+use lightcone_diagram::{
+    Flow, Layout, Space, Stamps, Telling, View, can_format, format_logical_clock, with_ghosts,
+};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -20,7 +22,7 @@ pub fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: 
     // A run with more events never fits in a window.
     const SHORT: usize = 1_000;
     let run = work.run.clone();
-    let whole = run.is_done();
+    let whole = run.is_done() && !work.is_story();
     // Refit a sketch as it grows.
     let end = run.session().trace().is_sketch().then_some(work.scenario.until);
     *use_memo(((work.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
@@ -89,6 +91,27 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool
         };
         let plan = Plan(Rc::new(layout));
         *before = Some((run.clone(), plan.clone()));
+        Some(plan)
+    });
+    (*plan).clone()
+}
+
+/// Lays out the story up to the playhead.
+#[hook]
+pub fn use_story_plan(run: &Run, view: View, wanted: Option<(Telling, Space)>) -> Option<Plan> {
+    let before = use_mut_ref(|| None::<(Run, Plan)>);
+    let plan = use_memo((run.clone(), view, wanted), |(run, view, wanted)| {
+        let known = before.take().filter(|(known, _)| known == run).map(|(_, plan)| plan.0);
+        let (telling, space) = (*wanted)?;
+        let plan = Plan(Rc::new(Layout::story(
+            known.as_deref(),
+            &*run.session(),
+            &run.story(),
+            &telling,
+            view,
+            space,
+        )));
+        before.replace(Some((run.clone(), plan.clone())));
         Some(plan)
     });
     (*plan).clone()

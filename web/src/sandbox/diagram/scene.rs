@@ -144,7 +144,7 @@ pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
         let is_other_scene = old.view().focus != layout.view().focus && layout.view().focus.is_some();
         if is_other_scene && old_seed == seed && old.view().flow == flow && !matches(STILL) {
             let sight = (scrolled, room(&element, flow, layout.pinned()));
-            animate(&element, flow, first_place((&old, old_scrolled), layout, sight));
+            stretch_from(&element, flow, first_place((&old, old_scrolled), layout, sight), MOTION_MS);
         }
     });
 }
@@ -163,8 +163,13 @@ fn first_place(
     (factor, scrolled + start - scrolled * factor)
 }
 
-/// web-sys offers `Element.animate` only as an unstable interface.
-fn animate(element: &Element, flow: Flow, (factor, shift): (f64, f64)) -> Option<()> {
+/// Animates the diagram's body from a stretch and a shift along the time axis.
+pub(super) fn stretch_from(
+    element: &Element,
+    flow: Flow,
+    (factor, shift): (f64, f64),
+    ms: f64,
+) -> Option<()> {
     let matrix = match flow {
         Flow::LeftToRight => format!("matrix({factor},0,0,1,{shift},0)"),
         Flow::TopToBottom => format!("matrix(1,0,0,{factor},0,{shift})"),
@@ -172,7 +177,11 @@ fn animate(element: &Element, flow: Flow, (factor, shift): (f64, f64)) -> Option
     let frames = format!(
         r#"{{"transform":["{matrix}","none"],"transformOrigin":["0 0","0 0"],"opacity":[0.4,1],"easing":"ease-out"}}"#
     );
-    let body = element.query_selector("svg.body").ok()??;
-    let animate: Function = Reflect::get(&body, &"animate".into()).ok()?.dyn_into().ok()?;
-    animate.call2(&body, &JSON::parse(&frames).ok()?, &MOTION_MS.into()).ok().map(drop)
+    animate(&element.query_selector("svg.body").ok()??, &frames, ms)
+}
+
+/// web-sys offers `Element.animate` only as an unstable interface.
+pub(super) fn animate(element: &Element, frames: &str, ms: f64) -> Option<()> {
+    let animate: Function = Reflect::get(element, &"animate".into()).ok()?.dyn_into().ok()?;
+    animate.call2(element, &JSON::parse(frames).ok()?, &ms.into()).ok().map(drop)
 }

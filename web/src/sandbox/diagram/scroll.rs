@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use lightcone_diagram::{Flow, Layout};
+use lightcone_diagram::{Flow, Layout, Space};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
@@ -283,6 +283,11 @@ fn waiting_room(plan: &Plan, room: f64) -> f64 {
     (WAITING * plan.0.view().text_px).min(room * 0.5)
 }
 
+/// Shortens a story's space, to leave room for waiting messages.
+pub fn before_inboxes(space: Space, text_px: f64) -> Space {
+    Space { along_px: space.along_px - (WAITING * text_px).min(space.along_px * 0.4), ..space }
+}
+
 /// Lets the diagram scroll until `end` is in sight, even if the run ends before it.
 fn extend(element: &Element, layout: &Layout, end: f64) -> Option<()> {
     let body: SvgElement = element.query_selector("svg.body").ok()??.dyn_into().ok()?;
@@ -410,7 +415,7 @@ fn least_past(plan: &Plan, playing: Playing) -> f64 {
 fn reach(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
     match (playing.playing, plan.0.view().hide_future) {
         // Keep a scene's framing for as long as the playhead is visible.
-        _ if plan.0.window().is_some() => (1.0, NEAR_END),
+        _ if plan.0.window().is_some() && !playing.has_inboxes => (1.0, NEAR_END),
         _ if playing.has_inboxes => {
             let share = 1.0 - waiting_room(plan, room) / room.max(1.0);
             (share, share)

@@ -27,7 +27,7 @@ pub struct TailProps {
 pub fn Tail(props: &TailProps) -> Html {
     let node = use_node_ref();
     let sight = use_state_eq(|| (0, 4));
-    use_effect_with(props.plan.clone(), {
+    use_effect_with(props.drawn.is_none().then(|| props.plan.clone()), {
         let (node, sight) = (node.clone(), sight.setter());
         move |_| {
             let scroll = node.cast::<Element>().and_then(|tail| tail.closest(".scroll").ok().flatten());

@@ -30,7 +30,7 @@ pub enum Command {
     StepBack,
     /// Goes to the next (`true`) or previous notable event.
     Highlight(bool),
-    /// A clicker's forward (`true`) or back key. Moves by notable events when presenting, and by steps otherwise.
+    /// A clicker's forward (`true`) or back key. Moves by highlights in a story or a presentation, and else by steps.
     Click(bool),
     /// Hides future events, or shows them again.
     Veil,

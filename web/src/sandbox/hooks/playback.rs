@@ -1,6 +1,6 @@
 //! Playback: advances the playhead on animation frames.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -9,7 +9,9 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::hooks::latest::use_latest;
+use crate::base::hooks::media::{STILL, matches};
 use crate::base::hooks::store::Handle;
+use crate::base::store::Store;
 use crate::state::preferences::USUAL_SPEED;
 use crate::state::shown::Shown;
 use crate::state::work::{Work, WorkAction};
@@ -25,6 +27,11 @@ const ALL_MS: f64 = 60_000.0;
 /// The duration of the playback that reveals a question's answer.
 const ANSWER_MS: f64 = 1_800.0;
 
+/// The time for one step of a story at normal speed.
+const STEP_MS: f64 = 200.0;
+/// The longest time in which a story plays to a stop.
+const TO_STOP_MS: f64 = 1_400.0;
+
 type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 
 /// Advances the playhead by `speed` simulated seconds per second while playing. Speeds up over compressed idle time,
@@ -33,30 +40,64 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // Cached, because finding notable events in a million-event run takes longer than a frame.
     let cache = use_memo(work.run.clone(), |_| OnceCell::new());
-    let find = || Rc::new(work.run.session().trace().notable());
+    let find = || Rc::new(work.run.story().stops());
     let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
     let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.store();
     let from = work.now;
-    use_effect_with((work.playing, speed, work.stop), move |&(playing, speed, stop)| {
-        let slot: Slot = Rc::default();
-        if playing {
-            let pass = move |passed_ms: f64| {
-                let passed = Ns((passed_ms * speed * 1e6) as u64);
-                let (now, notable) = latest.borrow().clone();
-                if let Some(stop) = stop {
-                    let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
-                    return dispatcher.dispatch(WorkAction::Tick(passed));
-                }
-                let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
-                let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
-                dispatcher.dispatch(WorkAction::Tick(shown.pace(now, passed).min(most)));
-            };
-            next(slot.clone(), None, Rc::new(pass));
-        }
-        move || drop(slot.borrow_mut().take())
-    });
+    let story_stops = work.is_story().then(|| notable.clone());
+    use_effect_with(
+        (work.playing, speed, work.stop, story_stops),
+        move |&(playing, speed, stop, ref story_stops)| {
+            let slot: Slot = Rc::default();
+            if let Some(stops) = story_stops.clone().filter(|_| playing) {
+                next(slot.clone(), None, story_player(dispatcher, stops, speed));
+            } else if playing {
+                let pass = move |passed_ms: f64| {
+                    let passed = Ns((passed_ms * speed * 1e6) as u64);
+                    let (now, notable) = latest.borrow().clone();
+                    if let Some(stop) = stop {
+                        let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
+                        return dispatcher.dispatch(WorkAction::Tick(passed));
+                    }
+                    let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
+                    let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
+                    dispatcher.dispatch(WorkAction::Tick(shown.pace(now, passed).min(most)));
+                };
+                next(slot.clone(), None, Rc::new(pass));
+            }
+            move || drop(slot.borrow_mut().take())
+        },
+    );
     notable
+}
+
+/// Returns the handler of a frame's elapsed ms. It takes a story's steps at an even pace, and rests at each of `stops`.
+fn story_player(store: Store<Work>, stops: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
+    let work = store.get();
+    let step_ms = match work.stop {
+        Some(_) if matches(STILL) => {
+            return Rc::new(move |_| store.dispatch(WorkAction::Advance(usize::MAX)));
+        }
+        Some(stop) => {
+            STEP_MS.min(TO_STOP_MS / work.steps_ahead().take_while(|&step| step <= stop).count() as f64)
+        }
+        None => STEP_MS * USUAL_SPEED / speed,
+    };
+
+    // The first step is due at once.
+    let due = Cell::new(1.0);
+    Rc::new(move |passed_ms| {
+        let steps: f64 = due.get() + passed_ms / step_ms;
+        if steps < 1.0 {
+            return due.set(steps);
+        }
+
+        store.dispatch(WorkAction::Advance(steps as usize));
+        let work = store.get();
+        let rests = work.stop.is_none() && stops.binary_search(&work.now).is_ok();
+        due.set(if rests { 1.0 - READ_MS / STEP_MS } else { steps.fract() });
+    })
 }
 
 /// Returns `share` of the time between the previous and the next notable event, or `Ns::NEVER` if none follows.

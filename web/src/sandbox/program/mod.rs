@@ -41,7 +41,7 @@ pub fn editor(is_shown: bool) -> Html {
 /// The button that shows or hides the editor, if the run has a program.
 pub fn button(actions: &Actions, is_shown: Option<bool>) -> Html {
     let button = |is_shown: bool| {
-        let button = Button::new(Sign::Pen, "Program", actions.looking(LookAction::Rule(!is_shown)));
+        let button = Button::new(Sign::Pen, "Program", actions.looking(LookAction::Rule(Some(!is_shown))));
         button.worded().hint("read and change the protocol").class("quiet").pressed(is_shown).html()
     };
     html! { <span hidden={is_shown.is_none()}>{ is_shown.map(button) }</span> }

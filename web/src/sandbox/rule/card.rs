@@ -3,7 +3,7 @@
 use lightcone_sim::rules::{Card, Line, Section};
 use yew::prelude::*;
 
-use super::use_explained_event;
+use super::{is_usual, use_explained_event};
 use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::use_store_by;
 use crate::base::icons::Sign;
@@ -13,7 +13,7 @@ use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/rule.css"));
+pub(super) const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/rule.css"));
 
 #[component]
 pub fn RuleCard() -> Html {
@@ -32,7 +32,9 @@ fn card(actions: &Actions, card: &Card) -> Html {
         shown.extend(variant.or(card.sections.first()).cloned());
     }
     let others = card.sections.iter().filter(|section| !shown.contains(section));
-    let hide = Button::new(Sign::Cross, "Hide the rule", actions.looking(LookAction::Rule(false)));
+    // The strip takes the card's place wherever it is usual.
+    let closed = (!is_usual(&actions.offer, &actions.work.get(), &actions.look.get())).then_some(false);
+    let hide = Button::new(Sign::Cross, "Hide the rule", actions.looking(LookAction::Rule(closed)));
     html! {
         <section class="rule-card" aria-label="Pseudocode">
             <div class="rule-head"><h2>{ card.title.clone() }</h2>{ hide.class("quiet").html() }</div>
@@ -96,7 +98,7 @@ fn rules(section: &Section) -> Html {
         .collect()
 }
 
-fn line(line: &Line) -> Html {
+pub(super) fn line(line: &Line) -> Html {
     let tag = match line {
         Line { is_struck: true, .. } => "del",
         Line { is_lit: true, .. } => "mark",

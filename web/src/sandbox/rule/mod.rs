@@ -1,13 +1,16 @@
-//! Decides whether and where the protocol's pseudocode stands beside the diagram. The card itself loads on demand.
+//! Decides whether and where the protocol's pseudocode stands: a strip below the diagram, or a card beside it. Both load
+//! on demand.
 
 mod card;
 mod event;
+mod strip;
 
 use gloo::utils::document;
 use yew::prelude::*;
 
 use self::card::RuleCard;
 pub use self::event::use_explained_event;
+use self::strip::RuleStrip;
 use crate::base::lazy::{self, Lazy};
 use crate::state::look::{Look, ViewKind};
 use crate::state::offer::Offer;
@@ -17,7 +20,8 @@ use crate::state::work::Work;
 const PANEL: &str = "rule";
 
 lazy::chunk! {
-    static CARD: rule_card(()) = |()| html! { <RuleCard /> };
+    /// The whole card (`true`), or its deciding lines.
+    static CARD: rule_card(bool) = |&is_whole| if is_whole { html! { <RuleCard /> } } else { html! { <RuleStrip /> } };
 }
 
 /// The number of columns that fit beside a diagram without crowding it.
@@ -38,10 +42,15 @@ pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
 }
 
 pub fn is_shown() -> bool {
-    document().query_selector(".rule-place, .program-place").is_ok_and(|place| place.is_some())
+    document().query_selector(".rule-place, .rule-strip, .program-place").is_ok_and(|place| place.is_some())
 }
 
 /// The card's box, for a `.main` in a page of class `ruled`. It has its size before the card has loaded.
 pub fn place() -> Html {
-    html! { <div class="rule-place"><Lazy part={CARD.with(())} /></div> }
+    html! { <div class="rule-place"><Lazy part={CARD.with(true)} /></div> }
+}
+
+/// The box of the deciding lines, which stands beside the sentence.
+pub fn strip() -> Html {
+    html! { <div class="rule-strip" role="group" aria-label="Deciding rule"><Lazy part={CARD.with(false)} /></div> }
 }

@@ -85,6 +85,7 @@ pub fn options(shown: &Options) -> Html {
             if is_recorded(&shown.work.scenario) {
                 <label class="tick"><input type="checkbox" checked={look.view.fold_local} onchange={onlocal} /><span>{ "Fold events between two messages into one mark" }</span></label>
             }
+            { story_tick(actions) }
             { rule_tick(shown) }
             <label class="tick"><input type="checkbox" checked={shown.large} onchange={onlarge} /><span>{ "Large text, for a lecture hall" }</span></label>
             <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Single-key shortcuts, such as c for a crash" }</span></label>
@@ -99,10 +100,19 @@ pub fn options(shown: &Options) -> Html {
     }
 }
 
+fn story_tick(actions: &Actions) -> Option<Html> {
+    let preferences = actions.preferences.clone();
+    let checked = preferences.get().story;
+    let onchange = move |event: Event| preferences.dispatch(PreferencesAction::Story(dom::ticked(&event)));
+    (!actions.offer.arranges_views).then(|| html! {
+        <label class="tick"><input type="checkbox" {checked} {onchange} /><span>{ "Open each scenario as a story" }</span></label>
+    })
+}
+
 fn rule_tick(shown: &Options) -> Option<Html> {
     shown.work.run.session().pseudocode()?;
     let (look, checked) = (shown.actions.look.clone(), shown.look.rule.unwrap_or_else(rule::is_shown));
-    let onchange = move |event: Event| look.dispatch(LookAction::Rule(dom::ticked(&event)));
+    let onchange = move |event: Event| look.dispatch(LookAction::Rule(Some(dom::ticked(&event))));
     Some(html! {
         <label class="tick"><input type="checkbox" {checked} {onchange} /><span>{ "Pseudocode, with the rule that fired" }</span></label>
     })

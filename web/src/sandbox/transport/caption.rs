@@ -29,11 +29,13 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
     } else {
         work.now
     };
-    let caption = use_memo((work.run.clone(), at), |(run, at)| Caption::at(&*run.session(), *at));
-    match work.story_at(at) {
-        Some(sentence) => Caption { text: sentence.to_owned().into(), ..*caption },
-        None => (*caption).clone(),
-    }
+    let lesson = work.story_at(at).map(str::to_owned);
+    let caption = use_memo((work.run.clone(), at, work.is_story(), lesson), |(run, at, _, lesson)| {
+        let broken = broken(&*run.session(), *at);
+        let is_wrong = broken.is_some();
+        Caption { is_wrong, text: lesson.clone().or(broken).unwrap_or_else(|| work.sentence_at(*at)).into() }
+    });
+    (*caption).clone()
 }
 
 fn broken(session: &dyn Session, now: Key) -> Option<String> {

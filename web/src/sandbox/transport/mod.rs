@@ -19,13 +19,17 @@ use crate::sandbox::transport::health::Health;
 use crate::state::actions::Actions;
 use crate::state::lecture::{Caption, Order};
 use crate::state::preferences::{PreferencesAction, SPEEDS};
-use crate::state::work::WorkAction;
 use crate::state::work::computing::Computing;
+use crate::state::work::{Work, WorkAction};
 
 pub const NEXT_HIGHLIGHT: &str = "Next highlight";
 
 pub struct Transport {
     pub caption: Caption,
+    /// The rule's deciding lines.
+    pub rule: Option<Html>,
+    /// Whether the scrubber shares its row with the clock, and the invariants stand between the buttons.
+    pub is_wide: bool,
     pub now: Key,
     /// The playhead, formatted for display.
     pub when: String,
@@ -48,34 +52,64 @@ pub struct Transport {
 }
 
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
+    let place = html! { <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span> };
+    let health = shown.health.html(actions);
+    let scrubber = scrubber(actions, shown.now, shown.until, shown.when.clone());
+    let clock = html! { <output class="clock" aria-label="True time" data-now={shown.now.to_string()}>{ shown.when.clone() }</output> };
+    let speed = html! { <span class="speed">{ shown.speeds.clone() }</span> };
+
+    let keys = shown.keys.clone();
+    let (beside_sentence, row) = if shown.is_wide {
+        let time = html! { <div class="transport-time">{ scrubber }{ clock }{ place }{ speed }</div> };
+        (Html::default(), html! { <>{ time }{ keys }<div class="transport-health">{ health }</div></> })
+    } else {
+        (html! { <>{ place }{ health }</> }, html! { <>{ scrubber }{ keys }{ clock }{ speed }</> })
+    };
     html! {
         <section class="transport" aria-label="Transport">
             { shown.advice.clone() }
             <div class={classes!("transport-words", shown.health.is_violated().then_some("has-violation"))}>
                 <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
-                <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span>
-                { shown.health.html(actions) }
+                { shown.rule.clone() }
+                { beside_sentence }
             </div>
-            <div class="transport-row">
-                { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
-                { shown.keys.clone() }
-                <output class="clock" aria-label="True time" data-now={shown.now.to_string()}>{ shown.when.clone() }</output>
-                <span class="speed">{ shown.speeds.clone() }</span>
-                { shown.buttons.clone() }
-            </div>
+            <div class="transport-row">{ row }{ shown.buttons.clone() }</div>
         </section>
     }
 }
 
-pub fn keys(actions: &Actions, playing: bool) -> Html {
-    let (play, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+pub fn keys(actions: &Actions, work: &Work) -> Html {
+    let key =
+        |sign, label: &'static str, order, hint| Button::new(sign, label, actions.ordering(order)).hint(hint);
+    let (sign, label) = if work.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let play = key(sign, label, Order::Play, "Space").worded();
+    let next = key(Sign::Next, NEXT_HIGHLIGHT, Order::Highlight(true), "d");
+    let step = |label| key(Sign::Step, label, Order::Step, "→").worded();
+    let back = if work.is_story() {
+        key(Sign::StepBack, "Back to the previous highlight", Order::Highlight(false), "a")
+    } else {
+        key(Sign::StepBack, "Back one event", Order::StepBack, "←")
+    };
+
+    // A lab has its own Back and Next, for its steps.
+    let is_in_lab = actions.offer.arranges_views;
+    let keys = if is_in_lab {
+        [
+            play.class("strong main-key"),
+            key(Sign::StepBack, "Step back", Order::StepBack, "←"),
+            step("Step"),
+            next,
+        ]
+    } else {
+        [
+            back.text("Back"),
+            next.text("Next").class("strong next-key"),
+            step("One message"),
+            play.class("main-key"),
+        ]
+    };
     html! {
-        <div class="transport-keys" role="group" aria-label="Playhead">
-            { Button::new(play, label, actions.ordering(Order::Play)).worded().hint("Space").class("strong main-key").html() }
-            { Button::new(Sign::StepBack, "Step back", actions.ordering(Order::StepBack)).hint("←").html() }
-            { Button::new(Sign::Step, "Step", actions.ordering(Order::Step)).worded().hint("→").html() }
-            { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).hint("d").html() }
-        </div>
+        <div class={classes!("transport-keys", (!is_in_lab).then_some("worded"))} role="group" aria-label="Playhead">{ for keys.map(Button::html) }</div>
     }
 }
 

@@ -6,6 +6,7 @@
 pub mod branches;
 pub mod computing;
 mod edits;
+mod episodes;
 mod steps;
 mod story;
 mod travel;
@@ -48,6 +49,8 @@ pub struct Work {
     pub is_lesson: bool,
     /// The open lesson's story, once it has loaded.
     story: Option<Rc<Story>>,
+    /// A copy of `Look::wants_story`, because steps and playback depend on the view.
+    pub wants_story: bool,
     /// Describes the last action, for screen readers.
     pub announcement: Announcement,
     /// The error to display.
@@ -163,7 +166,7 @@ pub enum WorkAction {
     Replace(Box<Work>),
     Step,
     StepBack,
-    /// Goes to the next (`true`) or previous notable event.
+    /// Goes to the next (`true`) or previous highlight. The story plays to the next one.
     Highlight(bool),
     ToStart,
     ToEnd,
@@ -174,6 +177,9 @@ pub enum WorkAction {
     Pause,
     /// Advances playback by this much simulated time.
     Tick(Ns),
+    /// Advances the playback of a story by this many steps.
+    Advance(usize),
+    WantStory(bool),
     Do(Intervention),
     /// Replaces the scenario as an undoable edit, such as a change of seed or parameter.
     Apply(Box<Scenario>),
@@ -251,6 +257,7 @@ impl Work {
             is_veiled: false,
             is_lesson: false,
             story: None,
+            wants_story: false,
             announcement: Announcement::default(),
             trouble: None,
             awaited: None,
@@ -324,14 +331,15 @@ impl Reducible for Work {
         let base = match (&self.coming, &action) {
             (_, WorkAction::Continue) => return self.continued(),
             (_, WorkAction::Cancel) => return Rc::new(self.cancelled()),
-            (Some(_), WorkAction::Tick(_)) => return self,
+            (_, &WorkAction::WantStory(on)) => return self.wanting_story(on),
+            (Some(_), WorkAction::Tick(_) | WorkAction::Advance(_)) => return self,
             (Some(coming), _) => coming.clone(),
             (None, _) => self,
         };
         let mut work = (*base).clone();
         work.is_dragged = matches!(action, WorkAction::Drag(_));
         match action {
-            WorkAction::Continue | WorkAction::Cancel => {}
+            WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
             WorkAction::GoOn => work.resume(),
             WorkAction::Replace(other) => {
                 let Work { is_veiled, is_lesson, story, .. } = work;
@@ -363,7 +371,8 @@ impl Reducible for Work {
             WorkAction::TogglePlay => work.play(),
             WorkAction::Pause => work.playing = false,
             WorkAction::Tick(passed) if work.playing => work.tick(passed),
-            WorkAction::Tick(_) => return base,
+            WorkAction::Advance(steps) if work.playing => work.advance(steps),
+            WorkAction::Tick(_) | WorkAction::Advance(_) => return base,
             WorkAction::Do(intervention) => work.act(intervention),
             WorkAction::Apply(scenario) => {
                 work.edit(*scenario);
@@ -427,7 +436,10 @@ impl Reducible for Work {
             WorkAction::Dismiss => (work.trouble, work.missed) = (None, None),
             WorkAction::Forget => work.left = None,
         }
-        work.trouble.take_if(|trouble| work.now < base.now && trouble.text == steps::LAST_HIGHLIGHT);
+        let has_changed = work.now != base.now || !work.run.is_of(&base.run);
+        work.trouble.take_if(|trouble| {
+            has_changed && [steps::LAST_HIGHLIGHT, steps::ONLY_ROUTINE].contains(&trouble.text.as_str())
+        });
         work.stop = work.stop.filter(|_| work.playing);
         work.settled(&base)
     }

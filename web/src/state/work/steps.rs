@@ -8,7 +8,6 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, PendingWhat};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::Trace;
 
 use crate::state::run::Run;
 use crate::state::work::{Intervention, Work};
@@ -24,6 +23,8 @@ fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
 }
 
 pub(super) const LAST_HIGHLIGHT: &str = "This was the last highlight: nothing notable happens after it.";
+pub(super) const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
+const ENDS: &str = "The run ends here. Press Play to extend it.";
 
 impl Work {
     /// Extends the run to at least `until`. Returns `false` if it is a recording, or would become invalid.
@@ -46,8 +47,7 @@ impl Work {
 
     pub(super) fn step(&mut self) {
         self.playing = false;
-        let next = self.run.session().trace().step(self.now);
-        if let Some(next) = next {
+        if let Some(next) = self.step_in(&self.run, self.now) {
             if next.at > self.scenario.until {
                 self.reach(next.at);
             }
@@ -61,31 +61,44 @@ impl Work {
         }
         let far = self.now.at + FAR;
         while self.run.is_done() && self.run.wanted() < far {
+            // Heartbeats never end, so a story gives up sooner.
+            if self.last_moment().is_some_and(|last| last > self.now.at + MORE) {
+                return self.complain(ONLY_ROUTINE);
+            }
             if !self.reach(self.run.wanted() + MORE) {
                 break;
             }
-            let next = self.run.session().trace().step(self.now);
-            if let Some(next) = next {
+            if let Some(next) = self.step_in(&self.run, self.now) {
                 return self.arrive(next);
             }
         }
         self.say("Nothing more happens by itself.");
     }
 
-    /// Goes to the next notable event, or else to the last event. Takes a single step instead if all messages are held,
-    /// or if no event is notable, as in most logs.
+    /// Goes to the next highlight, or else to the last event. The story plays there, and a second press jumps. Takes a
+    /// single step instead if all messages are held, or if the run has no highlight, like most logs.
     pub(super) fn next_highlight(&mut self) {
-        let notable = self.highlights();
-        if notable.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
+        if let Some(stop) = self.stop.filter(|_| self.is_story()) {
+            return self.finish_at(stop);
+        }
+        let highlights = self.highlights();
+        if highlights.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
             return self.step();
         }
+
         self.playing = false;
-        let last = self.last_moment().map(Key::end_of).filter(|&last| last.at > self.now.at);
-        let next = first_after(notable, self.now).or(last);
-        match next.or_else(|| self.beyond(|trace| first_after(trace.notable(), self.now))) {
+        let later = || self.beyond(|run| first_after(run.story().stops(), self.now));
+        let next = first_after(highlights, self.now).or_else(|| {
+            if self.is_story() {
+                later().or_else(|| self.steps_ahead().last())
+            } else {
+                self.last_moment().map(Key::end_of).filter(|last| last.at > self.now.at).or_else(later)
+            }
+        });
+        match next {
             Some(next) => {
                 self.reach(next.at);
-                self.arrive(next);
+                if self.is_story() { self.play_to(next, false) } else { self.arrive(next) }
             }
             None if !self.run.is_done() => self.step_past_end(),
             None => self.complain(LAST_HIGHLIGHT),
@@ -93,24 +106,27 @@ impl Work {
     }
 
     /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
-    fn beyond(&self, find: impl FnOnce(&Trace) -> Option<Key>) -> Option<Key> {
+    fn beyond(&self, find: impl FnOnce(&Run) -> Option<Key>) -> Option<Key> {
         if is_recorded(&self.scenario) || self.is_lesson || !self.run.is_done() {
             return None;
         }
         let until = self.scenario.until.max(self.now.at) + MORE;
         let longer = Run::start(&Scenario { until, ..(*self.scenario).clone() }).ok()?;
-        let session = longer.session();
-        find(session.trace())
+        find(&longer)
     }
 
     pub(super) fn previous_highlight(&mut self) {
-        let notable = self.highlights();
-        if notable.is_empty() {
+        let highlights = self.highlights();
+        if highlights.is_empty() {
             return self.step_back();
         }
         self.playing = false;
+
+        // Right after a highlight's event the picture is the same, so go further back. A stall has no event.
         let before = self.run.session().trace().step_back(self.now);
-        match before.and_then(|before| notable.into_iter().rfind(|&stop| stop <= before)) {
+        let is_on_highlight = highlights.contains(&self.now);
+        let is_earlier = |&stop: &Key| if is_on_highlight { stop < self.now } else { Some(stop) <= before };
+        match highlights.into_iter().rfind(is_earlier) {
             Some(now) => self.arrive(now),
             None => self.now = Key::START,
         }
@@ -136,8 +152,7 @@ impl Work {
     fn arrive(&mut self, now: Key) {
         let before = self.now;
         self.now = now;
-        let happened = || words::happened(&*self.run.session(), &self.scenario, now);
-        let description = self.story_at(now).map_or_else(happened, str::to_owned);
+        let description = self.sentence_at(now);
         let broke = self.broke_since(before).unwrap_or_default();
         self.say(format!("{description} {broke}").trim_end().to_owned());
     }
@@ -154,8 +169,7 @@ impl Work {
 
     pub(super) fn step_back(&mut self) {
         self.playing = false;
-        let before = self.run.session().trace().step_back(self.now);
-        match before {
+        match self.previous_step() {
             Some(now) => self.arrive(now),
             None => self.now = Key::START,
         }
@@ -181,14 +195,22 @@ impl Work {
     /// Starts playback. At the end of the run, extends it if more events follow soon.
     pub(super) fn play(&mut self) {
         self.playing = true;
-        if self.last_moment().is_none_or(|end| self.now.at < end) {
+        let has_steps = || {
+            !self.is_story() || self.steps_ahead().next().is_some_and(|next| next.at <= self.scenario.until)
+        };
+        if self.last_moment().is_none_or(|end| self.now.at < end && has_steps()) {
             return;
         }
-        if self.beyond(|trace| trace.step(self.now)).is_some() {
+        if self.beyond(|run| self.step_in(run, self.now)).is_some() {
             self.reach(self.scenario.until.max(self.now.at) + MORE);
         } else {
             self.playing = false;
-            self.say(self.standstill().unwrap_or("Nothing more happens by itself."));
+            match self.standstill() {
+                None if self.is_story() && self.run.session().trace().step(self.now).is_some() => {
+                    self.complain(ONLY_ROUTINE)
+                }
+                reason => self.say(reason.unwrap_or("Nothing more happens by itself.")),
+            }
         }
     }
 
@@ -209,15 +231,14 @@ impl Work {
         if let Some(stop) = self.stop {
             self.now = Key::end_of(at).min(stop);
             if self.now == stop {
-                self.playing = false;
-                self.arrive(stop);
+                self.finish_at(stop);
             }
             return;
         }
         if let Some(end) = self.last_moment().filter(|&end| at >= end) {
             at = end;
             self.playing = false;
-            self.say(self.standstill().unwrap_or("The run ends here. Press Play to extend it."));
+            self.say(self.standstill().unwrap_or(ENDS));
         }
         if !self.run.is_done() {
             let drawn_to = self.run.drawn_to();
@@ -229,7 +250,35 @@ impl Work {
         }
         let before = self.now;
         self.now = Key::end_of(at.max(self.now.at)).max(self.now);
-        // Pause at an invariant violation.
+        self.pause_at_violation(before);
+    }
+
+    /// Plays a story on by some steps.
+    pub(super) fn advance(&mut self, steps: usize) {
+        let before = self.now;
+        let end = self.stop.unwrap_or(Key::end_of(self.scenario.until));
+        let next = self.steps_ahead().take(steps).take_while(|&step| step <= end).last();
+
+        match (next.or(self.stop), self.stop) {
+            (Some(next), Some(stop)) if next == stop => self.finish_at(stop),
+            (Some(next), _) => {
+                self.now = next;
+                self.pause_at_violation(before);
+            }
+            (None, _) if self.run.is_going_on() => {}
+            (None, _) => {
+                self.playing = false;
+                self.say(self.standstill().unwrap_or(ENDS));
+            }
+        }
+    }
+
+    fn finish_at(&mut self, stop: Key) {
+        self.playing = false;
+        self.arrive(stop);
+    }
+
+    fn pause_at_violation(&mut self, before: Key) {
         if let Some(broke) = self.broke_since(before) {
             self.playing = false;
             self.say(broke);

@@ -56,9 +56,9 @@ impl Work {
         Some(sentence)
     }
 
-    /// The moments that the clicker goes to: those of the story, and the notable events before and after it.
+    /// The moments that the clicker goes to: those of the lesson, and the run's own stops before and after it.
     pub fn highlights(&self) -> Vec<Key> {
-        let mut moments = self.run.session().trace().notable();
+        let mut moments = self.run.story().stops();
         if let Some(Story { stops, .. }) = self.story()
             && let (Some(first), Some(last)) = (stops.first(), stops.last())
         {

@@ -121,6 +121,13 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
         Callback::from(move |_: MouseEvent| show(&actions, &present, &wanted, now))
     };
     let to_failure = showing(found.scenario.clone(), Key::end_of(found.failure.at));
+    let stores = actions.clone();
+    let to_story = to_failure.reform(move |event| {
+        if stores.prefers_story() {
+            stores.show_story();
+        }
+        event
+    });
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
     // A failure in the client history appears in neither the invariants panel nor the diagram.
     let is_of_clients = found.failure.is_of_clients();
@@ -142,7 +149,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
     html! {
         <>
             <div class="row">
-                { Button::new(Sign::Go, "Show the failure", to_failure).worded().html() }
+                { Button::new(Sign::Go, "Show the failure", to_story).worded().html() }
                 { Button::new(Sign::Undo, "Back to your run", back).worded().html() }
                 <span hidden={!is_of_clients}>{ Button::new(Sign::Eye, "See what clients saw", to_clients).worded().html() }</span>
             </div>

@@ -13,19 +13,32 @@ use crate::base::parts::pick_list::PickList;
 use crate::state::link;
 use crate::state::preferences::{Preferences, Shade};
 use crate::state::run::protocol;
+use crate::state::work::Work;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shown {
     /// A run's URL fragment.
     Run(String),
+    /// A run that steps by episodes: its URL fragment, and the number of its stops to show.
+    Story(String, usize),
     /// (lab id, first step counted from 1, number of steps after it)
     Lab(String, usize, usize),
 }
 
 impl Shown {
+    /// A story is told up to the playhead, or to its end if it has not begun.
+    fn of(work: &Work, fragment: String) -> Shown {
+        if !work.is_story() {
+            return Shown::Run(fragment);
+        }
+        let stops = work.run.story().stops();
+        let passed = stops.partition_point(|&stop| stop <= work.now);
+        Shown::Story(fragment, if passed == 0 { stops.len() } else { passed })
+    }
+
     fn fragment(&self) -> String {
         match self {
-            Shown::Run(fragment) => escape_markup(fragment),
+            Shown::Run(fragment) | Shown::Story(fragment, _) => escape_markup(fragment),
             Shown::Lab(id, step, _) => format!("lab/{}/{step}", escape_markup(id)),
         }
     }
@@ -34,6 +47,7 @@ impl Shown {
     fn attributes(&self) -> String {
         match self {
             Shown::Run(fragment) => format!("src=\"{}\"", escape_markup(fragment)),
+            Shown::Story(fragment, _) => format!("story src=\"{}\"", escape_markup(fragment)),
             Shown::Lab(id, step, _) => format!("lab=\"{}\" step=\"{step}\"", escape_markup(id)),
         }
     }
@@ -42,7 +56,7 @@ impl Shown {
     fn presses(&self) -> usize {
         match self {
             Shown::Run(_) => 5,
-            Shown::Lab(_, _, more) => *more,
+            Shown::Story(_, more) | Shown::Lab(_, _, more) => *more,
         }
     }
 }
@@ -77,15 +91,22 @@ impl Host {
                 "<lightcone-diagram{more}{own} title=\"{title}\"\n  {what}>\n  {fallback}\n</lightcone-diagram>"
             )
         };
+        let story = if matches!(shown, Shown::Story(..)) { "&amp;story=1" } else { "" };
         match self {
             Host::Html => format!(
-                "<iframe title=\"{title}\" width=\"960\" height=\"540\" style=\"border: 0; max-width: 100%\" loading=\"lazy\" allow=\"fullscreen\"\n  src=\"{page}?embed&amp;theme={theme}#{}\"></iframe>",
+                "<iframe title=\"{title}\" width=\"960\" height=\"540\" style=\"border: 0; max-width: 100%\" loading=\"lazy\" allow=\"fullscreen\"\n  src=\"{page}?embed&amp;theme={theme}{story}#{}\"></iframe>",
                 shown.fragment()
             ),
             Host::Element => {
+                // A story's first step is its empty start.
+                let step = if story.is_empty() {
+                    String::new()
+                } else {
+                    format!(" step=\"{}\"", shown.presses() + 1)
+                };
                 format!(
                     "<script src=\"{folder}/embed/lightcone.js\"></script>\n{}",
-                    diagram("", "lightcone.js")
+                    diagram(&step, "lightcone.js")
                 )
             }
             Host::Reveal => format!(
@@ -104,6 +125,9 @@ impl Host {
             Host::Reveal => match shown {
                 Shown::Run(_) => {
                     "The slide shows five steps, one per key press. Include the script once per deck."
+                }
+                Shown::Story(..) => {
+                    "The slide tells the story from its start, one outcome per key press. Include the script once per deck."
                 }
                 Shown::Lab(..) => {
                     "The slide shows the remaining steps, one per key press. Include the script once per deck."
@@ -174,7 +198,7 @@ pub fn Embed(props: &ShareProps) -> Html {
         if page.starts_with("file:") {
             <p>{ "This page is a file on your machine, so other pages cannot embed it. To embed a run, open Lightcone on the web." }</p>
         } else if !link::is_too_long(&fragment) {
-            <Code {page} shown={Shown::Run(fragment)} {title} />
+            <Code {page} shown={Shown::of(&props.work, fragment)} {title} />
         }
     }
 }

@@ -1,0 +1,219 @@
+// A run told as episodes, which is the sandbox's usual view.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { deflateRawSync } from "node:zlib";
+
+import { choose, drop, firstScreen, painted, playhead, press, script, sharing, telling, trouble, until } from "./hands.mjs";
+import { open } from "./harness.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const viewport = { width: 1280, height: 720 };
+
+/** Raft's leader is cut off, each side gets a write, and the partition heals. */
+const scenario = {
+  version: 1,
+  protocol: "raft",
+  nodes: 5,
+  seed: 1,
+  until: "1520ms",
+  network: { latency: { uniform: { min: 10_000_000, max: 30_000_000 } }, cut_rule: "in-flight" },
+  workload: { clients: 2, count: 0, every: "400ms", ops: [{ op: "get x", weight: 1 }] },
+  script: [
+    { id: 1, at: "518ms", do: "partition", groups: [["C", "E", "c1"], ["A", "B", "D", "c2"]] },
+    { id: 2, at: "530ms", do: "op", client: "c1", op: "put x 1", node: "C" },
+    { id: 3, at: "1100ms", do: "op", client: "c2", op: "put x 2", node: "B" },
+    { id: 4, at: "1400ms", do: "heal" },
+  ],
+};
+
+/** @type {(ms: number, view?: object) => string} */
+const link = (ms, view = { story: true }) =>
+  `#1~${deflateRawSync(JSON.stringify({ version: 1, scenario, playhead: String(ms * 1e6), view })).toString("base64url")}`;
+
+/** @type {(t: import("node:test").TestContext, url: string, options?: object) => Promise<Page>} */
+async function visit(t, url, options = {}) {
+  const { page } = await open(t, { url, viewport, story: true, ...options });
+  await firstScreen(page);
+  return page;
+}
+
+/** @type {(page: Page, name: string) => import("playwright-core").Locator} */
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+/** @param {Page} page */
+const headings = (page) => page.locator(".episodes button").evaluateAll((all) => all.map((one) => one.ariaLabel).join(" | "));
+/** @param {Page} page */
+const seesStory = (page) => page.locator(".pane.story svg.body").waitFor();
+/** @param {Page} page */
+const seesAll = (page) => page.locator(".pane:not(.story) svg.body").waitFor();
+
+/** @type {(page: Page, selector: string) => Promise<[number, number]>} */
+async function middle(page, selector) {
+  await page.waitForFunction(() => document.getAnimations().length === 0);
+  const box = await page.locator(selector).last().evaluate((mark) => mark.getBoundingClientRect().toJSON());
+  return [box.x + box.width / 2, box.y + box.height / 2];
+}
+
+/** @type {(page: Page, from: [number, number], dx: number, dy?: number) => Promise<void>} */
+async function drag(page, [x, y], dx, dy = 0) {
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  await painted(page);
+  await page.mouse.move(x + dx, y + dy, { steps: 4 });
+  await painted(page);
+  await page.mouse.up();
+}
+
+test("a scenario file opens as a story, and Next plays it into one view", async (t) => {
+  const page = await visit(t, "#raft?t=1s");
+  await seesAll(page);
+  await drop(page, "run.json", JSON.stringify(scenario));
+  await seesStory(page);
+
+  const sentences = [];
+  while (!/C steps down/.test(sentences.at(-1)) && sentences.length < 9) {
+    await telling(page, () => button(page, "Next highlight").click());
+    sentences.push(await page.locator(".last-event").textContent());
+  }
+  assert.match(sentences.at(-1), /^[\d.]+ s: C steps down/);
+  assert.match(await headings(page), /^C .*x.1.* \| B .*x.2.* \| C steps down/);
+
+  await painted(page);
+  assert.ok((await page.locator("svg.body").boundingBox()).width >= (viewport.width * 2) / 3);
+  const overflow = await page.locator(".scroll").evaluate((it) => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight]);
+  assert.deepEqual(overflow, [0, 0]);
+
+  for (const sentence of sentences.slice(0, -1).reverse()) {
+    await telling(page, () => button(page, "Back to the previous highlight").click());
+    assert.equal(await page.locator(".last-event").textContent(), sentence);
+  }
+});
+
+test("a step passes over heartbeats, and says when nothing else follows", async (t) => {
+  const page = await visit(t, link(1300));
+  const before = await playhead(page);
+  await press(page, "ArrowRight");
+  assert.equal((await playhead(page)).clock, "1.400 s");
+  assert.ok((await playhead(page)).event > before.event + 7);
+
+  const banner = page.locator(".banner.trouble");
+  await until(() => page.keyboard.press("ArrowRight").then(() => banner.isVisible()), "the end of the news");
+  assert.match(await trouble(page), /Only routine messages follow/);
+  await press(page, "ArrowLeft");
+  await banner.waitFor({ state: "hidden" });
+});
+
+test("a folded column unfolds, and folds again", async (t) => {
+  const page = await visit(t, link(1480), { viewport: { width: 1000, height: 720 } });
+  const arrows = () => page.locator("svg.body .arrow").evaluateAll((all) => all.map((one) => one.dataset.target));
+  const before = await arrows();
+
+  await page.locator('.episodes [aria-expanded="false"]').first().click();
+  await painted(page);
+  assert.ok((await arrows()).some((arrow) => !before.includes(arrow)));
+  await page.locator('.episodes [aria-expanded="true"]').click();
+  await painted(page);
+  assert.deepEqual(await arrows(), before);
+});
+
+test("the count, the switch and every option that needs them lead to all messages, and one click leads back", async (t) => {
+  const page = await visit(t, link(1480));
+  await button(page, "View").click();
+  const ways = [
+    () => page.locator(".folded-count").first().click(),
+    () => button(page, "All messages").click(),
+    () => button(page, "Zoom in").click(),
+    () => page.keyboard.press("q"),
+    () => choose(page, "Time", "logical"),
+    () => page.locator(".search-field").fill("vote"),
+  ];
+  for (const way of ways) {
+    await way();
+    await seesAll(page);
+    await button(page, "Story").click();
+    await seesStory(page);
+  }
+});
+
+test("a selected event that is folded shows all messages until Escape", async (t) => {
+  const page = await visit(t, link(1480, { story: true, pick: "A:6" }));
+  await seesAll(page);
+  await page.keyboard.press("Escape");
+  await seesStory(page);
+});
+
+test("the address keeps either view", async (t) => {
+  const page = await visit(t, "#raft", { context: { reducedMotion: "reduce" } });
+  await seesStory(page);
+  await page.waitForURL(/t=/);
+  const address = page.url();
+  await seesStory(await visit(t, address, { story: false }));
+
+  await button(page, "All messages").click();
+  await page.waitForURL((url) => url.href !== address);
+  await seesAll(await visit(t, page.url()));
+});
+
+test("gestures change the run in the story", async (t) => {
+  const page = await visit(t, link(1300));
+  const edits = async (gesture, words) => {
+    await telling(page, gesture);
+    assert.match(await page.locator("[data-said]").textContent(), words);
+    await seesStory(page);
+    await page.keyboard.press("Escape");
+    await press(page, "u");
+    await painted(page);
+  };
+  const head = 'svg.body [data-target^="head c2"]';
+
+  await edits(async () => drag(page, await middle(page, head), 40), /c2 → B .* arrives at/);
+  await edits(async () => drag(page, await middle(page, 'svg.body [data-target="begin 1"]'), -15), /^Changed/);
+  await edits(async () => {
+    const [x] = await middle(page, ".episodes button");
+    const [, y] = await middle(page, '.lane-ahead[data-target="lane E"]');
+    await drag(page, [x, y - 20], 0, 36);
+  }, /E \|/);
+  await edits(async () => {
+    await page.mouse.click(...(await middle(page, head)), { button: "right" });
+    await page.locator('[data-sheet="message"]').getByRole("button", { name: "Drop" }).click();
+  }, /c2 → B/);
+  assert.equal((await script(page)).length, scenario.script.length);
+});
+
+test("a dragged playhead comes back with the pointer, although the columns move", async (t) => {
+  const page = await visit(t, link(1480));
+  const before = await headings(page);
+  const [x, y] = await middle(page, 'svg.body [data-target="now"]');
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  await painted(page);
+  await page.mouse.move(x - 500, y, { steps: 3 });
+  await until(async () => (await headings(page)) !== before, "an earlier moment");
+  await page.mouse.move(x, y, { steps: 3 });
+  await painted(page);
+  assert.equal(await headings(page), before);
+});
+
+test("on a phone the story's end stays in sight", async (t) => {
+  const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
+  const [, y] = await middle(page, ".episodes button");
+  assert.match(await page.evaluate((y) => document.elementFromPoint(200, y).ariaLabel, y), /C steps down/);
+});
+
+test("Share writes a frame that steps by episodes; without the option a step is an event", async (t) => {
+  const page = await visit(t, link(1480));
+  const code = await (await sharing(page, "Embed")).getByLabel("Code to embed").inputValue();
+  const frame = await visit(t, code.match(/src="(.*?)"/)[1].replaceAll("&amp;", "&"));
+  await seesStory(frame);
+  await frame.locator("svg.tail").waitFor();
+  assert.ok(Number(await frame.locator(".episode-title").first().getAttribute("font-size")) >= 18);
+  assert.match(await frame.locator(".embed-place").textContent(), /^\d+ of (\d|1[0-2])$/);
+  await button(frame, "Back").click();
+  await button(frame, "Back").click();
+  await until(async () => !/steps down/.test(await headings(frame)), "an earlier episode");
+
+  const plain = await visit(t, `?embed${link(1300, {})}`);
+  await seesAll(plain);
+  assert.match(await plain.locator(".embed-place").textContent(), /^1 of [2-9]\d$/);
+});

@@ -1,0 +1,52 @@
+//! The strip: the few lines of pseudocode that decided the selected or last event.
+
+use lightcone_sim::rules::{Card, Line, Section};
+use yew::prelude::*;
+
+use super::card::{CSS, line};
+use super::use_explained_event;
+use crate::base::hooks::html::use_html;
+use crate::base::hooks::store::use_store_by;
+use crate::base::style;
+use crate::state::actions::{Actions, use_actions};
+use crate::state::look::LookAction;
+use crate::state::pick::Pick;
+
+const LINES: usize = 3;
+
+#[component]
+pub fn RuleStrip() -> Html {
+    style::adopt(CSS);
+    let actions = use_actions();
+    let work = use_store_by(&actions.work, |work| work.run.clone());
+    let event = use_explained_event(&actions);
+    use_html((work.run.clone(), event), || {
+        Card::at(&*work.run.session(), event).map(|card| strip(&actions, &card)).unwrap_or_default()
+    })
+}
+
+fn strip(actions: &Actions, card: &Card) -> Html {
+    let lines = deciding_lines(&card.excerpt());
+    let depth = lines.iter().map(|line| line.depth).min().unwrap_or(0);
+    html! {
+        <>
+            <ol aria-label={card.title.clone()} tabindex="0" hidden={lines.is_empty()} ~style={format!("--outer: {depth}")}>{ for lines.iter().map(line) }</ol>
+            <p class="small" hidden={!lines.is_empty()}>{ "When a node follows a rule, its lines appear here." }</p>
+            <div>
+                <button type="button" onclick={actions.looking(LookAction::Rule(Some(true)))}>{ "All rules" }</button>
+                if let Some(why) = &card.why {
+                    <button type="button" title={why.text.clone()} onclick={actions.picking(Some(Pick::Event(why.event)))}>{ "Why?" }</button>
+                }
+            </div>
+        </>
+    }
+}
+
+/// The last test that ran, and the lines that ran after it. Earlier lines of its rule fill the remaining room.
+fn deciding_lines(sections: &[Section]) -> Vec<Line> {
+    let lit: Vec<&Line> = sections.iter().flat_map(Section::lines).filter(|line| line.is_lit).collect();
+    let test = lit.iter().rposition(|line| line.verdict.is_some()).unwrap_or(0);
+    let head = lit.iter().take(test + 1).rposition(|line| line.depth == 0).unwrap_or(0);
+    let first = test.min(lit.len().saturating_sub(LINES)).max(head);
+    lit.into_iter().skip(first).take(LINES).cloned().collect()
+}

@@ -1,0 +1,79 @@
+//! The run as a story of episodes: when it is told as one, its steps, and its sentences.
+
+use std::iter::successors;
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+
+use crate::state::run::Run;
+use crate::state::words;
+use crate::state::work::Work;
+
+/// The lanes of more nodes do not fit into one view.
+const MOST_NODES: usize = 32;
+/// Cutting a longer run into episodes takes too long for a mere sentence.
+const MANY_EVENTS: usize = 20_000;
+
+impl Work {
+    /// Whether the story is on the screen.
+    pub fn is_story(&self) -> bool {
+        self.wants_story && self.can_be_story()
+    }
+
+    /// Whether the run has outcomes, or waits for the reader to cause one.
+    pub fn can_be_story(&self) -> bool {
+        let has_own_view = self.is_lesson || is_recorded(&self.scenario) || self.branches.shown().is_some();
+        if has_own_view || self.run.nodes().len() > MOST_NODES {
+            return false;
+        }
+
+        let session = self.run.session();
+        let trace = session.trace();
+        let awaits_call = self.scenario.workload.clients > 0 && trace.ops().next().is_none();
+        let is_waiting = awaits_call || trace.messages().next().is_none() || !trace.held_spans().is_empty();
+        // An answer is an outcome, and is found without cutting the run.
+        is_waiting || trace.ops().any(|op| op.returned.is_some()) || !self.run.story().is_empty()
+    }
+
+    pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<Work> {
+        let coming = self.coming.as_ref().map(|coming| coming.wanting_story(wants_story));
+        Rc::new(Work { wants_story, coming, ..self.clone() })
+    }
+
+    /// The step after `now` in this run or a longer copy of it. The story passes over routine.
+    pub fn step_in(&self, run: &Run, now: Key) -> Option<Key> {
+        let session = run.session();
+        if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) }
+    }
+
+    /// The steps after the playhead, as far as the run is computed.
+    pub fn steps_ahead(&self) -> impl Iterator<Item = Key> {
+        successors(self.step_in(&self.run, self.now), |&now| self.step_in(&self.run, now))
+    }
+
+    pub(super) fn previous_step(&self) -> Option<Key> {
+        let session = self.run.session();
+        if self.is_story() {
+            self.run.story().step_back(&*session, self.now)
+        } else {
+            session.trace().step_back(self.now)
+        }
+    }
+
+    /// Describes a moment. In the story, its outcome comes first. A stall has no event, so both views name it.
+    pub fn sentence_at(&self, at: Key) -> String {
+        if let Some(sentence) = self.story_at(at) {
+            return sentence.to_owned();
+        }
+
+        let session = self.run.session();
+        let trace = session.trace();
+        let event = trace.last_event(at).filter(|&id| trace.event(id).is_some_and(|event| event.key == at));
+        let names_outcome = self.is_story() || (event.is_none() && self.run.events() < MANY_EVENTS);
+        match names_outcome.then(|| self.run.story().heading_at(&*session, at)).flatten() {
+            Some(heading) => words::outcome(&*session, &heading, at, event),
+            None => words::happened(&*session, &self.scenario, at),
+        }
+    }
+}
