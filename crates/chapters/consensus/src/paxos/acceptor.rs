@@ -95,7 +95,7 @@ impl Paxos {
             ctx.note(|| {
                 format!("{me} rejects {value} in ballot {ballot}: it has promised ballot {promised}.")
             });
-            ctx.headline(Rank::Turn, ("rejection", proposal), || {
+            ctx.headline(Rank::Turn, ("rejection", ballot), || {
                 format!("{me} rejects {value}: it has promised {promised}")
             });
             return self.send(server, from, Msg::Nack { ballot: *ballot, promised }, ctx);

@@ -262,6 +262,9 @@ impl Paxos {
         let most = Ns(least.0.saturating_mul(u64::from(proposer.turned_down.min(BACK_OFF_STEPS_MAX)) + 1));
         ctx.note(|| format!("{me} gives up ballot {ballot}, because {promised} is higher. It waits for a random time before it tries again."));
         ctx.set_timer(Timer::Retry, least, most);
+        ctx.headline(Rank::Step, ("rejection", ballot), || {
+            format!("{me} gives up {ballot}: {promised} is higher")
+        });
     }
 
     pub(super) fn on_retry(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {

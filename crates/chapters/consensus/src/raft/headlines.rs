@@ -32,13 +32,13 @@ impl Step<'_, '_> {
             let have = voters.iter().filter(|&voter| votes.contains(voter)).count();
             format!("{} has not won term {term}: it has {have} of {} votes", self.me(), voters.len())
         });
-        self.ctx.toward(("term", term), || heading);
+        self.ctx.toward(("election", self.me(), term), || heading);
     }
 
     pub(super) fn tell_win(&mut self, votes: &Set<NodeId>) {
         let me = self.me();
         let term = self.term();
-        self.ctx.headline(Rank::Turn, ("term", term), || {
+        self.ctx.headline(Rank::Turn, ("election", me, term), || {
             let others = votes.iter().copied().filter(|&voter| voter != me).collect_vec();
             let with = match others.len() {
                 0 => "its own vote".to_owned(),

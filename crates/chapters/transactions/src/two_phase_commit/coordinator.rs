@@ -167,7 +167,7 @@ impl TwoPhaseCommit {
                     self.decide(coordinator, txn, Decision::Commit, &|| "all voted yes".to_owned(), ctx);
                 } else {
                     let all = ctx.server_count() - 1;
-                    ctx.toward(("decision", txn), || {
+                    ctx.toward(("decision", txn, Decision::Commit), || {
                         format!(
                             "{txn} is not decided: {COORDINATOR} has {} of {all} votes",
                             all - missing.len()
@@ -244,7 +244,9 @@ impl TwoPhaseCommit {
             send_all(participants.next(), &announcement, ctx);
         }
         let rank = if decision == Decision::Commit { Rank::Step } else { Rank::Turn };
-        ctx.headline(rank, ("decision", txn), || format!("{COORDINATOR} {decision}s {txn}: {}", why()));
+        ctx.headline(rank, ("decision", txn, decision), || {
+            format!("{COORDINATOR} {decision}s {txn}: {}", why())
+        });
         send_all(participants, &announcement, ctx);
 
         if let Some(op) = before.and_then(|open| open.op()).filter(|&op| op != EARLIER_CALL) {
