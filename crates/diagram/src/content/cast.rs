@@ -43,7 +43,7 @@ impl Cast {
         for id in episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)) {
             cast.add(trace, id, end);
         }
-        cast.complete_broadcasts(session, end);
+        cast.complete_broadcasts(trace);
 
         let others = latest_first(trace, after, end).filter(|&id| {
             story.is_unfinished(trace, id, end)
@@ -82,11 +82,24 @@ impl Cast {
         for id in shown.take(OPEN_EVENTS) {
             cast.events.push(id);
             trace.received_at(id).for_each(|message| cast.add(trace, message, now));
-            if id == last && !holds_all(trace, now) { &mut cast.strong } else { &mut cast.faint }
-                .extend(sent(trace, id));
+            for message in sent(trace, id) {
+                // The last event's messages get labels. A loss keeps its label, since it shows why a node is silent.
+                let is_strong = match trace.message(message).map(|it| it.fate_at(now.instant())) {
+                    Some(FateKind::InFlight | FateKind::Delivered) => id == last && !holds_all(trace, now),
+                    _ => true,
+                };
+                if is_strong { cast.strong.push(message) } else { cast.faint.push(message) }
+            }
         }
-        cast.complete_broadcasts(session, now);
+        cast.complete_broadcasts(trace);
         cast
+    }
+
+    /// Adds the message that the event at exactly `now` handles, even if its episode has left it out.
+    pub fn add_stepped(&mut self, trace: &Trace, now: Key) {
+        let stepped =
+            trace.last_event(now).filter(|&id| trace.event(id).is_some_and(|event| event.key == now));
+        stepped.into_iter().flat_map(|id| trace.received_at(id)).for_each(|id| self.add(trace, id, now));
     }
 
     fn add(&mut self, trace: &Trace, id: MsgId, now: Key) {
@@ -94,23 +107,14 @@ impl Cast {
         self.events.extend(trace.sender(id).into_iter().chain(handler(trace, id, now)));
     }
 
-    /// Adds the messages that a quorum did not need. A lost one is strong, since it shows why its receiver is silent.
-    fn complete_broadcasts(&mut self, session: &dyn Session, now: Key) {
-        let trace = session.trace();
+    /// Adds the messages that a quorum did not need, so that a broadcast looks like one.
+    fn complete_broadcasts(&mut self, trace: &Trace) {
         self.events.sort();
         self.events.dedup();
 
         for &event in &self.events {
-            let is_broadcast = sent(trace, event).any(|id| self.strong.contains(&id));
-            for id in sent(trace, event).take(MESSAGES) {
-                let Some(message) = trace.message(id).filter(|_| !self.strong.contains(&id)) else {
-                    continue;
-                };
-                match message.fate_at(now.instant()) {
-                    FateKind::InFlight | FateKind::Delivered if is_broadcast => self.faint.push(id),
-                    FateKind::InFlight | FateKind::Delivered => {}
-                    _ => self.strong.push(id),
-                }
+            if sent(trace, event).any(|id| self.strong.contains(&id)) {
+                self.faint.extend(sent(trace, event).take(MESSAGES).filter(|id| !self.strong.contains(id)));
             }
         }
     }

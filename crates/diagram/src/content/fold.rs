@@ -7,6 +7,8 @@
 //! News is drawn. The other messages fold into marks on the lane of the node whose timer sent them, with one mark per
 //! gap between that node's drawn events.
 
+use std::ops::RangeInclusive;
+
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::scenario::Action;
@@ -147,6 +149,17 @@ impl Folds {
     /// Whether there is a focus that excludes `target`.
     pub fn is_aside(&self, target: Target) -> bool {
         self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
+    }
+
+    /// The `events` of a lane that are not folded away. In a long run's story, that is one in thousands.
+    pub fn drawn(&self, lane: usize, events: RangeInclusive<u32>) -> impl Iterator<Item = u32> {
+        let (mut next, last) = events.into_inner();
+        std::iter::from_fn(move || {
+            next += self.quiet[lane].get(next as usize - 1..last as usize)?.iter().position(|quiet| !quiet)?
+                as u32
+                + 1;
+            Some(next - 1)
+        })
     }
 
     pub fn is_quiet(&self, lane: usize, event: u32) -> bool {

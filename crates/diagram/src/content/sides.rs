@@ -69,20 +69,26 @@ pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
         .collect()
 }
 
-/// The first lanes of a story, which knows only the partitions up to `now`. If no order suits them all, the latest win.
-pub(crate) fn lane_order_at(session: &dyn Session, view: &View, now: Ns) -> Vec<NodeId> {
-    if !view.order.is_empty() || !view.groups.is_empty() {
-        return view.order.clone();
-    }
-
+/// The latest partitions up to `now`, latest first.
+pub(crate) fn partitions_until(session: &dyn Session, now: Ns) -> Vec<Sides> {
     let known = session.scenario().script.iter().filter_map(|entry| match &entry.action {
         Action::Partition { groups, .. } if entry.at <= now => Some(sides_of(groups)),
         _ => None,
     });
-    let known: Vec<Sides> = known.rev().take(LATEST_PARTITIONS).collect();
-    let nodes: Vec<NodeId> =
-        session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
-    (1..=known.len()).rev().find_map(|count| contiguous(&nodes, &known[..count])).unwrap_or_default()
+    known.rev().take(LATEST_PARTITIONS).collect()
+}
+
+/// The first lanes of a story. If no order suits all `partitions`, the first ones win.
+pub(crate) fn lane_order_for(trace: &Trace, view: &View, partitions: &[Sides]) -> Vec<NodeId> {
+    if !view.order.is_empty() || !view.groups.is_empty() {
+        return view.order.clone();
+    }
+
+    let nodes: Vec<NodeId> = trace.nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
+    (1..=partitions.len())
+        .rev()
+        .find_map(|count| contiguous(&nodes, &partitions[..count]))
+        .unwrap_or_default()
 }
 
 /// One value of [`View::order`] for several pictures. If no order suits all their partitions, the earlier pictures

@@ -5,8 +5,9 @@ use lightcone_sim::trace::Trace;
 
 use crate::base::view::{Flow, Space, View};
 use crate::content::groups::Group;
+use crate::content::sides::Sides;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Lanes {
     nodes: Nodes,
     shown: Vec<NodeId>,
@@ -126,6 +127,35 @@ impl Lanes {
             shift += growth;
         }
         self
+    }
+
+    /// Shares the same room out for a story: more where a wall parts two lanes, and less at the edges. Keeps the lanes
+    /// as they are if a call's bar would have no room.
+    pub fn with_walls(mut self, view: &View, partitions: &[Sides]) -> Lanes {
+        let after = |place: usize| match (self.shown[place], self.shown.get(place + 1)) {
+            (own, Some(next))
+                if partitions.iter().any(|sides| {
+                    sides.get(&own).zip(sides.get(next)).is_some_and(|(one, other)| one != other)
+                }) =>
+            {
+                1.5
+            }
+            (_, Some(_)) => 1.0,
+            (_, None) => 0.6,
+        };
+        let steps: Vec<f64> = (0..self.shown.len()).map(after).collect();
+        let first = if self.shown.first().is_some_and(|node| node.is_client()) { 0.25 } else { 0.45 };
+        let gap = (self.to - self.from) / (first + steps.iter().sum::<f64>());
+        if view.flow == Flow::TopToBottom || !view.groups.is_empty() || gap < THIN * view.text_px {
+            return self;
+        }
+
+        let mut next = self.from + first * gap;
+        for (index, step) in self.shown.iter().filter_map(|&node| self.nodes.index(node)).zip(steps) {
+            self.across[index] = Some(next);
+            next += step * gap;
+        }
+        Lanes { gap, ..self }
     }
 
     /// The room of a node's lane across the time axis, in px.

@@ -37,14 +37,14 @@ pub(crate) fn chunk(
         let events = events_in(event_layout, lane, chunk);
         let crowded = events.end().saturating_sub(*events.start()) > CROWDED;
         let mut last = f64::NEG_INFINITY;
-        for index in events {
+        for index in folds.drawn(lane, events) {
             let id = EventId { node, index };
             let (Some(x), Some(event)) =
                 (event_layout.event(lane, index), line.events.get(index as usize - 1))
             else {
                 continue;
             };
-            if folds.is_quiet(lane, index) || !moment.shows_event(id) {
+            if !moment.shows_event(id) {
                 continue;
             }
             if event.kind.is_activation() && (is_dense || crowded && x - last < 1.0) {

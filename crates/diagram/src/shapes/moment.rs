@@ -72,7 +72,12 @@ impl Moment<'_> {
     /// The CSS classes that emphasize a message in focus, or dim one outside the focus or the selection's light cones.
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
-            return if focus.messages.contains(&arrow.id) { IN_FOCUS } else { ASIDE };
+            return match (focus.messages.contains(&arrow.id), focus.is_story) {
+                (true, true) => " told",
+                (true, false) => IN_FOCUS,
+                (false, true) => " dim aside told",
+                (false, false) => ASIDE,
+            };
         }
         match self.related {
             Some(related) if !related.has_arrow(self.trace, arrow) => " dim",

@@ -4,13 +4,13 @@
 use lightcone_sim::order::Key;
 
 use crate::base::palette::hue;
-use crate::base::place::{PlacedText, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{LEADING, brief, grouped, width};
 use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
-use crate::layout::story::headings::{INSET, row};
+use crate::layout::story::headings::INSET;
 use crate::layout::story::{Column, Fold};
 use crate::shapes::axis;
 use crate::shapes::moment::Moment;
@@ -37,7 +37,7 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             at(column.to, 0.0),
             at(column.to, layout.lanes.size),
         );
-        if column.fold == Fold::Narrow && pen.flow == Flow::LeftToRight {
+        if column.fold == Fold::Narrow {
             folded(pen, layout, moment, column);
         }
     }
@@ -55,6 +55,7 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 fn folded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column) {
     let Some((event, (x, y))) = column.event.and_then(|id| Some((id, layout.event_at(id)?))) else { return };
     let em = layout.view.text_px;
+    let Place { along: x, across: y } = pen.flow.place(x, y);
     let from = (x - 3.0 * em).max(column.from + INSET * em);
     let middle = (from + x) / 2.0;
 
@@ -70,15 +71,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 
     for column in revealed(layout, moment.now).iter().filter(|column| column.episodes > 0) {
         let key = column.first.to_string();
-        let (left, top) = match pen.flow {
-            Flow::LeftToRight => (column.from, 0.0),
-            Flow::TopToBottom => {
-                let end = at(column.from + row(column.lines.len()) * em, layout.lanes.size);
-                pen.rect(format!("{key}-row"), "episode-row", at(column.from + 1.0, 0.0), end, 0.0);
-                (layout.lanes.from, column.from)
-            }
-        };
-
+        let (left, top) = pen.flow.xy(at(column.from, 0.0));
         let alarm = if column.is_violation { " broken" } else { "" };
         for (place, (line, is_title)) in column.lines.iter().enumerate() {
             let y = top + (1.2 + LEADING * place as f64) * em;
@@ -89,13 +82,11 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             shape.title = column.event.map(|_| column.heading.to_string());
         }
 
-        let (x, y) = match pen.flow {
-            Flow::LeftToRight => (column.to - INSET * em, layout.lanes.size - 0.7 * em),
-            Flow::TopToBottom => (left - INSET * em, top + 1.2 * em),
-        };
+        let x = column.to - INSET * em;
+        let y = layout.lanes.size - 0.7 * em;
         let time =
             PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(brief(column.end.at), em, false) };
-        let fits = pen.flow == Flow::TopToBottom || x - time.width() > column.from;
+        let fits = pen.flow == Flow::LeftToRight && x - time.width() > column.from;
         if fits && !Area::of(&time).overlaps(&pill) {
             pen.words(format!("{key}-time"), "axis-number", &time);
         }
@@ -107,14 +98,11 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let count = layout.folded_messages(moment.trace, moment.now);
     let em = layout.view.text_px;
     let messages = format!("{} message{}", grouped(count), if count == 1 { "" } else { "s" });
-    let (top, room) = match pen.flow {
-        Flow::LeftToRight => (layout.lanes.size - 2.9 * em, layout.gutter),
-        Flow::TopToBottom => (0.0, layout.lanes.from),
-    };
+    let room = if pen.flow == Flow::LeftToRight { layout.gutter } else { layout.lanes.from };
 
     let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
     for (place, line) in [first.as_str(), "folded"].into_iter().enumerate().filter(|_| count > 0) {
-        let y = top + (1.2 + 1.1 * place as f64) * em;
+        let y = (1.2 + 1.1 * place as f64) * em;
         pen.words(
             format!("folded~{place}"),
             "folded-count",

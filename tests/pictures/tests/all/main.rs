@@ -1,3 +1,4 @@
 //! The integration tests share one binary.
 
 mod readable;
+mod stories;

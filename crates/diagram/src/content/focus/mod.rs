@@ -47,6 +47,8 @@ pub struct Marks {
     pub(crate) violations: Set<usize>,
     /// The time that the calls spent at each server.
     pub(crate) stays: Vec<Stay>,
+    /// Whether these are the marks of a story, which draws little else.
+    pub(crate) is_story: bool,
 }
 
 impl Marks {

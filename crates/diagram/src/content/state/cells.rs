@@ -3,7 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
-use lightcone_sim::protocol::LogItem;
+use lightcone_sim::protocol::{self, LogItem};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -11,6 +11,8 @@ use crate::base::palette::hue;
 use crate::base::text::brief;
 use crate::content::names::name_of;
 use crate::content::state::after;
+
+pub(crate) const DELETED: &str = "deleted";
 
 /// Counts above this are shown as text instead of dots.
 const DOTS: u32 = 9;
@@ -254,6 +256,36 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
     };
     let words = if left == Ns::ZERO { "over".to_owned() } else { brief(left) };
     vec![Sign::Ring((left.0 as f64 / whole.0.max(1) as f64).min(1.0)), Sign::Text(words, ASIDE)]
+}
+
+/// The entries that a server's replicated log held at `before` and has lost by `now`, struck out.
+pub(crate) fn deleted(session: &dyn Session, node: NodeId, before: Key, now: Key) -> Option<Cell> {
+    const LAST_ENTRIES: u64 = 16;
+
+    // Each log costs a replay, so only a node that has declared a turn is asked.
+    let trace = session.trace();
+    let [first, last] = [before, now].map(|moment| trace.node_count_until(node, moment));
+    let headlines = &trace.lane(node)?.headlines;
+    let since = headlines[headlines.partition_point(|it| it.event <= first)..].iter();
+    since.take_while(|it| it.event <= last).find(|it| it.rank == Some(protocol::Rank::Turn))?;
+
+    let skipped = session
+        .log(node, before, 0, 0)
+        .filter(|log| log.shared.is_some())?
+        .length
+        .saturating_sub(LAST_ENTRIES);
+    let old = session.log(node, before, skipped, LAST_ENTRIES)?;
+    let new = session.log(node, now, skipped, LAST_ENTRIES)?;
+    // An entry that a snapshot has absorbed is not lost.
+    let is_lost = |item: &&LogItem| match new.items.iter().find(|own| own.index == item.index) {
+        Some(own) => own.text != item.text && item.epoch.is_some() && own.epoch != item.epoch,
+        None => new.shared.is_some_and(|shared| item.index > shared.applied) && new.length < old.length,
+    };
+
+    let lost: Vec<Item> =
+        old.items.iter().filter(is_lost).map(|item| Item::new(&item.text).standing(Standing::Gone)).collect();
+    let picture = (!lost.is_empty()).then(|| Picture::new(DELETED, Form::Set(lost)))?;
+    Some(cell(session, (node, now), &picture, Some(&picture)))
 }
 
 /// The status of a client's latest call after `count` of its events.

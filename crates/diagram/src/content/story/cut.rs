@@ -150,9 +150,19 @@ impl Cutter<'_> {
             last.is_some_and(|last| last.event == event.index && last.rank.is_none())
                 && status == trace.status(event.node, now)
         });
+        if progress.is_none() && !wave.has_lost {
+            return;
+        }
+
         let event = progress.map_or(if call.is_some() { wave.last } else { wave.first }, |(event, _)| event);
         let kind = Kind::Stall { call, progress: progress.map(|(_, declaration)| declaration) };
-        self.tell(Outcome::new(now, event, kind, Rank::Turn, Some(id)));
+        self.tell(Outcome::new(
+            now,
+            event,
+            kind,
+            if call.is_some() { Rank::Turn } else { Rank::Step },
+            Some(id),
+        ));
     }
 
     fn tell(&mut self, mut outcome: Outcome) {
@@ -189,6 +199,10 @@ impl Cutter<'_> {
         recent.chunk_by(|_, next| next.joins).next_back().into_iter().flatten().rev()
     }
 
+    fn began(&self, wave: WaveId) -> Key {
+        self.trace.event(self.story.waves[wave].first).map_or(Key::START, |event| event.key)
+    }
+
     fn repeats(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         let is_same_node = earlier.event.node == outcome.event.node;
         match (earlier.kind, outcome.kind) {
@@ -212,6 +226,10 @@ impl Cutter<'_> {
         match (earlier.kind, outcome.kind) {
             _ if earlier.event == outcome.event => true,
             (Kind::Declared(one), Kind::Declared(other)) => one.topic == other.topic,
+            // The candidates of a split vote stand at the same time.
+            (Kind::Stall { call: None, .. }, Kind::Stall { call: None, .. }) => {
+                outcome.wave.is_some_and(|wave| self.began(wave) < earlier.at)
+            }
             (Kind::Declared(_) | Kind::Violation(_), Kind::Answer(_)) => {
                 earlier.wave == outcome.wave && self.trace.happens_before(earlier.event, outcome.event)
             }
@@ -258,14 +276,17 @@ impl Cutter<'_> {
         messages
     }
 
-    /// The last attempts at an answered call. An earlier attempt that lost messages was a stall of its own.
+    /// The last attempts at an answered call. Earlier attempts count only since another wave's last outcome.
     fn attempts(&self, outcome: &Outcome) -> Vec<WaveId> {
         let Kind::Answer(call) = outcome.kind else { return Vec::new() };
         let waves = &self.story.waves;
         let is_of_call = |&wave: &WaveId| waves[wave].call.is_some_and(|own| own.id == call);
 
         let last = outcome.wave.into_iter().chain(waves.attempt_of(call.client)).find(is_of_call);
-        let earlier = |&wave: &WaveId| waves[wave].earlier.filter(|&earlier| !waves[earlier].has_lost);
+        let since =
+            self.story.outcomes.iter().rfind(|it| it.wave != outcome.wave).map_or(Key::START, |it| it.at);
+        let earlier =
+            |&wave: &WaveId| waves[wave].earlier.filter(|&it| !waves[it].has_lost && self.began(it) > since);
         std::iter::successors(last, earlier).take(ATTEMPTS).collect()
     }
 }

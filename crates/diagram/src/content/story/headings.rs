@@ -77,7 +77,8 @@ impl Outcome {
                 let (title, detail) = text.split_once(": ").unwrap_or((&text, ""));
                 (title.to_owned(), detail.to_owned())
             }
-            Kind::Leads => (format!("{node} becomes {}", role()?), String::new()),
+            // A role may be a noun or a verb, so no sentence suits them all.
+            Kind::Leads => (format!("{node}: {}", role()?), String::new()),
             Kind::StepsDown => (format!("{node} steps down"), format!("to {}", role()?)),
             Kind::Answer(call) => {
                 let (request, answer) = session.op(call)?;

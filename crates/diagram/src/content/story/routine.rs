@@ -8,7 +8,7 @@ use lightcone_sim::trace::{Cause, FateKind};
 use super::Story;
 use super::cut::change_at;
 
-/// The number of a node's earlier messages in which to look for the last one on a link.
+/// The number of a node's earlier messages in which to look for a repeat.
 const EARLIER: u32 = 32;
 
 impl Story {
@@ -63,9 +63,9 @@ fn says_nothing_new(session: &dyn Session, id: MsgId) -> bool {
     }
 
     let earlier = (id.seq.saturating_sub(EARLIER)..id.seq).rev().map(|seq| MsgId { seq, ..id });
-    let last = earlier.filter_map(|id| Some((id, trace.message(id)?))).find(|(_, last)| last.to == record.to);
-    last.is_some_and(|(id, last)| {
-        matches!(last.fate_at(record.sent), FateKind::Cut | FateKind::ToCrashed)
-            && session.message(id).is_some_and(|last| last.label == content.label)
+    let on_link = earlier.filter_map(|id| Some((id, trace.message(id).filter(|it| it.to == record.to)?)));
+    on_link.take_while(|(_, it)| it.fate_at(record.sent) != FateKind::Delivered).any(|(id, earlier)| {
+        matches!(earlier.fate_at(record.sent), FateKind::Cut | FateKind::ToCrashed)
+            && session.message(id).is_some_and(|earlier| earlier.label == content.label)
     })
 }

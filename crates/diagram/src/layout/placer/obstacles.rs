@@ -9,14 +9,12 @@ use lightcone_sim::trace::EventKind;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
-use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::event_layout::{Arrow, events_between};
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::layout::pulses::pulses_in;
 use crate::layout::shaft::Shaft;
-use crate::layout::story::headings::row;
 
 struct Survey<'a> {
     layout: &'a Layout,
@@ -78,12 +76,10 @@ impl Survey<'_> {
                     None,
                 );
             }
-            for index in events_between(&layout.event_layout, lane, self.span) {
+            for index in layout.folds.drawn(lane, events_between(&layout.event_layout, lane, self.span)) {
                 let id = EventId { node, index };
                 let kind = line.events[index as usize - 1].kind;
-                if layout.folds.is_quiet(lane, index)
-                    || kind.is_activation() && layout.folds.is_aside(Target::Event(id))
-                {
+                if kind.is_activation() && layout.folds.is_aside(Target::Event(id)) {
                     continue;
                 }
                 let Some(dot) = self.dot(id) else { continue };
@@ -179,11 +175,11 @@ impl Survey<'_> {
             }
         }
         rules.extend(layout.told.as_ref().map(|_| (layout.event_layout.end, 1.0)));
-        for column in
-            layout.columns().iter().filter(|it| layout.view.flow == Flow::TopToBottom && it.episodes > 0)
-        {
-            let end = column.from + row(column.lines.len()) * layout.view.text_px;
-            self.rectangle(Kind::Text, at(column.from, 0.0), at(end, layout.lanes.size), None);
+        for band in layout.bands.iter().filter(|_| layout.told.is_some()) {
+            for strip in &band.strips {
+                let [(from, to), _] = band.span(strip, &layout.event_layout);
+                self.rectangle(Kind::Rule, at(from, strip.near), at(to, strip.far), None);
+            }
         }
 
         for frame in layout.frames(self.session).0 {

@@ -10,13 +10,16 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::FateKind;
 
+use crate::base::text::width;
+use crate::base::view::Flow;
 use crate::content::cast::Cast;
 use crate::content::story::{Episode, Story};
 use crate::layout::story::headings::Head;
 use crate::layout::story::{Fold, Telling};
 
-/// The length of an arrow: where there is room, and before an episode folds for want of it.
-const SLANTS: [f64; 2] = [4.2, 3.0];
+/// The length of an arrow: where there is room, and then in two steps before an episode folds for want of it.
+const SLANTS: [f64; 3] = [5.8, 4.2, TIGHT];
+const TIGHT: f64 = 3.1;
 
 /// The least distance between two marks: on different lanes, and on one lane.
 const APART: f64 = 0.3;
@@ -28,7 +31,7 @@ const TRAIL: f64 = 1.4;
 
 /// The room for a violation's sentence or a note, and for a fault's word.
 const SENTENCE: f64 = 8.0;
-const FAULT: f64 = 1.5;
+const FAULT: f64 = 1.0;
 
 /// The latest so many episodes, and as many earlier turns, may get a column. The others always share strips.
 const CANDIDATES: usize = 10;
@@ -44,6 +47,8 @@ pub(super) struct Part {
     pub fold: Fold,
     pub cast: Cast,
     pub head: Head,
+    /// The length at which the label of its last message fits.
+    label: f64,
 }
 
 /// A mark that needs a position of its own.
@@ -64,8 +69,8 @@ pub(super) struct Plan<'a> {
     pub episodes: Vec<Episode<'a>>,
     pub parts: Vec<Part>,
     pub slant: f64,
-    /// The room across the lanes if time runs down. Headings are then rows.
-    across: Option<f64>,
+
+    flow: Flow,
     pub stops: Map<Key, Stop>,
     /// The position at which each part ends.
     pub ends: Vec<f64>,
@@ -73,12 +78,7 @@ pub(super) struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     /// Plans the columns with as few folds as possible, however long they get.
-    pub fn new(
-        session: &'a dyn Session,
-        story: &'a Story,
-        telling: &Telling,
-        across: Option<f64>,
-    ) -> Plan<'a> {
+    pub fn new(session: &'a dyn Session, story: &'a Story, telling: &Telling, flow: Flow) -> Plan<'a> {
         let episodes = story.episodes(telling.now);
         let recent = episodes.len().saturating_sub(CANDIDATES);
         let turns = (0..recent).rev().filter(|&place| episodes[place].rank() >= Rank::Turn);
@@ -92,7 +92,8 @@ impl<'a> Plan<'a> {
             if is_candidate && episode.first() >= telling.from || telling.unfolded == Some(episode.first()) {
                 part.fold = Fold::Open;
                 part.cast = Cast::of(session, story, episode, after);
-                part.head = Head::new(episode.heading(session), across);
+                part.head = Head::new(episode.heading(session), flow);
+                part.label = label_room(session, episode.event(), flow);
             }
             parts.push(part);
             after = episode.end();
@@ -100,6 +101,8 @@ impl<'a> Plan<'a> {
         if after < telling.now || parts.is_empty() {
             let cast = Cast::open(session, story, after, telling.now);
             parts.push(Part { cast, ..Part::new(episodes.len()..episodes.len(), telling.now, Fold::Open) });
+        } else if let Some(last) = parts.last_mut() {
+            last.cast.add_stepped(session.trace(), telling.now);
         }
 
         let mut plan = Plan {
@@ -108,7 +111,7 @@ impl<'a> Plan<'a> {
             episodes,
             parts,
             slant: SLANTS[0],
-            across,
+            flow,
             stops: Map::new(),
             ends: Vec::new(),
         };
@@ -129,7 +132,7 @@ impl<'a> Plan<'a> {
     }
 
     pub fn tighten(&mut self) {
-        self.slant = SLANTS[1];
+        self.slant = TIGHT;
         self.place();
     }
 
@@ -137,17 +140,23 @@ impl<'a> Plan<'a> {
         self.ends.last().copied().unwrap_or_default()
     }
 
-    /// Folds episodes until the story fits `room`, or only the newest and the unfolded one are left.
-    pub fn fit(&mut self, room: f64, telling: &Telling) {
-        while self.length() > room {
+    /// Folds episodes until the story fits `room`, or only the newest and the unfolded one are left. Folds or
+    /// tightens at `least` so many times, and returns how often it did.
+    pub fn fit(&mut self, room: f64, telling: &Telling, least: usize) -> usize {
+        let mut squeezes = 0;
+        while self.length() > room || squeezes < least {
             match self.next_fold(telling.unfolded) {
                 Some((0, place, fold)) if !telling.fills => self.parts[place].fold = fold,
-                _ if self.slant > SLANTS[1] => self.slant = SLANTS[1],
+                _ if let Some(shorter) = SLANTS.into_iter().find(|&it| it < self.slant) => {
+                    self.slant = shorter
+                }
                 Some((_, place, fold)) => self.parts[place].fold = fold,
-                None => return,
+                None => break,
             }
             self.place();
+            squeezes += 1;
         }
+        squeezes
     }
 
     /// The fold that loses least, with its cost and its part. The set-up and the background cost nothing. Then old
@@ -161,11 +170,15 @@ impl<'a> Plan<'a> {
                 continue;
             };
             let (cost, fold) = match (episode.rank(), part.fold) {
-                (Rank::Background, _) if newer >= 3 => (0, Fold::Strip),
+                (Rank::Background, Fold::Open) if newer >= 3 => (0, Fold::Narrow),
+                (Rank::Background | Rank::Setup, Fold::Narrow) if newer >= 6 => (0, Fold::Strip),
+                (Rank::Background, Fold::Narrow) if newer >= 3 => (1, Fold::Strip),
                 (Rank::Setup, Fold::Open) => (0, Fold::Narrow),
                 (Rank::Violation, Fold::Open) => (3, Fold::Narrow),
                 (_, Fold::Open) => (if newer >= 2 { 1 } else { 3 }, Fold::Narrow),
-                (rank, _) => (if newer >= 7 && rank < Rank::Violation { 2 } else { 4 }, Fold::Strip),
+                (Rank::Step, _) if newer >= 5 => (2, Fold::Strip),
+                (Rank::Turn, _) if newer >= 9 => (2, Fold::Strip),
+                _ => (4, Fold::Strip),
             };
 
             let choice = (cost, episode.rank(), place, fold);
@@ -205,18 +218,14 @@ impl<'a> Plan<'a> {
             let own;
             (own, rest) = rest.split_at_mut(rest.partition_point(|(at, _)| *at <= part.end));
 
-            let needed = space_out(own, if part.fold == Fold::Open { self.slant } else { SLANTS[1] });
-            let head = part.head.length(part.fold, self.across);
-            let (above, length) = match self.across {
-                Some(_) if part.fold != Fold::Open && own.len() <= 1 => (head, 0.6),
-                Some(_) => (head, needed),
-                None => (0.0, needed.max(head)),
-            };
+            let needed = space_out(own, if part.fold == Fold::Open { self.slant } else { TIGHT });
+            let label = if part.fold == Fold::Open { part.label } else { 0.0 };
+            let length = needed.max(label).max(part.head.length(part.fold, self.flow));
 
             for (_, stop) in own {
-                stop.x = from + above + stop.x * length / needed;
+                stop.x = from + stop.x * length / needed;
             }
-            from += above + length;
+            from += length;
             self.ends.push(from);
         }
     }
@@ -285,8 +294,13 @@ impl<'a> Plan<'a> {
 
 impl Part {
     fn new(episodes: Range<usize>, end: Key, fold: Fold) -> Part {
-        Part { episodes, end, fold, cast: Cast::default(), head: Head::default() }
+        Part { episodes, end, fold, cast: Cast::default(), head: Head::default(), label: 0.0 }
     }
+}
+
+fn label_room(session: &dyn Session, event: EventId, flow: Flow) -> f64 {
+    let message = session.trace().received_at(event).next().filter(|_| flow == Flow::LeftToRight);
+    message.and_then(|id| session.message(id)).map_or(0.0, |it| width(&it.label, 1.0).min(SENTENCE) + TIGHT)
 }
 
 /// Places a column's marks in their order, as closely as their arrows allow. Returns the column's length.
@@ -305,7 +319,8 @@ fn space_out(stops: &mut [(Key, &mut Stop)], slant: f64) -> f64 {
             } else {
                 APART
             };
-            x = x.max(earlier.x + gap);
+            // A fault's word stands beside its mark.
+            x = x.max(earlier.x + if earlier.room == FAULT { gap + FAULT } else { gap });
         }
 
         stops[place].1.x = x;

@@ -1,11 +1,16 @@
 //! Wraps an episode's heading, and finds the least length of its column. Lengths are in em.
 
 use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
+use crate::base::view::Flow;
 use crate::content::story::Heading;
 use crate::layout::story::Fold;
 
 /// The number of lines above horizontal lanes.
 pub(crate) const LINES: usize = 3;
+
+/// The width of the headings beside vertical lanes, and their number of lines.
+pub(crate) const MARGIN: f64 = 8.2;
+const LINES_IN_MARGIN: usize = 8;
 
 /// The space on either side of a heading.
 pub(crate) const INSET: f64 = 0.5;
@@ -30,31 +35,36 @@ pub(super) struct Head {
 pub(crate) type Line = (String, bool);
 
 impl Head {
-    /// `across` is the room across the lanes, if time runs down.
-    pub fn new(heading: Heading, across: Option<f64>) -> Head {
+    pub fn new(heading: Heading, flow: Flow) -> Head {
         let mut head = Head { heading, lengths: [0.0; 2] };
         let title = |lines: usize| widest(&wrap_into(&head.heading.title, lines)) * BOLD;
         let whole = |lines: usize| title(lines).max(widest(&wrap_into(&head.heading.detail, LINES - lines)));
 
-        head.lengths = match across {
-            Some(room) => [Fold::Open, Fold::Narrow].map(|fold| row(head.lines(fold, 1, room).len())),
-            None => [whole(1).min(whole(2).max(SHORT)), title(LINES)]
-                .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1),
+        head.lengths = match flow {
+            // The playhead's time takes a line below an open episode's heading.
+            Flow::TopToBottom => [(Fold::Open, 1), (Fold::Narrow, 0)]
+                .map(|(fold, more)| row(head.lines(fold, 1, flow, 0.0).len() + more)),
+            Flow::LeftToRight => {
+                [whole(1).min(whole(2).max(SHORT)), title(LINES).max(title(2).min(SHORT * 0.6))]
+                    .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1)
+            }
         };
         head
     }
 
-    pub fn length(&self, fold: Fold, across: Option<f64>) -> f64 {
+    pub fn length(&self, fold: Fold, flow: Flow) -> f64 {
         match fold {
             Fold::Open => self.lengths[0],
             Fold::Narrow => self.lengths[1],
-            Fold::Strip if across.is_some() => row(1),
+            Fold::Strip if flow == Flow::TopToBottom => row(1),
             Fold::Strip => width(MORE, 1.0) + 2.0 * INSET + 0.1,
         }
     }
 
-    /// The lines in a column that is `room` wide, and has `count` episodes.
-    pub fn lines(&self, fold: Fold, count: usize, room: f64) -> Vec<Line> {
+    /// The lines in a column of this `length` along the time axis, with `count` episodes.
+    pub fn lines(&self, fold: Fold, count: usize, flow: Flow, length: f64) -> Vec<Line> {
+        let (room, most) =
+            if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
         let room = room - 2.0 * INSET;
         let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
             let lines = wrap(text, if is_title { BOLD } else { 1.0 }, room);
@@ -69,9 +79,9 @@ impl Head {
             lines.append(&mut wrapped(&self.heading.detail, false));
         }
 
-        if lines.len() > LINES {
-            lines.truncate(LINES);
-            let last = &mut lines[LINES - 1].0;
+        if lines.len() > most {
+            lines.truncate(most);
+            let last = &mut lines[most - 1].0;
             *last = shorten(&format!("{last} …"), BOLD, room).unwrap_or_default();
         }
         lines

@@ -20,7 +20,7 @@ use crate::layout::story::columns::Plan;
 /// Folds everything but the marks of the open columns, and puts their strong marks in focus.
 pub(super) fn folds(session: &dyn Session, view: &View, plan: &Plan<'_>) -> Folds {
     let trace = session.trace();
-    let mut focus = Marks::default();
+    let mut focus = Marks { is_story: true, ..Marks::default() };
     let mut drawn: Vec<MsgId> = Vec::new();
     for cast in plan.parts.iter().filter(|part| part.fold == Fold::Open).map(|part| &part.cast) {
         let first_told: Vec<MsgId> =
@@ -31,8 +31,13 @@ pub(super) fn folds(session: &dyn Session, view: &View, plan: &Plan<'_>) -> Fold
         drawn.extend(cast.strong.iter().chain(&cast.faint));
     }
 
-    let last = trace.last_event(plan.now()).filter(|last| focus.events.contains(last));
-    drawn.extend(last.into_iter().flat_map(|last| sent(trace, last)));
+    // Messages in flight are drawn from every dot. Those that wait for the user would clutter a duel by hand.
+    let now = plan.now();
+    let is_under_way = |id: &MsgId| trace.message(*id).is_some_and(|it| it.is_under_way(now.instant()));
+    drawn.extend(focus.events.iter().flat_map(|&id| sent(trace, id)).filter(is_under_way));
+    if holds_all(trace, now) {
+        drawn.retain(|id| !is_under_way(id) || trace.sender(*id) == trace.last_event(now));
+    }
     focus.timers = focus.events.clone();
 
     let mut quiet: Vec<Vec<bool>> = trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
@@ -80,6 +85,8 @@ pub(super) fn place(trace: &Trace, stage: &Layout, plan: &Plan<'_>, folds: &Fold
         let mut arrow = layout.arrow_of(trace, &stage.view, &stage.lanes, folds, slant, (id, from, message));
         if handler(trace, id, now).is_some() {
             arrow.x1 = arrow.x1.max(arrow.x0 + em);
+            // A grip on every arrow would single out none.
+            arrow.by_hand &= !holds_all(trace, Key::fate(message.fate.at, message.to, id));
         } else {
             let arrival = plan.stops.get(&Key::fate(message.fate.at, message.to, id)).map(|stop| stop.x * em);
             arrow = unhandled(trace, &layout, (arrow, message), slant, now);
@@ -129,6 +136,19 @@ fn unhandled(
             let held = holds_all(trace, now) || message.is_held();
             let x1 = if held { near } else { layout.end + slant * 0.6 };
             Arrow { x1, held, over: NEVER, wait: None, ..open }
+        }
+    }
+}
+
+/// Fans out the arrows that one event sends into a wall, so that their crosses can be counted.
+pub(super) fn fan_out(layout: &mut EventLayout, em: f64) {
+    for sent in layout.arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
+        let mut length = 0.0;
+        for arrow in
+            sent.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut && arrow.over == arrow.sent).take(4)
+        {
+            length += 0.95 * em;
+            arrow.x1 = arrow.x0 + length.min(layout.end - arrow.x0) / arrow.part;
         }
     }
 }

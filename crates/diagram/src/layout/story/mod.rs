@@ -12,12 +12,13 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
 use self::columns::{Part, Plan};
-use self::headings::{LINES, Line, row};
+use self::headings::{LINES, Line, MARGIN, row};
 use crate::base::view::{Flow, Space, TimeScale, View};
-use crate::content::sides::lane_order_at;
+use crate::content::sides::{lane_order_for, partitions_until};
 use crate::content::stale::stales;
 use crate::content::state::decisions::decisions_at;
 use crate::content::story::{Heading, Story};
@@ -27,7 +28,7 @@ use crate::layout::event_layout::EventLayout;
 use crate::layout::gutter::gutter;
 use crate::layout::lane_spans::lane_spans;
 use crate::layout::lanes::Lanes;
-use crate::layout::{Layout, margins, sane};
+use crate::layout::{Layout, sane};
 
 /// The room after the playhead's line, in em.
 const END: f64 = 0.4;
@@ -93,6 +94,10 @@ pub struct Column {
 pub(crate) struct Told {
     pub now: Key,
     pub columns: Vec<Column>,
+    last_outcome: Option<Key>,
+    /// The number of times that the columns were folded or tightened. The open column grows and shrinks, and the others
+    /// would jitter with it, so a step forward takes none of these back before the next outcome.
+    squeezes: usize,
 }
 
 impl Layout {
@@ -113,8 +118,13 @@ impl Layout {
         let em = stage.view.text_px;
         let room = stage.room() / em - END;
 
-        let mut plan = Plan::new(session, story, telling, stage.heading_room());
-        plan.fit(room, telling);
+        let mut plan = Plan::new(session, story, telling, view.flow);
+        let last_outcome = plan.episodes.last().map(|episode| episode.end());
+        let least = known
+            .filter(|known| known.space == stage.space)
+            .and_then(|known| known.told.as_ref())
+            .filter(|told| told.last_outcome == last_outcome && told.now < telling.now);
+        let squeezes = plan.fit(room, telling, least.map_or(0, |told| told.squeezes));
         if telling.fills {
             plan.scale_to(room.min(plan.length() * MOST_STRETCH));
         }
@@ -126,7 +136,7 @@ impl Layout {
         event_layout.window = Some((0.0, event_layout.length));
         event_layout.cut_into_chunks();
 
-        let told = Some(Told { now: telling.now, columns });
+        let told = Some(Told { now: telling.now, columns, last_outcome, squeezes });
         Layout { told, folds: Rc::new(folds), event_layout, ..stage }.furnished(session)
     }
 
@@ -136,6 +146,7 @@ impl Layout {
         let mut bands = bands(session.scenario(), trace, &self.lanes, &self.view);
         bands.retain(|band| self.is_known(band.from));
         stop_at_bands(&mut bands, trace, &self.lanes, &mut self.event_layout);
+        marks::fan_out(&mut self.event_layout, self.view.text_px);
         // The present episode is tinted, so a partition's sides are tinted only where no wall can part them.
         for band in bands.iter_mut().filter(|band| band.strips.iter().any(|it| it.lanes.0 != it.lanes.1)) {
             band.islands.clear();
@@ -160,7 +171,7 @@ impl Layout {
     ) -> Vec<Telling> {
         let stage = Layout::stage(None, session, telling.now, view, space);
         let fits = |page: &Telling| {
-            let mut plan = Plan::new(session, story, page, stage.heading_room());
+            let mut plan = Plan::new(session, story, page, view.flow);
             plan.tighten();
             plan.length() <= stage.room() / stage.view.text_px - END
                 && plan.parts.iter().all(|part| part.fold == Fold::Open || part.end < page.from)
@@ -185,6 +196,13 @@ impl Layout {
         self.told.as_ref().map_or(&[], |told| &told.columns)
     }
 
+    /// The moment before the latest episode at `now`. `None` unless this is a story.
+    pub(crate) fn before_episode(&self, now: Key) -> Option<Key> {
+        let told =
+            self.told.as_ref()?.columns.iter().filter(|column| column.episodes > 0 && column.end <= now);
+        Some(told.rev().nth(1).map_or(Key::end_of(Ns::ZERO), |before| before.end))
+    }
+
     /// The number of messages sent up to `now` that a story does not draw.
     pub fn folded_messages(&self, trace: &Trace, now: Key) -> usize {
         let sent_by = |node: NodeId| {
@@ -205,30 +223,29 @@ impl Layout {
         view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_spare(trace, node, now)));
 
         let em = view.text_px;
-        let ordered = View { order: lane_order_at(session, &view, now.at), lane_gap_px: 0.0, ..view.clone() };
+        let partitions = partitions_until(session, now.at);
+        let ordered =
+            View { order: lane_order_for(trace, &view, &partitions), lane_gap_px: 0.0, ..view.clone() };
         let margins = match view.flow {
             Flow::LeftToRight => (row(LINES) * em, 2.2 * em),
-            Flow::TopToBottom => margins(&view),
+            Flow::TopToBottom => (MARGIN * em, 0.6 * em),
         };
         let lanes =
-            Lanes::new(trace.nodes(), &[], &ordered, &space, margins, false).with_thin_clients(trace, &view);
+            Lanes::new(trace.nodes(), &[], &ordered, &space, margins, false).with_walls(&view, &partitions);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
         let gutter = gutter(session, &lanes, &view);
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
-        stage.told = Some(Told { now, columns: Vec::new() });
-        stage.with_tail(known, session)
-    }
-
-    /// The width of a heading in em, if time runs down.
-    fn heading_room(&self) -> Option<f64> {
-        let across = self.lanes.size.min(self.space.across_px) - self.lanes.from;
-        (self.view.flow == Flow::TopToBottom).then_some((across / self.view.text_px).max(8.0))
+        stage.told = Some(Told { now, columns: Vec::new(), last_outcome: None, squeezes: 0 });
+        match known.filter(|it| it.view == stage.view && it.space == stage.space && it.lanes == stage.lanes) {
+            Some(known) => Layout { tail: known.tail.clone(), ..stage },
+            None => stage.with_tail(known, session),
+        }
     }
 
     fn column_of(&self, plan: &Plan<'_>, place: usize) -> Column {
-        let Part { episodes, end, fold, cast, head } = &plan.parts[place];
+        let Part { episodes, end, fold, cast, head, .. } = &plan.parts[place];
         let from = place.checked_sub(1).map_or(0.0, |before| plan.ends[before]);
         let to = plan.ends[place];
         let latest = plan.episodes[episodes.clone()].last();
@@ -243,7 +260,7 @@ impl Layout {
             first: latest.map_or(*end, |episode| episode.first()),
             end: *end,
             heading: if is_strip { Heading::default() } else { head.heading.clone() },
-            lines: head.lines(*fold, episodes.len(), self.heading_room().unwrap_or(to - from)),
+            lines: head.lines(*fold, episodes.len(), self.view.flow, to - from),
             is_violation: plan.episodes[episodes.clone()]
                 .iter()
                 .any(|episode| episode.rank() == Rank::Violation),

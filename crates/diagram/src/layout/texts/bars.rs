@@ -42,6 +42,13 @@ impl Collector<'_> {
             let Some(strip) = band.strips.first() else { continue };
             let [near, far] = band.span(strip, &layout.event_layout);
             let begin = near.0.max(far.0);
+            if layout.told.is_some() && !band.is_load && layout.is_known(band.to) {
+                let after = corners((near.1, near.1 + 4.5 * layout.view.text_px), (strip.near, strip.far));
+                let key = format!("healed-{}", band.entry);
+                let text =
+                    Text::new(key, "fault-word", Topic::Band, "healed".to_owned(), Owner::Bars(vec![after]));
+                self.texts.push(Text { need: Need::Wanted, is_bold: true, from: band.to, ..text });
+            }
 
             for piece in self.pieces((begin, near.1.min(far.1))) {
                 let is_first = piece.0 == begin || layout.window() == Some(self.span);

@@ -8,7 +8,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 
 use crate::base::palette::hue;
 use crate::base::place::at;
@@ -19,7 +19,7 @@ use crate::content::names::name_of;
 use crate::content::stamps::stamp;
 use crate::content::state::after;
 use crate::content::state::cells::{Sign, cell};
-use crate::content::status::tells_clocks;
+use crate::content::status::{clock_words, tells_clocks};
 use crate::content::titles::lost_its_disk;
 use crate::layout::event_layout::events_between;
 use crate::layout::measures::CHUNK;
@@ -42,12 +42,16 @@ impl Collector<'_> {
         let layout = self.layout;
         let lanes =
             layout.nodes.iter().enumerate().filter(|&(lane, _)| layout.lanes.across_at(lane).is_some());
-        let events = lanes.flat_map(|(lane, node)| {
-            events_between(&layout.event_layout, lane, self.span)
-                .filter(move |&index| layout.told.is_none() || !layout.folds.is_quiet(lane, index))
-                .map(move |index| (lane, EventId { node, index }))
-        });
-        events.collect()
+        let mut events = Vec::new();
+        for (lane, node) in lanes {
+            let all = events_between(&layout.event_layout, lane, self.span);
+            let named = |index| (lane, EventId { node, index });
+            match layout.told {
+                Some(_) => events.extend(layout.folds.drawn(lane, all).map(named)),
+                None => events.extend(all.map(named)),
+            }
+        }
+        events
     }
 
     /// A text at an event. `None` if the event is hidden, outside the focus, or on another page.
@@ -124,6 +128,12 @@ impl Collector<'_> {
                 EventKind::Amnesia => ("fault-word", "crash, disk lost".to_owned()),
                 EventKind::Pause => ("fault-word", "paused".to_owned()),
                 EventKind::SlowDisk => ("fault-word", "slow disk".to_owned()),
+                EventKind::Recover
+                    if self.layout.told.is_some()
+                        && let Some(names) = self.forgotten(lane, id) =>
+                {
+                    ("fault-word", format!("back, forgot {names}"))
+                }
                 EventKind::Recover => ("back-word", self.recovery(lane, id, event.at()).to_owned()),
                 _ => {
                     // A lane names each of these once.
@@ -144,6 +154,13 @@ impl Collector<'_> {
     fn cause(&self, id: EventId) -> Option<String> {
         let event = self.session.trace().event(id)?;
         match (event.kind, event.cause) {
+            (EventKind::Clock, _)
+                if self.layout.told.is_some()
+                    && let words = clock_words(self.session.trace(), id.node, event.key)
+                    && !words.is_empty() =>
+            {
+                Some(words)
+            }
             (EventKind::Clock, _) => Some("clock changed".to_owned()),
             (EventKind::Slow, _) => Some("slows down".to_owned()),
             (_, Cause::Timer(seq)) if self.layout.folds.focus.as_ref()?.timers.contains(&id) => {
@@ -151,6 +168,25 @@ impl Collector<'_> {
             }
             _ => None,
         }
+    }
+
+    /// The fields that a restart has lost, of those that the protocol's rules name as reasons for a decision.
+    fn forgotten(&self, lane: usize, recovery: EventId) -> Option<String> {
+        let trace = self.session.trace();
+        let events =
+            &trace.lane(recovery.node).filter(|_| !lost_its_disk(trace, lane, recovery.index))?.events;
+        let (earlier, later) = events.split_at(recovery.index as usize);
+        let crash = earlier.iter().rposition(|event| event.kind == EventKind::Crash)?;
+        let view = |event: &EventRecord| self.session.node(recovery.node, event.key)?.view;
+        let before = view(earlier[..crash].last()?)?;
+        let after = view(later.first()?)?;
+
+        let rules = self.session.pseudocode().unwrap_or_default();
+        let is_reason = |name| rules.split_whitespace().any(|word| word.strip_prefix('?') == Some(name));
+        let lost =
+            before.fields.iter().filter(|it| !it.durable && is_reason(it.name) && !after.fields.contains(it));
+        let names: Vec<&str> = lost.map(|field| field.name).collect();
+        (!names.is_empty()).then(|| names.join(", "))
     }
 
     fn recovery(&self, lane: usize, id: EventId, at: Ns) -> &'static str {
@@ -309,7 +345,9 @@ impl Collector<'_> {
             let mut dots = plain.clone();
             dots.pieces.truncate(1);
 
-            let figures = [&named, &plain, &dots].map(|cell| {
+            // In a story, the heading says what is counted.
+            let forms = if self.layout.told.is_some() { [&dots; 3] } else { [&named, &plain, &dots] };
+            let figures = forms.map(|cell| {
                 let wide = length(&cell.pieces);
                 (wide, flow(cell, (wide, BOX)))
             });
@@ -356,11 +394,18 @@ impl Collector<'_> {
         }
     }
 
-    /// The readings of wrong clocks at the events whose handlers read them.
+    /// The readings of wrong clocks at the events that read them, and then send a message or have an outcome.
     fn deciding_readings(&mut self) {
+        let Collector { layout, session, .. } = *self;
+        let decides = |id| {
+            !session.trace().sends(id).is_empty() || layout.columns().iter().any(|it| it.event == Some(id))
+        };
         for (_, id) in self.events() {
             let Some(event) = self.session.trace().event(id) else { continue };
-            if event.local.abs_diff(event.at().0 as i64) < Ns::ms(1).0 || !self.session.reads_clock(id) {
+            if event.local.abs_diff(event.at().0 as i64) < Ns::ms(10).0
+                || !decides(id)
+                || !self.session.reads_clock(id)
+            {
                 continue;
             }
 

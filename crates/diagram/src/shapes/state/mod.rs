@@ -17,7 +17,7 @@ use crate::base::text::width;
 use crate::base::view::{Flow, Frame};
 use crate::content::names::name_of;
 use crate::content::state::LOG;
-use crate::content::state::cells::{ASIDE, Cell, Sign};
+use crate::content::state::cells::{ASIDE, Cell, DELETED, Sign, deleted};
 use crate::content::state::contrast::{are_alike, compare};
 use crate::layout::Layout;
 use crate::layout::tail::cells::{GAP, LINE, arrange, flow, height_of};
@@ -61,7 +61,7 @@ impl Layout {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }
         rows.iter().for_each(|row| self.name_and_call(&mut signs, session, row));
-        rows.iter().for_each(|row| self.progress(&mut signs, row));
+        rows.iter().for_each(|row| self.progress(&mut signs, (session, now), row));
         self.name_folded(&mut signs, session, &folded);
         pen.shapes.extend(signs.shapes());
         Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
@@ -183,12 +183,14 @@ impl Layout {
         }
     }
 
-    /// Draws a node's progress, such as a candidate's votes.
-    fn progress(&self, signs: &mut Signs, (row, (cells, _)): &RowCells) {
+    /// Draws a node's progress, such as a candidate's votes, or the entries that it has deleted in this episode.
+    fn progress(&self, signs: &mut Signs, (session, now): (&dyn Session, Key), (row, (cells, _)): &RowCells) {
         let survey = &self.tail.survey;
         let mut candidates = survey.subjects.iter().zip(cells).rev().take(survey.progress);
         let last = candidates.find_map(|(subject, cell)| Some((subject.name, cell.as_ref()?)));
-        let Some((name, cell)) = last else { return };
+        let before = self.before_episode(now).filter(|_| survey.progress > 0);
+        let lost = before.and_then(|before| deleted(session, row.node, before, now));
+        let Some((name, cell)) = lost.as_ref().map(|lost| (DELETED, lost)).or(last) else { return };
 
         let (x, y) = self.tail.progress;
         let indent = x + width(name, 1.0) + GAP;
