@@ -76,8 +76,9 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
     await telling(page, () => button(page, "Next highlight").click());
     sentences.push(await page.locator(".last-event").textContent());
   }
-  assert.match(sentences.at(-1), /^[\d.]+ s: C steps down/);
-  assert.match(await headings(page), /^C .*x.1.* \| B .*x.2.* \| C steps down/);
+  assert.match(sentences.at(-1), /^[\d.]+ s: C steps down and deletes x=1\. C deletes/);
+  await page.locator(".rule-strip mark", { hasText: "cut my log" }).waitFor();
+  assert.match(await headings(page), /^C .*x=1.* \| B .*x=2.* \| C steps down/);
 
   await painted(page);
   assert.ok((await page.locator("svg.body").boundingBox()).width >= (viewport.width * 2) / 3);

@@ -27,14 +27,13 @@ pub struct FooterProps {
     pub lesson: Option<String>,
     /// Whether the rule's deciding lines stand beside the sentence.
     pub has_strip: bool,
-    /// Whether the transport has a wide window to itself.
-    pub is_wide: bool,
+    pub is_narrow: bool,
     /// The route's replacement for the transport and the announcement.
     pub own_transport: Option<Html>,
 }
 
 #[component]
-pub fn Footer(FooterProps { chrome, lesson, has_strip, is_wide, own_transport }: &FooterProps) -> Html {
+pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport }: &FooterProps) -> Html {
     let actions = use_actions();
     let (work, pop) = (use_store(&actions.work), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
@@ -73,7 +72,7 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_wide, own_transport }:
     let shown = Transport {
         caption,
         rule: (*has_strip && !lecture.on).then(rule::strip),
-        is_wide: *is_wide,
+        is_narrow: *is_narrow,
         now: work.now,
         when: words::moment(work.run.session().trace(), work.now.at),
         until: work.scenario.until,

@@ -227,7 +227,7 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
                 }
                 { has_rule.then(rule::place) }
             </@>
-            <Footer {has_strip} is_wide={!narrow && !is_hosted} {chrome} {lesson} own_transport={embedding.map(|embedding| embedding.transport.clone())} />
+            <Footer {has_strip} is_narrow={narrow} {chrome} {lesson} own_transport={embedding.map(|embedding| embedding.transport.clone())} />
         </div>
     }
 }

@@ -85,12 +85,16 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
     format!("{at}: {}{stop}{why}", explained.title)
 }
 
-/// Describes an outcome: its heading, and then the reasons that its event gives.
+/// Describes an outcome: its heading, and then the note of its event that shares most words with that heading.
 pub fn outcome(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
     let heading = heading.to_string().replacen(": and ", " and ", 1);
-    let mut sentences = vec![format!("{}: {}.", clock(at.at), heading.trim_end_matches('.'))];
-    sentences.extend(event.and_then(|id| session.explain(id)).unwrap_or_default().notes);
-    sentences.join(" ")
+    let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;
+    let shared = |note: &&String| {
+        heading.split([' ', ':']).filter(|word| word.len() > 3 && note.contains(word)).count()
+    };
+
+    let why = notes.iter().rev().max_by_key(shared).map(|note| format!(" {note}")).unwrap_or_default();
+    format!("{}: {}.{why}", clock(at.at), heading.trim_end_matches('.'))
 }
 
 /// Describes a crash in the middle of a step, or the end of a partition, which the script entry's own sentence does not

@@ -42,11 +42,25 @@ fn strip(actions: &Actions, card: &Card) -> Html {
     }
 }
 
-/// The last test that ran, and the lines that ran after it. Earlier lines of its rule fill the remaining room.
+/// The most specific branch that the event took, and the lines that ran after it. That is the most deeply nested one,
+/// where a verdict counts as one level. Earlier lines of its rule fill the remaining room.
 fn deciding_lines(sections: &[Section]) -> Vec<Line> {
-    let lit: Vec<&Line> = sections.iter().flat_map(Section::lines).filter(|line| line.is_lit).collect();
-    let test = lit.iter().rposition(|line| line.verdict.is_some()).unwrap_or(0);
-    let head = lit.iter().take(test + 1).rposition(|line| line.depth == 0).unwrap_or(0);
-    let first = test.min(lit.len().saturating_sub(LINES)).max(head);
-    lit.into_iter().skip(first).take(LINES).cloned().collect()
+    let rules = sections.iter().flat_map(|section| &section.rules);
+    let rules: Vec<Vec<&Line>> = rules.map(|rule| rule.iter().filter(|line| line.is_lit).collect()).collect();
+
+    let branches = rules.iter().flat_map(|lit| {
+        let is_taken = move |&place: &usize| {
+            place == 0
+                || lit
+                    .get(place + 1)
+                    .is_some_and(|next| next.depth > lit[place].depth || next.text.starts_with("else"))
+        };
+        (0..lit.len()).filter(is_taken).map(move |place| (lit, place))
+    });
+    let best =
+        branches.max_by_key(|&(lit, place)| lit[place].depth + usize::from(lit[place].verdict.is_some()));
+    let Some((lit, place)) = best else { return Vec::new() };
+
+    let first = place.min(lit.len().saturating_sub(LINES));
+    lit[first..].iter().take(LINES).map(|&line| line.clone()).collect()
 }

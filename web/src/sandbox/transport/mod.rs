@@ -28,8 +28,7 @@ pub struct Transport {
     pub caption: Caption,
     /// The rule's deciding lines.
     pub rule: Option<Html>,
-    /// Whether the scrubber shares its row with the clock, and the invariants stand between the buttons.
-    pub is_wide: bool,
+    pub is_narrow: bool,
     pub now: Key,
     /// The playhead, formatted for display.
     pub when: String,
@@ -59,17 +58,22 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let speed = html! { <span class="speed">{ shown.speeds.clone() }</span> };
 
     let keys = shown.keys.clone();
-    let (beside_sentence, row) = if shown.is_wide {
-        let time = html! { <div class="transport-time">{ scrubber }{ clock }{ place }{ speed }</div> };
-        (Html::default(), html! { <>{ time }{ keys }<div class="transport-health">{ health }</div></> })
-    } else {
+    let (beside_sentence, row) = if actions.offer.is_hosted {
         (html! { <>{ place }{ health }</> }, html! { <>{ scrubber }{ keys }{ clock }{ speed }</> })
+    } else {
+        let row =
+            html! { <><div class="transport-time">{ scrubber }{ clock }{ place }{ speed }</div>{ keys }</> };
+        if shown.is_narrow {
+            (health, row)
+        } else {
+            (Html::default(), html! { <>{ row }<div class="transport-health">{ health }</div></> })
+        }
     };
     html! {
         <section class="transport" aria-label="Transport">
             { shown.advice.clone() }
             <div class={classes!("transport-words", shown.health.is_violated().then_some("has-violation"))}>
-                <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
+                <p class={classes!("last-event", shown.rule.as_ref().map(|_| "beside-rule"), shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
                 { shown.rule.clone() }
                 { beside_sentence }
             </div>

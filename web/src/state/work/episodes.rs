@@ -69,11 +69,17 @@ impl Work {
 
         let session = self.run.session();
         let trace = session.trace();
-        let event = trace.last_event(at).filter(|&id| trace.event(id).is_some_and(|event| event.key == at));
-        let names_outcome = self.is_story() || (event.is_none() && self.run.events() < MANY_EVENTS);
-        match names_outcome.then(|| self.run.story().heading_at(&*session, at)).flatten() {
-            Some(heading) => words::outcome(&*session, &heading, at, event),
-            None => words::happened(&*session, &self.scenario, at),
-        }
+        let last = trace.last_event(at).and_then(|id| Some((id, trace.event(id)?.key)));
+        let outcome = |at, event| {
+            Some(words::outcome(&*session, &self.run.story().heading_at(&*session, at)?, at, event))
+        };
+
+        let is_story = self.is_story();
+        let may_be_stall =
+            last.is_some_and(|(_, key)| key != at) && (is_story || self.run.events() < MANY_EVENTS);
+        let stall = if may_be_stall { outcome(at, None) } else { None };
+        stall
+            .or_else(|| last.filter(|_| is_story).and_then(|(id, key)| outcome(key, Some(id))))
+            .unwrap_or_else(|| words::happened(&*session, &self.scenario, at))
     }
 }
