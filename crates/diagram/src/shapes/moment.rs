@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
-use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::base::view::Selected;
 use crate::content::focus::Marks;
@@ -49,7 +49,10 @@ impl Moment<'_> {
     /// Whether a message is in flight: sent, but neither arrived nor lost.
     pub fn is_under_way(&self, arrow: &Arrow) -> bool {
         let now = self.now.instant();
-        if arrow.sent > now || arrow.over < now {
+        // A story stretches the present instant, and a message that is cut in it must not pass the wall.
+        let is_cut =
+            arrow.over == now && arrow.fate == FateKind::Cut && self.focus.is_some_and(|it| it.is_story);
+        if arrow.sent > now || arrow.over < now || is_cut {
             return false;
         }
         let sender = EventId { node: arrow.id.node, index: arrow.event };

@@ -180,6 +180,9 @@ impl Cutter<'_> {
 
         outcome.messages = self.claim(&outcome);
         outcome.joins = self.last_episode().any(|earlier| self.follows(earlier, &outcome));
+        if !outcome.joins && self.is_echo(&outcome) {
+            outcome.rank = outcome.rank.min(Rank::Background);
+        }
         if !outcome.joins && self.overlaps(&outcome) {
             outcome.messages.clear();
             outcome.joins = true;
@@ -203,6 +206,11 @@ impl Cutter<'_> {
         self.trace.event(self.story.waves[wave].first).map_or(Key::START, |event| event.key)
     }
 
+    /// Whether another node has declared the same since the last fault, as when one more learns the chosen value.
+    fn is_echo(&self, outcome: &Outcome) -> bool {
+        self.story.outcomes[self.since_fault..].iter().rev().take(RECENT).any(|earlier| matches!((earlier.kind, outcome.kind), (Kind::Declared(one), Kind::Declared(other)) if one.topic == other.topic))
+    }
+
     fn repeats(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         let is_same_node = earlier.event.node == outcome.event.node;
         match (earlier.kind, outcome.kind) {
@@ -224,6 +232,7 @@ impl Cutter<'_> {
     /// Whether `outcome` belongs in the column of `earlier`: it has the same event or topic, or is the resulting answer.
     fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         match (earlier.kind, outcome.kind) {
+            (_, Kind::Stall { call: Some(_), .. }) => earlier.at == outcome.at,
             _ if earlier.event == outcome.event => true,
             (Kind::Declared(one), Kind::Declared(other)) => one.topic == other.topic,
             // The candidates of a split vote stand at the same time.

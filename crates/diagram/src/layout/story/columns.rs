@@ -172,7 +172,7 @@ impl<'a> Plan<'a> {
             let (cost, fold) = match (episode.rank(), part.fold) {
                 (Rank::Background, Fold::Open) if newer >= 3 => (0, Fold::Narrow),
                 (Rank::Background | Rank::Setup, Fold::Narrow) if newer >= 6 => (0, Fold::Strip),
-                (Rank::Background, Fold::Narrow) if newer >= 3 => (1, Fold::Strip),
+                (Rank::Background, Fold::Narrow) if newer >= 3 => (2, Fold::Strip),
                 (Rank::Setup, Fold::Open) => (0, Fold::Narrow),
                 (Rank::Violation, Fold::Open) => (3, Fold::Narrow),
                 (_, Fold::Open) => (if newer >= 2 { 1 } else { 3 }, Fold::Narrow),

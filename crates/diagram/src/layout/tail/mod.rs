@@ -60,6 +60,7 @@ pub(crate) struct Tail {
     pub columns: Vec<Column>,
     /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
     pub progress: (f64, f64),
+    pub hides_progress: bool,
     /// The note that names the pictures without a column, and the position of its left end.
     pub note: Option<(String, (f64, f64))>,
     pub rows: Vec<Row>,
@@ -177,6 +178,8 @@ impl Tail {
         let gap = pictured.map(|node| layout.lanes.gap_of(node)).fold(layout.lanes.gap, f64::min);
         let height = (gap / text - 0.3).min(8.0);
         let room = layout.tail_room() - 2.0 * EDGE;
+        // A story shows the counts at its outcomes, so they take no width from the columns.
+        self.hides_progress = layout.told.is_some() && height < LINE.0 + LINE.1;
         let wide = self.divide(session, &layout.view, (room, height));
         let calls =
             self.survey.calls.iter().map(|(_, call)| wanted(&call.pieces, height)).fold(0.0, f64::max);
@@ -280,7 +283,7 @@ impl Tail {
     /// Divides a row's width among the columns and the progress. Returns the width used.
     fn divide(&mut self, session: &dyn Session, view: &View, (room, height): (f64, f64)) -> f64 {
         let (fraction, dots) = progress_widths(&self.survey, session.trace().nodes().servers.into());
-        let is_below = self.survey.progress == 0 || height >= LINE.0 + LINE.1;
+        let is_below = self.survey.progress == 0 || self.hides_progress || height >= LINE.0 + LINE.1;
         let reserved = if is_below { 0.0 } else { APART + fraction };
         self.columns = divide(&self.survey, view, (room - reserved, height));
 
@@ -291,7 +294,8 @@ impl Tail {
 
     /// The names of the pictures that got no column.
     pub fn folded(&self) -> Vec<&'static str> {
-        let subjects = self.survey.columns().iter().enumerate();
+        let subjects = if self.hides_progress { &self.survey.subjects } else { self.survey.columns() };
+        let subjects = subjects.iter().enumerate();
         let folded = subjects.filter(|(place, _)| self.columns.iter().all(|column| column.subject != *place));
         folded.map(|(_, subject)| subject.name).collect()
     }

@@ -61,7 +61,9 @@ impl Layout {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }
         rows.iter().for_each(|row| self.name_and_call(&mut signs, session, row));
-        rows.iter().for_each(|row| self.progress(&mut signs, (session, now), row));
+        rows.iter()
+            .filter(|_| !tail.hides_progress)
+            .for_each(|row| self.progress(&mut signs, (session, now), row));
         self.name_folded(&mut signs, session, &folded);
         pen.shapes.extend(signs.shapes());
         Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
