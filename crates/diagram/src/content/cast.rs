@@ -2,9 +2,11 @@
 
 use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventKind, FateKind, Trace};
 
+use crate::content::state;
 use crate::content::story::{Episode, Story};
 
 /// A column draws at most this many of its episode's messages: the latest.
@@ -35,13 +37,21 @@ pub(crate) struct Cast {
 
 impl Cast {
     /// The marks of an episode that begins after the moment `after`.
-    pub fn of(session: &dyn Session, story: &Story, episode: Episode<'_>, after: Key) -> Cast {
+    pub fn of(session: &dyn Session, story: &Story, episode: Episode<'_>, after: Key, now: Key) -> Cast {
         let trace = session.trace();
         let end = episode.end();
         let mut cast =
             Cast { events: episode.events().collect(), calls: episode.calls().collect(), ..Cast::default() };
         for id in episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)) {
             cast.add(trace, id, end);
+        }
+        // An outcome's own messages are strong where they give a server another role, as the decision of 2PC does.
+        for id in sent(trace, episode.event()).take(MESSAGES).filter(|_| episode.rank() != Rank::Setup) {
+            if handler(trace, id, now)
+                .is_some_and(|event| !event.node.is_client() && changes_role(trace, event))
+            {
+                cast.add(trace, id, now);
+            }
         }
         cast.complete_broadcasts(trace);
 
@@ -118,6 +128,12 @@ impl Cast {
             }
         }
     }
+}
+
+fn changes_role(trace: &Trace, event: EventId) -> bool {
+    let role =
+        |count| trace.status(event.node, state::after(trace, event.node, count)).map(|status| status.role);
+    role(event.index - 1) != role(event.index)
 }
 
 /// The events after `after` and up to `now`.

@@ -33,6 +33,8 @@ pub(crate) struct Band {
     /// The tinted areas of a partition's sides, as (hue, extent).
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
+    /// Whether the band begins and ends at the first position of an instant. A story stretches the present instant.
+    pub is_early: bool,
 }
 
 /// An opening in a wall, for a message whose link the partition does not cut.
@@ -81,7 +83,18 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
             }
             let is_partition = matches!(entry.action, Action::Partition { .. });
             let (entry, gates) = (entry.id, Vec::new());
-            Some(Band { entry, from, to, name, is_partition, is_load: false, strips, islands, gates })
+            Some(Band {
+                entry,
+                from,
+                to,
+                name,
+                is_partition,
+                is_load: false,
+                strips,
+                islands,
+                gates,
+                is_early: false,
+            })
         })
         .collect()
 }
@@ -112,6 +125,7 @@ fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry:
         strips: vec![Strip { lanes: (lane, lane), near: across - text * 2.1, far: across - text * 0.6 }],
         islands: Vec::new(),
         gates: Vec::new(),
+        is_early: false,
     })
 }
 
@@ -211,9 +225,15 @@ impl Band {
     /// A strip's (start, end) along the axis, on its near and on its far side.
     pub fn span(&self, strip: &Strip, event_layout: &EventLayout) -> [(f64, f64); 2] {
         [strip.lanes.0, strip.lanes.1].map(|lane| {
-            let end =
-                if self.to.0 == Ns::NEVER { f64::INFINITY } else { event_layout.axis.x_on(lane, self.to) };
-            (event_layout.axis.x_on(lane, self.from), end.min(event_layout.end))
+            let x = |at| {
+                if self.is_early {
+                    event_layout.axis.first_x_of(at)
+                } else {
+                    event_layout.axis.x_on(lane, at)
+                }
+            };
+            let end = if self.to.0 == Ns::NEVER { f64::INFINITY } else { x(self.to) };
+            (x(self.from), end.min(event_layout.end))
         })
     }
 }

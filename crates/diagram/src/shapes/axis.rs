@@ -248,7 +248,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
 }
 
 /// Formats the playhead's time: in seconds with three decimals, or more precisely below 100 ms.
-fn pill_time(at: Ns) -> String {
+pub(crate) fn pill_time(at: Ns) -> String {
     if at >= Ns::ms(100) || at == Ns::ZERO {
         let ms = at.0 / 1_000_000;
         format!("{}.{:03} s", ms / 1_000, ms % 1_000)

@@ -6,7 +6,7 @@ use lightcone_sim::order::Key;
 use crate::base::palette::hue;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
-use crate::base::text::{LEADING, brief, grouped, width};
+use crate::base::text::{LEADING, grouped, width};
 use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
@@ -69,7 +69,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let em = layout.view.text_px;
     let pill = axis::pill(layout, moment, layout.frontier(0, moment.now)).0;
 
-    for column in revealed(layout, moment.now).iter().filter(|column| column.episodes > 0) {
+    for column in revealed(layout, moment.now) {
         let key = column.first.to_string();
         let (left, top) = pen.flow.xy(at(column.from, 0.0));
         let alarm = if column.is_violation { " broken" } else { "" };
@@ -84,8 +84,12 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 
         let x = column.to - INSET * em;
         let y = layout.lanes.size - 0.7 * em;
-        let time =
-            PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(brief(column.end.at), em, false) };
+        let time = PlacedText {
+            x,
+            y,
+            anchor: Anchor::End,
+            ..PlacedText::unplaced(axis::pill_time(column.end.at), em, false)
+        };
         let fits = pen.flow == Flow::LeftToRight && x - time.width() > column.from;
         if fits && !Area::of(&time).overlaps(&pill) {
             pen.words(format!("{key}-time"), "axis-number", &time);
@@ -100,7 +104,7 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let messages = format!("{} message{}", grouped(count), if count == 1 { "" } else { "s" });
     let room = if pen.flow == Flow::LeftToRight { layout.gutter } else { layout.lanes.from };
 
-    let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
+    let first = if width(&messages, em) < room - 2.0 * em { messages.clone() } else { grouped(count) };
     for (place, line) in [first.as_str(), "folded"].into_iter().enumerate().filter(|_| count > 0) {
         let y = (1.2 + 1.1 * place as f64) * em;
         pen.words(

@@ -220,7 +220,10 @@ impl Cutter<'_> {
             (Kind::Violation(one), Kind::Violation(other)) => {
                 self.trace.violations()[one].monitor == self.trace.violations()[other].monitor
             }
-            (Kind::Stall { call: None, .. }, Kind::Stall { call: None, .. }) => is_same_node,
+            (
+                Kind::Stall { call: None, .. } | Kind::Stall { progress: Some(_), .. },
+                Kind::Stall { call: None, .. },
+            ) => is_same_node,
             // Another attempt is news only if it is the first that gets somewhere.
             (Kind::Stall { call, progress }, Kind::Stall { call: other, progress: further }) => {
                 call == other && (progress.is_some() || further.is_none())
@@ -232,7 +235,7 @@ impl Cutter<'_> {
     /// Whether `outcome` belongs in the column of `earlier`: it has the same event or topic, or is the resulting answer.
     fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         match (earlier.kind, outcome.kind) {
-            (_, Kind::Stall { call: Some(_), .. }) => earlier.at == outcome.at,
+            (_, Kind::Stall { call: Some(_), .. }) => earlier.at.instant() == outcome.at.instant(),
             _ if earlier.event == outcome.event => true,
             (Kind::Declared(one), Kind::Declared(other)) => one.topic == other.topic,
             // The candidates of a split vote stand at the same time.

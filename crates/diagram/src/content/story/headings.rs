@@ -50,9 +50,30 @@ impl Episode<'_> {
                 }
                 _ => title.clone(),
             };
+        } else if let Some(others) = self.also(session) {
+            let semicolon = if heading.detail.is_empty() { "" } else { "; " };
+            heading.detail = format!("{}{semicolon}{others} too", heading.detail);
         }
         heading
     }
+
+    /// Names the other nodes that have declared the same title about themselves.
+    fn also(self, session: &dyn Session) -> Option<String> {
+        let lead = self.lead();
+        let deed = lead.heading(session).title.strip_prefix(&lead.name(session))?;
+        let others = self
+            .outcomes
+            .iter()
+            .filter(|it| it.event.node != lead.event.node && matches!(it.kind, Kind::Declared(_)));
+        let alike =
+            others.filter(|it| it.heading(session).title.strip_prefix(&it.name(session)) == Some(deed));
+        let names: Vec<String> = alike.map(|it| it.name(session)).collect();
+        (!names.is_empty()).then(|| listed(&names))
+    }
+}
+
+fn listed(names: &[String]) -> String {
+    if names.len() > 3 { format!("{} nodes", names.len()) } else { names.join(", ") }
 }
 
 impl Outcome {
@@ -111,8 +132,7 @@ impl Outcome {
                 receivers.push(message.to.to_string());
             }
         }
-        let to =
-            if receivers.len() > 3 { format!("{} nodes", receivers.len()) } else { receivers.join(", ") };
+        let to = listed(&receivers);
 
         Some(session.scenario().named_of_all(match (last.fate.kind, receivers.len()) {
             (FateKind::Cut, _) => format!("{from} cannot reach {to}"),

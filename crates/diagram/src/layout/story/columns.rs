@@ -32,6 +32,7 @@ const TRAIL: f64 = 1.4;
 /// The room for a violation's sentence or a note, and for a fault's word.
 const SENTENCE: f64 = 8.0;
 const FAULT: f64 = 1.0;
+const FRESH_FAULT: f64 = 6.0;
 
 /// The latest so many episodes, and as many earlier turns, may get a column. The others always share strips.
 const CANDIDATES: usize = 10;
@@ -91,7 +92,7 @@ impl<'a> Plan<'a> {
             let mut part = Part::new(place..place + 1, episode.end(), Fold::Strip);
             if is_candidate && episode.first() >= telling.from || telling.unfolded == Some(episode.first()) {
                 part.fold = Fold::Open;
-                part.cast = Cast::of(session, story, episode, after);
+                part.cast = Cast::of(session, story, episode, after, telling.now);
                 part.head = Head::new(episode.heading(session), flow);
                 part.label = label_room(session, episode.event(), flow);
             }
@@ -100,7 +101,13 @@ impl<'a> Plan<'a> {
         }
         if after < telling.now || parts.is_empty() {
             let cast = Cast::open(session, story, after, telling.now);
-            parts.push(Part { cast, ..Part::new(episodes.len()..episodes.len(), telling.now, Fold::Open) });
+            let fault = story.faults(telling.now).last().filter(|&&(at, _)| at > after);
+            let head = fault.map(|&(_, event)| Head::of_fault(session, event, flow)).unwrap_or_default();
+            parts.push(Part {
+                cast,
+                head,
+                ..Part::new(episodes.len()..episodes.len(), telling.now, Fold::Open)
+            });
         } else if let Some(last) = parts.last_mut() {
             last.cast.add_stepped(session.trace(), telling.now);
         }
@@ -176,7 +183,7 @@ impl<'a> Plan<'a> {
                 (Rank::Setup, Fold::Open) => (0, Fold::Narrow),
                 (Rank::Violation, Fold::Open) => (3, Fold::Narrow),
                 (_, Fold::Open) => (if newer >= 2 { 1 } else { 3 }, Fold::Narrow),
-                (Rank::Step, _) if newer >= 5 => (2, Fold::Strip),
+                (Rank::Step, _) if newer >= 8 => (2, Fold::Strip),
                 (Rank::Turn, _) if newer >= 9 => (2, Fold::Strip),
                 _ => (4, Fold::Strip),
             };
@@ -250,6 +257,14 @@ impl<'a> Plan<'a> {
                 .take(if part.fold == Fold::Strip { 1 } else { FAULTS })
                 .for_each(|&(_, id)| add(id, FAULT));
 
+            // A fault at the playhead has no later marks to make room for its name.
+            if let Some(&(at, id)) = self.story.faults(part.end).last()
+                && at.at == self.now().at
+                && part.episodes.is_empty()
+            {
+                add(id, FRESH_FAULT);
+            }
+
             match part.fold {
                 Fold::Strip => {}
                 Fold::Narrow => add(self.episodes[part.episodes.start].event(), 0.0),
@@ -278,8 +293,8 @@ impl<'a> Plan<'a> {
                 let handled = trace.event(EventId { node: message.to, index: message.fate.event });
                 let arrival = handled.map_or(Key::fate(message.fate.at, message.to, id), |event| event.key);
 
-                if arrival <= part.end
-                    && matches!(message.fate.kind, FateKind::Delivered | FateKind::ToCrashed)
+                if stops.contains_key(&arrival)
+                    || arrival <= part.end && message.fate.kind == FateKind::ToCrashed
                 {
                     stops.or_default(arrival).sent = Some(sender.key);
                 } else if let Some(stop) = stops.get_mut(&sender.key) {

@@ -1,5 +1,9 @@
 //! Wraps an episode's heading, and finds the least length of its column. Lengths are in em.
 
+use lightcone_sim::ids::EventId;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::EventKind;
+
 use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
 use crate::base::view::Flow;
 use crate::content::story::Heading;
@@ -52,6 +56,17 @@ impl Head {
         head
     }
 
+    /// Until an outcome comes, the open column is named after its latest fault.
+    pub fn of_fault(session: &dyn Session, event: EventId, flow: Flow) -> Head {
+        let mut heading = Heading::default();
+        heading.detail = match session.trace().event(event).map(|event| event.kind) {
+            Some(EventKind::Cut) => "links are cut".to_owned(),
+            Some(EventKind::Heal) => "links heal".to_owned(),
+            _ => session.explain(event).unwrap_or_default().title,
+        };
+        Head::new(heading, flow)
+    }
+
     pub fn length(&self, fold: Fold, flow: Flow) -> f64 {
         match fold {
             Fold::Open => self.lengths[0],
@@ -75,8 +90,12 @@ impl Head {
             Fold::Strip => wrapped(&format!("{count} {MORE}"), false),
             _ => wrapped(&self.heading.title, true),
         };
-        if fold == Fold::Open {
-            lines.append(&mut wrapped(&self.heading.detail, false));
+        let mut detail = wrapped(&self.heading.detail, false);
+        let has_room = flow == Flow::LeftToRight
+            && lines.len() + detail.len() <= most
+            && detail.iter().all(|(line, _)| width(line, 1.0) <= room);
+        if fold == Fold::Open || fold == Fold::Narrow && has_room {
+            lines.append(&mut detail);
         }
 
         if lines.len() > most {

@@ -74,7 +74,13 @@ pub(super) fn place(trace: &Trace, stage: &Layout, plan: &Plan<'_>, folds: &Fold
         if let Some(id) = stop.event
             && let Some(lane) = trace.nodes().index(id.node)
         {
-            layout.events[lane][id.index as usize - 1] = stop.x * em;
+            // A boot follows its recovery at once.
+            let count =
+                if trace.event(id).is_some_and(|event| event.kind == EventKind::Recover) { 2 } else { 1 };
+            layout.events[lane][id.index as usize - 1..]
+                .iter_mut()
+                .take(count)
+                .for_each(|x| *x = stop.x * em);
         }
     }
     place_quiet(trace, &layout.axis, &mut layout.events);
@@ -125,10 +131,9 @@ fn unhandled(
 
     match fate {
         FateKind::ToCrashed => arrow,
-        FateKind::Cut if message.fate.lost > message.sent => {
-            Arrow { x1: near.max(layout.axis.x_of(message.fate.lost)), ..arrow }
-        }
-        FateKind::Cut | FateKind::Dropped => Arrow { x1: near, part: arrow.part.max(0.4), ..arrow },
+        // A flat arrow meets the wall after it has begun. `fan_out` then gives the arrow its slope.
+        FateKind::Cut => Arrow { x1: arrow.x0 + 10.0 * layout.end, part: 0.5, ..arrow },
+        FateKind::Dropped => Arrow { x1: near, part: arrow.part.max(0.4), ..arrow },
         _ if message.arrived <= now.at => {
             Arrow { x1: arrow.x1.min(layout.end), wait: Some((layout.end, NEVER)), ..open }
         }
@@ -143,12 +148,10 @@ fn unhandled(
 /// Fans out the arrows that one event sends into a wall, so that their crosses can be counted.
 pub(super) fn fan_out(layout: &mut EventLayout, em: f64) {
     for sent in layout.arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
-        let mut length = 0.0;
-        for arrow in
-            sent.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut && arrow.over == arrow.sent).take(4)
+        for (arrow, place) in sent.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut).zip((1..=4).cycle())
         {
-            length += 0.95 * em;
-            arrow.x1 = arrow.x0 + length.min(layout.end - arrow.x0) / arrow.part;
+            let cross = layout.axis.first_x_of(arrow.over).max(arrow.x0) + f64::from(place) * 0.95 * em;
+            arrow.x1 = arrow.x0 + (cross.min(layout.end) - arrow.x0) / arrow.part;
         }
     }
 }

@@ -145,6 +145,7 @@ impl Layout {
         let trace = session.trace();
         let mut bands = bands(session.scenario(), trace, &self.lanes, &self.view);
         bands.retain(|band| self.is_known(band.from));
+        bands.iter_mut().for_each(|band| band.is_early = true);
         stop_at_bands(&mut bands, trace, &self.lanes, &mut self.event_layout);
         marks::fan_out(&mut self.event_layout, self.view.text_px);
         // The present episode is tinted, so a partition's sides are tinted only where no wall can part them.
@@ -259,7 +260,7 @@ impl Layout {
             episodes: episodes.len(),
             first: latest.map_or(*end, |episode| episode.first()),
             end: *end,
-            heading: if is_strip { Heading::default() } else { head.heading.clone() },
+            heading: if is_strip || latest.is_none() { Heading::default() } else { head.heading.clone() },
             lines: head.lines(*fold, episodes.len(), self.view.flow, to - from),
             is_violation: plan.episodes[episodes.clone()]
                 .iter()
