@@ -102,9 +102,9 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let count = layout.folded_messages(moment.trace, moment.now);
     let em = layout.view.text_px;
     let messages = format!("{} message{}", grouped(count), if count == 1 { "" } else { "s" });
-    let room = if pen.flow == Flow::LeftToRight { layout.gutter } else { layout.lanes.from };
+    let room = if pen.flow == Flow::LeftToRight { layout.gutter } else { layout.lanes.from - em };
 
-    let first = if width(&messages, em) < room - 2.0 * em { messages.clone() } else { grouped(count) };
+    let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
     for (place, line) in [first.as_str(), "folded"].into_iter().enumerate().filter(|_| count > 0) {
         let y = (1.2 + 1.1 * place as f64) * em;
         pen.words(

@@ -31,6 +31,14 @@ pub(super) fn folds(session: &dyn Session, view: &View, plan: &Plan<'_>) -> Fold
         drawn.extend(cast.strong.iter().chain(&cast.faint));
     }
 
+    // The message just handled carries its group's label.
+    let stepped = trace.last_event(plan.now()).and_then(|last| trace.received_at(last).next());
+    for phase in &mut focus.phases {
+        if let Some(id) = stepped.filter(|id| phase.messages.contains(id)) {
+            phase.messages = vec![id];
+        }
+    }
+
     // Messages in flight are drawn from every dot. Those that wait for the user would clutter a duel by hand.
     let now = plan.now();
     let is_under_way = |id: &MsgId| trace.message(*id).is_some_and(|it| it.is_under_way(now.instant()));
