@@ -56,6 +56,16 @@ pub(crate) enum Command {
         #[arg(long, value_enum, default_value_t = Format::Text)]
         format: Format,
     },
+    /// Print a run's story: the heading of each episode, with its time. Faults have a *, and violations a !.
+    Story {
+        #[command(flatten)]
+        source: SourceArgs,
+        #[command(flatten)]
+        budget: Budget,
+        /// Print one JSON object.
+        #[arg(long)]
+        json: bool,
+    },
     /// Print the state of every node at a moment, with its timers and the messages on their way.
     State {
         #[command(flatten)]

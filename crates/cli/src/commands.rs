@@ -25,6 +25,7 @@ mod scenario;
 mod serve;
 pub(crate) mod slides;
 mod state;
+mod story;
 
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -62,6 +63,9 @@ pub(crate) fn run(
         Command::Run { source, budget, format } => {
             let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
             run::run(&simulation, format, streams)
+        }
+        Command::Story { source, budget, json } => {
+            story::run(&Simulation::new(source::open(registry, &source, streams)?, budget)?, json, streams)
         }
         Command::State { source, budget, at, json } => {
             state::run(source::open(registry, &source, streams)?, budget, at, json, streams)

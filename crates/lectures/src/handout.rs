@@ -64,7 +64,7 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
         let mut screen = Screen::of(&stop.document.view, true).map_err(|bad| bad.to_string())?;
         screen.picture.view.focus = focus.or(screen.picture.view.focus);
         screen.picture.size = Size::Box(1020, 540);
-        let laid = screen.lay(run);
+        let laid = screen.still(run, moment(stop));
         let figure = Some(laid.svg(run, moment(stop)));
         let page = Page { heading: item.label(), text: stop.says.clone(), figure, ..Page::default() };
         Ok::<_, String>((page, laid.text_px()))

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use lightcone_formats::link::{self, Document};
+use lightcone_formats::picture::Screen;
 use lightcone_labs::{Lesson, lessons};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -11,10 +12,12 @@ use lightcone_sim::session::Session;
 use serde_json::Value;
 
 use crate::Item;
+use crate::compat::numbered_stops;
 use crate::read::excerpt;
 
-/// The maximum number of highlights to stop at. A busy run has hundreds.
-const MAX_HIGHLIGHTS: usize = 8;
+/// The most stops between a run's first and last: in a story, and among all messages. A busy run has hundreds.
+const MAX_STORY_STOPS: usize = 24;
+const MAX_STOPS: usize = 8;
 const MAX_EVENTS: u64 = 200_000;
 
 pub struct Story {
@@ -102,7 +105,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
     Ok(Story { run: simulate(&document.scenario, registry)?, stops, notes })
 }
 
-/// Builds a run's stops: the playhead position saved in its link, the next few highlights, and its last event.
+/// Builds a run's stops: the playhead position saved in its link, the next few outcomes and faults, and its last event.
 fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let run = simulate(&document.scenario, registry)?;
     // Drop these view options: the lecture controls playback and captions.
@@ -111,8 +114,13 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
     let trace = run.trace();
     let first = document.playhead.unwrap_or(Key::START);
     let last = trace.order().last().and_then(|&id| trace.event(id)).map(|event| event.key);
+    let (stops, most) = match Screen::of(&document.view, true).ok().and_then(|screen| screen.story(&*run)) {
+        Some(story) => (story.stops(), MAX_STORY_STOPS),
+        None => (numbered_stops(trace), MAX_STOPS),
+    };
+
     let mut moments = vec![first];
-    moments.extend(trace.notable().into_iter().filter(|&at| at > first).take(MAX_HIGHLIGHTS));
+    moments.extend(stops.into_iter().filter(|&at| at > first).take(most));
     moments.extend(last.filter(|last| Some(last) > moments.last()));
     let stops = moments.into_iter().map(|at| stop(&document, at)).collect();
     Ok(Story { run, stops, notes: Vec::new() })

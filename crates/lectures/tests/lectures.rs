@@ -87,6 +87,42 @@ fn a_run_goes_from_the_moment_of_its_link_to_its_end() {
     assert!(lecture("run #rafd").items[0].story(all()).is_err());
 }
 
+fn stops_ns(fragment: &str) -> Vec<u64> {
+    let story = lecture(&format!("run {fragment}")).items[0].story(all()).expect("it runs").expect("a story");
+    story.stops.iter().filter_map(|stop| Some(stop.document.playhead?.at.0)).collect()
+}
+
+/// A link such as `#lecture/mine/1.4` counts stops. The times are those of `lecture export --address` at c14cffc8.
+#[test]
+fn a_saved_link_into_a_run_opens_at_the_same_moment() {
+    assert_eq!(
+        stops_ns("#raft?t=1s&until=3s"),
+        [
+            1000000000, 1452888854, 1473748967, 1924825849, 1947828555, 2396190064, 2422023633, 2877361163,
+            2890600433, 2992910834
+        ]
+    );
+    assert_eq!(
+        stops_ns("#paxos?until=1s"),
+        [
+            0, 120181188, 128190434, 157275132, 163457314, 185474288, 201724804, 205727050, 211949776,
+            215321303
+        ]
+    );
+    assert_eq!(
+        stops_ns("#2pc?until=1s"),
+        [0, 120181188, 179624527, 215221130, 226420322, 235473892, 253488620]
+    );
+}
+
+#[test]
+fn a_run_that_is_shown_as_a_story_stops_once_for_a_commit_and_its_answer() {
+    assert_eq!(
+        stops_ns("#raft?t=1s&until=3s&view.story=true"),
+        [1000000000, 1473748967, 1947828555, 2422023633, 2890600433, 2992910834]
+    );
+}
+
 #[test]
 fn a_sketch_stops_at_each_of_its_times() {
     let story =

@@ -222,15 +222,15 @@ pub(crate) struct Picture {
     /// Draw one picture per step, all of the same size: FILE-0001.svg, FILE-0002.svg, ….
     #[arg(long, conflicts_with = "at")]
     pub(crate) frames: bool,
-    /// Write one PDF of slides for Beamer, and print the LaTeX that pages through it. As with .pptx, each highlight gets a
+    /// Write one PDF of slides for Beamer, and print the LaTeX that pages through it. As with .pptx, each episode gets a
     /// slide, or with --frames each step, and SCENARIO can be a lab.
     #[arg(long, conflicts_with = "chart")]
     pub(crate) pages: bool,
     /// The address at which the page is published. Each slide of a deck then links to its live run.
     #[arg(long, value_name = "URL", value_parser = crate::commands::slides::address)]
     pub(crate) address: Option<String>,
-    /// The view: `space-time`, `cluster`, `logs`, `table`, or one that the protocol has: `ring`, `tree`, `grid`, `intervals`,
-    /// `tiers` or `cut`.
+    /// The view: `story`, `space-time` for all messages, `cluster`, `logs`, `table`, or one that the protocol has: `ring`, `tree`,
+    /// `grid`, `intervals`, `tiers` or `cut` [default: the saved view, or else `story` on slides]
     #[arg(long, value_name = "VIEW")]
     pub(crate) view: Option<String>,
     /// Draw the rule that the last event followed beside the view.

@@ -189,7 +189,7 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
             view.check(simulation.session.as_ref())
                 .or_else(|why| Failure::bad(format!("--view {name}: {why}")))?;
         }
-        if name != "space-time" && screen.is_diagram(simulation.session.as_ref()) {
+        if name != "space-time" && name != "story" && screen.is_diagram(simulation.session.as_ref()) {
             return Failure::bad(format!(
                 "--view {name}: this run has no such view. Every run has space-time, cluster and table"
             ));
@@ -218,7 +218,41 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
         // `--from` and `--to` override the link's focus.
         view.focus = None;
     }
+
+    screen.shows_story = wants_story(&simulation.document, picture, screen.shows_story)?;
+    if screen.shows_story && picture.view.is_some() {
+        screen.picture.view.focus = None;
+        if screen.story(simulation.session.as_ref()).is_none() {
+            return Failure::bad("--view story: only a simulated run with an outcome has a story");
+        }
+    }
     Ok(screen)
+}
+
+/// Slides show the story unless a flag or a saved view asks for something else.
+fn wants_story(document: &Document, picture: &Picture, is_saved_as_story: bool) -> Result<bool, Failure> {
+    let conflicts = [
+        ("--frames", picture.frames),
+        ("--focus", !picture.focus.is_empty()),
+        ("--scale", picture.scale.is_some()),
+        ("--stamps", picture.stamps.is_some()),
+        ("--overview", picture.overview),
+        ("a GIF", has_ending(&picture.output, "gif")),
+    ];
+    let conflict = conflicts.into_iter().find_map(|(name, is_given)| is_given.then_some(name));
+
+    let is_deck = super::slides::is_wanted(&picture.output, picture.pages)?;
+    let is_slide = picture.size == Some(Size::Slide) && picture.from.or(picture.to).is_none();
+    let has_saved_view =
+        !document.view.is_empty() || document.playhead.is_some() || document.sealed.is_some();
+    match (picture.view.as_deref(), conflict) {
+        (Some("story"), Some(name)) => {
+            Failure::bad(format!("--view story does not go with {name}, which draws all messages"))
+        }
+        (Some(view), _) => Ok(view == "story"),
+        (None, Some(_)) => Ok(false),
+        (None, None) => Ok(is_saved_as_story || (is_deck || is_slide) && !has_saved_view),
+    }
 }
 
 /// Trims the names given to `--state` and checks that the run has each of them.

@@ -217,6 +217,7 @@ fn found(
         story.map(|line| json!({ "at_ns": line.at.0, "text": line.text, "fault": line.is_fault })).collect();
     let mut document = Document::from(scenario.clone());
     settings::abbreviate(&mut document.scenario, entry);
+    document.view.insert("story".to_owned(), true.into());
     let playhead = Key::end_of(failure.at);
     (document.playhead, document.sealed) = (Some(playhead), Some(Seal::of(&*session, playhead)));
     Ok(json!({

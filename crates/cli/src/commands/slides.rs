@@ -67,7 +67,12 @@ pub(super) fn draw(
     }
     let title =
         run.scenario().params.get("title").and_then(|title| title.as_str()).unwrap_or(simulation.entry.title);
-    let slides = maker.run(title, run, &simulation.document, &screen, &moments);
+    // Each slide links to the view that it shows.
+    let mut document = simulation.document.clone();
+    if screen.shows_story || document.view.contains_key("story") {
+        document.view.insert("story".to_owned(), screen.shows_story.into());
+    }
+    let slides = maker.run(title, run, &document, &screen, &moments);
     write(&Deck::new(title, picture.theme, slides), &picture.output, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }

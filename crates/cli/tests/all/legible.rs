@@ -6,8 +6,8 @@ use crate::common::{TempFile, lightcone_reading};
 use crate::slides::{slides, unzipped};
 
 #[derive(Debug)]
-struct Slide {
-    title: String,
+pub struct Slide {
+    pub title: String,
     foot: String,
     /// The figure's texts, a line each.
     figure: Vec<String>,
@@ -32,7 +32,7 @@ impl Slide {
         }
     }
 
-    fn shows(&self, words: &str) -> bool {
+    pub fn shows(&self, words: &str) -> bool {
         format!(" {} ", self.figure.join(" ")).contains(&format!(" {words} "))
     }
 
@@ -42,7 +42,7 @@ impl Slide {
 }
 
 /// Returns the slides and the warnings.
-fn deck(name: &str, input: &str, words: &[&str]) -> (Vec<Slide>, String) {
+pub fn deck(name: &str, input: &str, words: &[&str]) -> (Vec<Slide>, String) {
     let file = TempFile::new(&format!("legible-{name}.pptx"), "");
     let said = lightcone_reading(input, &[words, &["-o", file.path()]].concat());
     assert_eq!(said.code, 0, "{}", said.err);
@@ -106,9 +106,9 @@ fn a_long_sketch_takes_several_pictures_and_a_note_is_a_title() {
 
 #[test]
 fn the_message_that_a_title_names_has_its_label() {
-    let mut slides = legible_deck("label", "", &["draw", "2pc"]);
+    let mut slides = legible_deck("label", "", &["draw", "2pc", "--frames", "--until", "1s"]);
     slides.extend(legible_deck("routine", "", &["draw", "raft", "--frames", "--until", "400ms"]));
-    assert!(slides.iter().any(|slide| slide.title == "B got work t2 from A"));
+    assert!(slides.iter().any(|slide| slide.title == "B got work t1 from A"));
     for slide in &slides {
         let named = slide.title.split_once(" got ").and_then(|(_, rest)| rest.rsplit_once(" from "));
         assert!(named.is_none_or(|(label, _)| slide.shows(label)), "{slide:?}");

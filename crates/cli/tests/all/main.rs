@@ -28,6 +28,7 @@ mod services;
 mod sketches;
 mod slides;
 mod sources;
+mod story;
 mod testing_lab;
 mod tutorial;
 mod written;

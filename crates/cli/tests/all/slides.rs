@@ -12,7 +12,7 @@ const SKETCH: &str = "title Handshake\nnodes Client, Server\nclocks vector\nClie
     note Server: remembers\nServer -> Client: <b>&\nClient: t₄\n";
 
 /// Runs a command that may read `SKETCH`, and returns the file that it writes.
-fn written(name: &str, words: &[&str]) -> Vec<u8> {
+pub fn written(name: &str, words: &[&str]) -> Vec<u8> {
     let file = TempFile::new(name, "");
     let said = lightcone_reading(SKETCH, &[words, &["-o", file.path()]].concat());
     assert_eq!(said.code, 0, "{}", said.err);
@@ -35,7 +35,7 @@ pub fn slides(parts: &BTreeMap<String, String>) -> Vec<&String> {
     (1..).map_while(|number| parts.get(&format!("ppt/slides/slide{number}.xml"))).collect()
 }
 
-fn values(xml: &str, element: &str, attribute: &str) -> Vec<String> {
+pub fn values(xml: &str, element: &str, attribute: &str) -> Vec<String> {
     let document = Document::parse(xml).expect("XML");
     let nodes = document.descendants().filter(|node| node.tag_name().name() == element);
     nodes.filter_map(|node| node.attribute(attribute).map(str::to_owned)).collect()

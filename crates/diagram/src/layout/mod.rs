@@ -309,6 +309,10 @@ impl Layout {
         &self.view
     }
 
+    pub fn space(&self) -> Space {
+        self.space
+    }
+
     /// An instant's position along the time axis, in px of the body. On the logical scale, the farthest position on any
     /// lane.
     pub fn x_of(&self, at: Instant) -> f64 {

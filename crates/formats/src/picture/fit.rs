@@ -46,19 +46,19 @@ pub(super) fn natural(session: &dyn Session, mut view: View, width: Option<f64>,
     Layout::new(session, &view, space)
 }
 
-/// Lays out the view's focus to fit `room`, or else `width`, or else the default size.
-pub(super) fn framed(
+/// The space for a focus or a story: `room`, or else `width`, or else the default size.
+pub(super) fn frame(
     session: &dyn Session,
     view: &View,
     room: Option<((f64, f64), bool)>,
     width: Option<f64>,
-) -> Layout {
+) -> Space {
     let (along_px, across_px) = match room {
         Some(((wide, high), _)) if is_down(view) => (high, wide),
         Some(((wide, high), fills)) => (wide, if fills { high - SLACK_PX } else { 0.0 }),
         None => (width.unwrap_or(if is_down(view) { DOWN_PX } else { FRAMED_PX }), ACROSS_PX),
     };
-    Layout::framed(session, view, Space { along_px, across_px, px_per_s: Layout::natural_zoom(session) })
+    Space { along_px, across_px, px_per_s: Layout::natural_zoom(session) }
 }
 
 /// Fits `span` into the width and height of `room`, keeping the text as large as possible. Unless `fills` is set, the

@@ -4,14 +4,15 @@
 mod fit;
 mod rule;
 mod screen;
+mod story;
 mod views;
 
 use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::{
-    Caption, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene, Selected, Sheet, Theme,
-    View, lit, overview, shapes, svg_on, svg_with_caption,
+    Caption, Column, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene, Selected, Sheet,
+    Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::Card;
@@ -77,6 +78,10 @@ impl FromStr for Size {
 }
 
 impl Size {
+    fn width(self) -> Option<f64> {
+        if let Size::Wide(width) = self { Some(f64::from(width)) } else { None }
+    }
+
     /// Returns the maximum width and height in px, and whether the picture must fill them. `None` if unlimited.
     fn room(self) -> Option<((f64, f64), bool)> {
         match self {
@@ -127,7 +132,8 @@ impl Picture {
         self.lay_with(session, false)
     }
 
-    fn lay_with(&self, session: &dyn Session, is_compact: bool) -> PictureLayout {
+    /// The view, with the type, the direction and the lanes' distance that the size asks for.
+    fn sized_view(&self) -> View {
         let mut view = self.view.clone();
         // Very large type spaces the lanes by itself.
         let is_tight = matches!(self.size, Size::Column | Size::Page) || view.text_px > PRESENTER_TEXT_PX;
@@ -138,18 +144,20 @@ impl Picture {
             Size::Column => view.flow = Flow::TopToBottom,
             _ => {}
         }
+        view
+    }
+
+    fn lay_with(&self, session: &dyn Session, is_compact: bool) -> PictureLayout {
+        let view = self.sized_view();
         let span = (self.from, self.to);
         let (layout, sheet) = match self.size.room() {
             room if view.focus.is_some() && !view.overview => {
-                let width = if let Size::Wide(width) = self.size { Some(f64::from(width)) } else { None };
-                let layout = fit::framed(session, &view, room, width);
+                let layout =
+                    Layout::framed(session, &view, fit::frame(session, &view, room, self.size.width()));
                 let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
                 (layout, sheet)
             }
-            None => {
-                let width = if let Size::Wide(width) = self.size { Some(f64::from(width)) } else { None };
-                (fit::natural(session, view, width, is_compact), None)
-            }
+            None => (fit::natural(session, view, self.size.width(), is_compact), None),
             Some((room, fills)) => {
                 let layout = fit::within(session, &view, span, (room, fills));
                 let sheet = fit::sheet(&layout, span, room, fills);
@@ -203,6 +211,16 @@ impl PictureLayout {
         (scene, sheet)
     }
 
+    /// The columns of a story. Any other picture has none.
+    pub fn columns(&self) -> &[Column] {
+        self.layout.columns()
+    }
+
+    /// Draws no box for the rule at the moments at which none ran. Its room stays free, so that nothing moves.
+    pub fn hide_empty_rule(&mut self) {
+        self.extras.hides_empty_rule = true;
+    }
+
     pub fn select(&mut self, selected: Option<Selected>) {
         self.extras.selected = selected;
     }
@@ -216,10 +234,16 @@ impl PictureLayout {
         let part = other.as_ref().map_or(self.part, |scene| (0.0, scene.width));
         let mut scene = other.unwrap_or_else(|| self.diagram(session, now));
         scene.layers.retain(|layer| !extras.hides_playhead || layer.name != "now");
-        if let Some(length) = extras.rule_px
-            && let Some(card) = Card::at(session, session.trace().last_event(now))
-        {
-            rule::append(&mut scene, &card, length, view.text_px);
+
+        if let Some(length) = extras.rule_px {
+            // An episode may end with an answer, after the event that its heading is about.
+            let outcome = self.columns().iter().find(|column| column.end == now).and_then(|it| it.event);
+            let card = Card::at(session, outcome.or(session.trace().last_event(now)));
+            let card = card.filter(|card| !extras.hides_empty_rule || !card.excerpt().is_empty());
+            rule::append(&mut scene, card.as_ref(), length, view.text_px);
+        }
+        if let Some(foot) = &extras.foot {
+            story::append_foot(&mut scene, foot, view.text_px);
         }
         (scene, part)
     }

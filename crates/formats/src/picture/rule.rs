@@ -12,7 +12,7 @@ use crate::slides::{MIN_TEXT_PX, wrapped};
 const MARGIN_PX: f64 = 12.0;
 
 /// Lengthens the scene's tail by `length` px, and draws the card there.
-pub(super) fn append(scene: &mut Scene, card: &Card, length: f64, text_px: f64) {
+pub(super) fn append(scene: &mut Scene, card: Option<&Card>, length: f64, text_px: f64) {
     let (mut shapes, state_px) =
         scene.tail().map_or((Vec::new(), 0.0), |(tail, px)| (tail.shapes[1..].to_vec(), px));
     scene.heads.truncate(scene.names().len());
@@ -20,11 +20,19 @@ pub(super) fn append(scene: &mut Scene, card: &Card, length: f64, text_px: f64) 
         Flow::LeftToRight => [from, 0.0, length, scene.height],
         Flow::TopToBottom => [0.0, from, scene.width, length],
     };
-    let [x, y, wide, high] = place(scene.gutter + state_px, length);
     let mut pen = Pen::default();
     // A tail's first shape gives its size.
     pen.rect("tail-ground", place(scene.gutter, state_px + length));
     pen.0.append(&mut shapes);
+    if let Some(card) = card {
+        let largest = text_px.max(14.0).min(length / 18.0).floor();
+        draw(&mut pen, card, place(scene.gutter + state_px, length), text_px.min(MIN_TEXT_PX), largest);
+    }
+    scene.heads.push(Layer { name: "tail", chunk: 0, shapes: Rc::new(pen.0) });
+}
+
+/// Uses type of `largest` px if the whole card fits, and otherwise of `least` px.
+fn draw(pen: &mut Pen, card: &Card, [x, y, wide, high]: [f64; 4], least: f64, largest: f64) {
     pen.rect("state-box gone", [x + 4.0, y + 4.0, wide - 8.0, high - 8.0]);
 
     let column = |size: f64, folded: usize| {
@@ -38,13 +46,11 @@ pub(super) fn append(scene: &mut Scene, card: &Card, length: f64, text_px: f64) 
         column.write_card(card, folded);
         column
     };
-    let least = text_px.min(MIN_TEXT_PX);
-    let largest = text_px.max(14.0).min(length / 18.0).floor().max(least);
     let count = rows(card).len();
-    let mut columns = [column(largest, 0)].into_iter().chain((0..count).map(|folded| column(least, folded)));
+    let mut columns =
+        [column(largest.max(least), 0)].into_iter().chain((0..count).map(|folded| column(least, folded)));
     let fitting = columns.find(|column| column.top <= y + high - MARGIN_PX);
     pen.0.extend(fitting.unwrap_or_else(|| column(least, count)).pen.0);
-    scene.heads.push(Layer { name: "tail", chunk: 0, shapes: Rc::new(pen.0) });
 }
 
 struct Column {

@@ -1,7 +1,8 @@
 //! The page's whole scene as a picture: the chosen view, the selection, and the rule beside them.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, Selected};
+use lightcone_diagram::story::Story;
+use lightcone_diagram::{Flow, Focus, Selected, Stamps, TimeScale};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
@@ -18,7 +19,7 @@ const VIEW_PX: (f64, f64) = (960.0, 540.0);
 const RULE_PX: f64 = 320.0;
 /// The same for the type of a slide.
 const SLIDE_RULE_PX: f64 = 380.0;
-/// The most groups of messages that a slide of highlights shows.
+/// The most groups of messages that a slide of all messages shows.
 const SLIDE_GROUPS: usize = 9;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -29,6 +30,8 @@ pub struct Screen {
     pub view: String,
     /// Whether the protocol's pseudocode stands beside the view.
     pub shows_rule: bool,
+    /// Whether a single picture or a deck shows the run's [story](Screen::story), and not all messages.
+    pub shows_story: bool,
     pub selected: Option<Selected>,
     /// Whether the natural size is the smaller one of TikZ.
     pub(crate) is_compact: bool,
@@ -44,13 +47,23 @@ pub(super) struct Extras {
     pub selected: Option<Selected>,
     pub is_slide: bool,
     pub hides_playhead: bool,
-    /// The latest moment to draw: the end of the chosen highlights, or of the time range in a view without a time axis.
+    pub hides_empty_rule: bool,
+    /// A line below the diagram.
+    pub foot: Option<String>,
+    /// The latest moment to draw: the end of a story or of a slide's span, or of the time range in a view without a time axis.
     pub latest: Option<Key>,
 }
 
 impl From<Picture> for Screen {
     fn from(picture: Picture) -> Screen {
-        Screen { picture, view: String::new(), shows_rule: false, selected: None, is_compact: false }
+        Screen {
+            picture,
+            view: String::new(),
+            shows_rule: false,
+            shows_story: false,
+            selected: None,
+            is_compact: false,
+        }
     }
 }
 
@@ -64,10 +77,18 @@ impl Screen {
         let panels = options.get("panels").and_then(Value::as_array);
         let is_listed = panels.is_some_and(|panels| panels.iter().any(|panel| panel == "rule"));
         let event = text("pick").parse().ok().map(Selected::Event);
+
+        let picture = Picture::of(options, quiz)?;
+        let view = &picture.view;
+        let needs_all_messages = view.scale != TimeScale::Warped
+            || view.stamps != Stamps::None
+            || !view.fold_routine
+            || !view.groups.is_empty();
         Ok(Screen {
-            picture: Picture::of(options, quiz)?,
+            picture,
             view: text("as").to_owned(),
             shows_rule: options.get("rule").and_then(Value::as_bool).unwrap_or(is_listed),
+            shows_story: options.get("story") == Some(&Value::Bool(true)) && !needs_all_messages,
             selected: event.or_else(|| text("pick").parse().ok().map(Selected::Message)),
             is_compact: false,
         })
@@ -79,8 +100,17 @@ impl Screen {
         views::scene(session, &self.view, &self.picture.view, end, VIEW_PX).is_none()
     }
 
-    /// Computes a layout for any number of moments.
+    /// Computes a layout of all messages, for any number of moments.
     pub fn lay(&self, session: &dyn Session) -> PictureLayout {
+        self.lay_by(session, |picture| picture.lay_with(session, self.is_compact))
+    }
+
+    /// Shares the room out between the view and the rule. `lay` lays the diagram out in its part.
+    pub(super) fn lay_by(
+        &self,
+        session: &dyn Session,
+        lay: impl FnOnce(&Picture) -> PictureLayout,
+    ) -> PictureLayout {
         let (mut picture, room) = (self.picture.clone(), self.picture.size.room());
         let is_diagram = self.is_diagram(session);
         let is_down = is_diagram && (picture.view.flow == Flow::TopToBottom || picture.size == Size::Column);
@@ -96,7 +126,7 @@ impl Screen {
             rest = ((width - rule.0).max(width / 2.0), (height - rule.1).max(height / 2.0));
             picture.size = Size::Box(rest.0 as u32, rest.1 as u32);
         }
-        let mut laid = picture.lay_with(session, self.is_compact);
+        let mut laid = lay(&picture);
         let scale = if is_diagram { laid.scale() } else { 1.0 };
         if rule_px.is_some() || !is_diagram {
             let (width, height) = if is_diagram { laid.size() } else { rest };
@@ -112,21 +142,27 @@ impl Screen {
             rule_px: rule_px.map(|px| px * scale),
             selected: self.selected,
             is_slide: self.picture.size == Size::Slide,
-            latest: picture.to.filter(|_| !is_diagram).map(Key::end_of),
-            ..Extras::default()
+            latest: picture.to.filter(|_| !is_diagram).map(Key::end_of).or(laid.extras.latest),
+            ..laid.extras
         };
         laid
     }
 
-    /// Computes the layout of a single picture. A slide has no playhead, and without a focus or a time range it shows the
-    /// run's highlights.
+    /// Computes the layout of a single picture. A slide has no playhead. Without a story, a focus or a time range, it shows
+    /// the span that fits.
     pub fn still(&self, session: &dyn Session, now: Key) -> PictureLayout {
         let Picture { view, size, from, to, .. } = &self.picture;
+        if let Some(story) = self.story(session) {
+            let mut laid = self.still_story(session, &story, now);
+            laid.extras.hides_playhead = *size == Size::Slide;
+            return laid;
+        }
+
         let is_whole = view.focus.is_none() && from.or(*to).is_none() && !view.overview && now.at > Ns::ZERO;
         let is_simulated = !is_recorded(session.scenario()) && !session.trace().is_sketch();
         let (mut screen, mut latest) = (self.clone(), None);
         if *size == Size::Slide && is_whole && is_simulated && self.is_diagram(session) {
-            let focus = highlights(session, now);
+            let focus = fitting_span(session, now);
             latest = focus.to.map(Key::end_of);
             (screen.picture.view.focus, screen.picture.view.hide_future) = (Some(focus), true);
         }
@@ -137,9 +173,9 @@ impl Screen {
     }
 }
 
-/// As many consecutive highlights as fit a slide. They lead up to `now`. At the end of a run, they surround its first
-/// violation, or else its first fault.
-fn highlights(session: &dyn Session, now: Key) -> Focus {
+/// All messages between as many of the story's stops as fit a slide. They lead up to `now`. At the end of a run, they
+/// surround its first violation, or else its first fault.
+fn fitting_span(session: &dyn Session, now: Key) -> Focus {
     let trace = session.trace();
     let violation = trace.violations().first().and_then(|violation| Some(trace.event(violation.event)?.at()));
     let faults = session
@@ -148,7 +184,7 @@ fn highlights(session: &dyn Session, now: Key) -> Focus {
         .iter()
         .filter(|entry| !matches!(entry.action, Action::Op { .. } | Action::Note { .. }));
     let fault = faults.map(|entry| entry.at).filter(|&at| at > Ns::ZERO).min();
-    let mut times: Vec<Ns> = trace.notable().iter().map(|stop| stop.at).collect();
+    let mut times: Vec<Ns> = Story::of(trace).stops().iter().map(|stop| stop.at).collect();
     let is_over = trace.step(now).is_none();
     let end = if is_over {
         trace.last_event(now).and_then(|id| trace.event(id)).map_or(now.at, |last| last.at())

@@ -40,6 +40,20 @@ pub(super) fn overfull(slides: &[Slide]) -> usize {
     slides.iter().filter(|slide| !slide.holds_figure()).count()
 }
 
+/// The screen as a slide shows it in this room.
+pub(super) fn for_slide(screen: &Screen, (width, height): (f64, f64), text_px: f64) -> Screen {
+    let mut screen = screen.clone();
+    screen.picture.size = Size::Box(width as u32, height as u32);
+
+    let view = &mut screen.picture.view;
+    view.hide_future = true;
+    view.flow = Flow::LeftToRight;
+    view.text_px = text_px;
+    // The size of the type alone decides how close the lanes may stand.
+    view.lane_gap_px = 0.0;
+    screen
+}
+
 impl Group<'_> {
     /// If no arrangement holds everything, the slides are the best that there are, and say what they lack.
     pub fn slides(&self) -> Vec<Slide> {
@@ -105,21 +119,14 @@ impl Group<'_> {
     /// Lays the scene out in `factor` times the slides' room.
     fn lay(&self, arrangement: Arrangement<'_>, factor: f64) -> PictureLayout {
         let (width, height) = self.room(arrangement);
-        let mut screen = self.screen.clone();
-        screen.picture.size = Size::Box((width * factor) as u32, (height * factor) as u32);
-
-        let view = &mut screen.picture.view;
-        view.hide_future = true;
-        view.flow = Flow::LeftToRight;
-        view.text_px = arrangement.text_px;
-        // The size of the type alone decides how close the lanes may stand.
-        view.lane_gap_px = 0.0;
-        view.hidden_nodes.extend(arrangement.hidden.iter().copied());
+        let mut screen = for_slide(self.screen, (width * factor, height * factor), arrangement.text_px);
+        screen.picture.view.hidden_nodes.extend(arrangement.hidden.iter().copied());
         screen.lay(self.run)
     }
 
     fn draw(&self, arrangement: Arrangement<'_>, mut layout: PictureLayout) -> Vec<Slide> {
         let size = self.room(arrangement);
+        layout.hide_empty_rule();
         let draw = |draft: &Draft| {
             layout.select(draft.screen.selected);
             let (scene, sheet) = layout.shapes(self.run, draft.now);

@@ -1,7 +1,9 @@
 //! Slides for PowerPoint and Beamer, one a beat. `run.rs` and `lab.rs` choose each slide's words and scene, and
-//! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides.
+//! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `episodes.rs` draws
+//! the figures of a story.
 
 mod draft;
+mod episodes;
 mod figures;
 mod fit;
 mod lab;
@@ -18,6 +20,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 
 pub use self::run::{MAX_SLIDES, Pace, moments};
+pub use self::words::event_title;
 use crate::{Beat, Item};
 
 /// Makes the slides of runs, labs and the items of lectures.

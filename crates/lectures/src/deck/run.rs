@@ -1,6 +1,7 @@
 //! The slides of a run, a sketch or a lesson.
 
 use lightcone_diagram::focus::find;
+use lightcone_diagram::story::Story;
 use lightcone_diagram::{Focus, lane_order};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
@@ -9,20 +10,20 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use super::draft::{Draft, narrowed};
+use super::episodes::{self, Pages};
 use super::figures::draw;
 use super::fit::{Group, overfull};
 use super::{SlideMaker, words};
-use crate::Story;
 
 /// The most slides of one run.
 pub const MAX_SLIDES: usize = 200;
-/// A run with fewer highlights is told step by step.
-const FEW_HIGHLIGHTS: usize = 3;
+/// A deck of all messages with fewer outcomes and faults goes step by step.
+const FEW_STOPS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Pace {
-    /// A slide for each fault, change of role, answer and violation.
+    /// A slide for each episode of a story. Among all messages, one for each outcome and each fault.
     Highlights,
     Steps,
 }
@@ -34,16 +35,21 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     let (from, to) = focused.unwrap_or((picture.from.unwrap_or_default(), picture.to.unwrap_or(end.at)));
     let end = end.min(Key::end_of(to));
     let is_wanted = |now: &Key| now.at >= from && *now <= end && !words::is_start(run, *now);
+    if let Some(story) = screen.story(run).filter(|_| pace == Pace::Highlights) {
+        let moments: Vec<Key> = episodes::moments(run, &story, end).into_iter().filter(is_wanted).collect();
+        return if moments.is_empty() { vec![end] } else { moments };
+    }
+
     let steps = std::iter::successors(trace.step(Key::START), |&now| trace.step(now));
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
-    let mut moments: Vec<Key> = trace.notable().into_iter().filter(is_wanted).collect();
+    let mut moments: Vec<Key> = Story::of(trace).stops().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
         moments = steps.iter().map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
         // Cuts and bars may reach past the last event.
         moments.pop();
         moments.push(end);
-    } else if pace == Pace::Steps || (moments.len() < FEW_HIGHLIGHTS && steps.len() <= MAX_SLIDES) {
+    } else if pace == Pace::Steps || (moments.len() < FEW_STOPS && steps.len() <= MAX_SLIDES) {
         moments = steps;
     } else {
         moments.extend(steps.last().filter(|&last| Some(last) > moments.last()));
@@ -61,14 +67,25 @@ impl SlideMaker<'_> {
         screen: &Screen,
         moments: &[Key],
     ) -> Vec<Slide> {
+        let story = screen.story(run);
         let draft = |&now: &Key| {
-            let mut slide = words::slide(run, now);
+            let mut slide = match &story {
+                Some(story) => words::episode_slide(run, story, now),
+                None => words::slide(run, now),
+            };
             slide.footer = format!("{label} · {}", words::time(run, now));
             slide.link = self.link(document, now);
             Draft { tells_last_event: true, ..Draft::new(slide, screen.clone(), now) }
         };
-        let mut drafts: Vec<Draft> = moments.iter().take(MAX_SLIDES).map(draft).collect();
+        let drafts: Vec<Draft> = moments.iter().take(MAX_SLIDES).map(draft).collect();
+        let Some(story) = &story else { return self.all_messages(run, screen, drafts) };
 
+        // A story has all lanes. If they are too many, a slide shows those that its outcome is about.
+        let slides = Pages { run, story, screen, theme: self.theme }.slides(&drafts);
+        if slides.iter().any(Slide::holds_figure) { slides } else { self.all_messages(run, screen, drafts) }
+    }
+
+    fn all_messages(&self, run: &dyn Session, screen: &Screen, mut drafts: Vec<Draft>) -> Vec<Slide> {
         // A sketch or a chosen focus keeps one layout, if that fits.
         let view = &screen.picture.view;
         let is_sketch = run.trace().is_sketch();
@@ -96,7 +113,7 @@ impl SlideMaker<'_> {
         draw(run, &drafts, self.theme).into_iter().flatten().collect()
     }
 
-    pub(super) fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
+    pub(super) fn story(&self, label: &str, story: &crate::Story) -> Result<Vec<Slide>, String> {
         let moments: Vec<Key> =
             story.stops.iter().map(|stop| stop.document.playhead.unwrap_or(Key::START)).collect();
         let mut drafts = Vec::new();

@@ -1,5 +1,6 @@
 //! Sentences about a run's events and script entries, without the ids that mean nothing to an audience.
 
+use lightcone_diagram::story::Story;
 use lightcone_diagram::table;
 use lightcone_diagram::text::brief;
 use lightcone_formats::slides::Slide;
@@ -34,31 +35,83 @@ pub(super) fn entry(run: &dyn Session, entry: &Entry) -> String {
     format!("{}: {}.", brief(entry.at), entry.action.sentence(&Names(run)))
 }
 
-/// A slide whose title and notes tell the last event.
+/// A slide whose title and notes tell the last event. In a sketch, that is the last one of its time that has words.
 pub(super) fn slide(run: &dyn Session, now: Key) -> Slide {
-    let Some((id, event)) = last_event(run, now) else {
+    let trace = run.trace();
+    let Some((last, event)) = last_event(run, now) else {
         return Slide::new("Nothing has happened yet", Vec::new());
     };
+    let earlier = trace.order()[..trace.count_until(now)].iter().copied().rev();
+    let mut simultaneous = earlier.take_while(|&id| trace.event(id).is_some_and(|it| it.at() == event.at()));
+    let id = simultaneous.find(|&id| !is_blank(run, id) || note(run, id).is_some()).unwrap_or(last);
+
+    let note =
+        note(run, id).filter(|note| is_short(note) || is_blank(run, id)).map(|note| match is_short(&note) {
+            true => note,
+            false => note.chars().take(MAX_TITLE).chain(['…']).collect(),
+        });
+    let title = violation(run, id).or(note).unwrap_or_else(|| event_title(run, id));
+    let mut slide = Slide::new(&title, Vec::new());
+    slide.notes = notes(run, id, now);
+    slide
+}
+
+/// A slide whose title is the heading of the episode that reaches `now`. Its notes begin with that episode's faults.
+pub(super) fn episode_slide(run: &dyn Session, story: &Story, now: Key) -> Slide {
+    let mut episodes = story.episodes(now);
+    let mut slide = slide(run, now);
+    if let Some(episode) = episodes.pop_if(|last| last.end() == now) {
+        slide.title = episode.heading(run).to_string();
+        slide.notes = notes(run, episode.event(), now);
+        slide.notes.extend(violation(run, episode.event()));
+    }
+
+    let before = episodes.last().map(|episode| episode.end());
+    let faults = story.faults(now).iter().filter(|&&(at, _)| Some(at) > before);
+    slide.notes.splice(..0, faults.map(|&(at, id)| format!("{}: {}", time(run, at), event_title(run, id))));
+    slide
+}
+
+/// One line on an event: the script entry that caused it, the protocol's own reason, or else its trigger.
+pub fn event_title(run: &dyn Session, id: EventId) -> String {
+    let Some(event) = run.trace().event(id) else { return String::new() };
+    if is_blank(run, id) {
+        return format!("{} takes a step", Names(run).node(id.node));
+    }
+
     let is_cause = |entry: &&Entry| matches!(event.cause, Cause::Entry(id) if id == entry.id);
     let action = run.scenario().script.iter().find(is_cause).and_then(|entry| match entry.action {
         Action::Partition { .. } if entry.at < event.at() => Some("The partition heals".to_owned()),
         Action::CrashInside { .. } => None,
         _ => (entry.at == event.at()).then(|| entry.action.sentence(&Names(run))),
     });
-    let violation = run.trace().violations().iter().find(|violation| violation.event == id);
-    let violation = violation.map(|violation| format!("Violated: {}", violation.text));
-    let reasons = run.explain(id).unwrap_or_default().notes;
-    let reason = reasons.first().filter(|reason| reason.chars().count() <= MAX_TITLE).cloned();
-    let note = run.scenario().script.iter().find_map(|entry| match &entry.action {
-        Action::Note { event, text } if *event == id && text.chars().count() <= MAX_TITLE => {
-            Some(text.replace('\n', " "))
-        }
+    let reason = || run.explain(id)?.notes.into_iter().next().filter(|reason| is_short(reason));
+    action.or_else(reason).unwrap_or_else(|| table::title(run, id))
+}
+
+fn is_short(text: &str) -> bool {
+    text.chars().count() <= MAX_TITLE
+}
+
+/// Whether this is a sketch's event with neither a label nor a message.
+fn is_blank(run: &dyn Session, id: EventId) -> bool {
+    run.trace().is_sketch() && run.words(id) == Some("local event")
+}
+
+fn note(run: &dyn Session, id: EventId) -> Option<String> {
+    run.scenario().script.iter().find_map(|entry| match &entry.action {
+        Action::Note { event, text } if *event == id => Some(text.replace('\n', " ")),
         _ => None,
-    });
-    let title = violation.or(note).or(action).or(reason).unwrap_or_else(|| table::title(run, id));
-    let mut slide = Slide::new(&title, Vec::new());
-    slide.notes = [vec![table::sentence(run, id, now)], reasons].concat();
-    slide
+    })
+}
+
+fn violation(run: &dyn Session, id: EventId) -> Option<String> {
+    let violation = run.trace().violations().iter().find(|violation| violation.event == id)?;
+    Some(format!("Violated: {}", violation.text))
+}
+
+fn notes(run: &dyn Session, id: EventId, now: Key) -> Vec<String> {
+    [vec![table::sentence(run, id, now)], run.explain(id).unwrap_or_default().notes].concat()
 }
 
 /// The message that the last event handled, if the slide's title has its label.

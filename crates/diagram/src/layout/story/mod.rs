@@ -84,7 +84,7 @@ pub struct Column {
     pub(crate) lines: Vec<Line>,
     pub(crate) is_violation: bool,
     /// The event that the heading is about.
-    pub(crate) event: Option<EventId>,
+    pub event: Option<EventId>,
     /// The across coordinates of the outermost lanes that take part.
     pub(crate) reach: (f64, f64),
 }

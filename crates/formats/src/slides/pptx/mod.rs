@@ -2,6 +2,7 @@
 //!
 //! Keynote refuses notes unless the presentation lists a notes master, and that master has a theme of its own.
 
+mod arrows;
 mod masters;
 mod shapes;
 

@@ -4,6 +4,7 @@ use lightcone_diagram::text::bold_width;
 use lightcone_diagram::{Anchor, escape_markup};
 
 use super::LINK_RELATION;
+use super::arrows::{Piece, joined};
 use crate::drawing::{Bounds, Form, Mark, Paint, Segment, Style, Text, bounds};
 use crate::slides::{GAP, LEADING, Role, TextBox};
 
@@ -91,13 +92,14 @@ impl ShapeTree {
         if marks.is_empty() {
             return;
         }
-        self.open_group("Figure", description, marks);
-        for group in marks.chunk_by(|one, next| one.group == next.group) {
-            if let [mark] = group {
-                self.mark(mark);
+        let pieces = joined(marks);
+        self.open_group("Figure", description, &pieces);
+        for group in pieces.chunk_by(|one, next| one.mark.group == next.mark.group) {
+            if let [piece] = group {
+                self.piece(piece);
             } else {
-                self.open_group(&group[0].group, "", group);
-                group.iter().for_each(|mark| self.mark(mark));
+                self.open_group(&group[0].mark.group, "", group);
+                group.iter().for_each(|piece| self.piece(piece));
                 self.xml += "</p:grpSp>";
             }
         }
@@ -105,10 +107,10 @@ impl ShapeTree {
     }
 
     /// Opens a group whose members keep the slide's coordinates.
-    fn open_group(&mut self, name: &str, description: &str, marks: &[Mark]) {
-        let corners = marks
+    fn open_group(&mut self, name: &str, description: &str, pieces: &[Piece]) {
+        let corners = pieces
             .iter()
-            .map(|mark| room(&mark.form))
+            .map(|piece| room(&piece.mark.form))
             .flat_map(|[left, top, right, bottom]| [(left, top), (right, bottom)]);
         let ((offset, extent), identity) =
             (offset_and_extent(bounds(corners)), self.identity(name, description));
@@ -118,7 +120,7 @@ impl ShapeTree {
         );
     }
 
-    fn mark(&mut self, Mark { name, form, style, .. }: &Mark) {
+    fn piece(&mut self, Piece { mark: Mark { name, form, style, .. }, line_end }: &Piece) {
         let room = room(form);
         let preset = |name: &str, values: &str| {
             format!(r#"<a:prstGeom prst="{name}"><a:avLst>{values}</a:avLst></a:prstGeom>"#)
@@ -138,12 +140,26 @@ impl ShapeTree {
                         u8::from(to.0 < from.0),
                         u8::from(to.1 < from.1)
                     );
-                    frame(room, &flips) + &preset("line", "")
+                    frame(room, &flips)
+                        + &preset(if line_end.is_some() { "straightConnector1" } else { "line" }, "")
                 }
                 _ => frame(room, "") + &freeform(segments, room),
             },
         };
-        self.shape(name, "<p:cNvSpPr/><p:nvPr/>", &(geometry + &fill(style.fill) + &stroke(style)), "");
+
+        let properties =
+            geometry + &fill(style.fill) + &stroke(style, line_end.as_deref().unwrap_or_default());
+        match line_end {
+            Some(_) => self.connector(name, &properties),
+            None => self.shape(name, "<p:cNvSpPr/><p:nvPr/>", &properties, ""),
+        }
+    }
+
+    fn connector(&mut self, name: &str, properties: &str) {
+        let identity = self.identity(name, "");
+        self.xml += &format!(
+            "<p:cxnSp><p:nvCxnSpPr>{identity}<p:cNvCxnSpPr/><p:nvPr/></p:nvCxnSpPr><p:spPr>{properties}</p:spPr></p:cxnSp>"
+        );
     }
 
     fn label(&mut self, text: &Text, room: Bounds, style: &Style) {
@@ -242,7 +258,7 @@ fn fill(paint: Option<Paint>) -> String {
 }
 
 /// Dashes are the nearest preset, which PowerPoint's menu can show and change.
-fn stroke(style: &Style) -> String {
+fn stroke(style: &Style, line_end: &str) -> String {
     let dashes = match style.dashes.first().map(|dash| dash / style.width) {
         None => "solid",
         Some(..1.7) => "dot",
@@ -251,7 +267,7 @@ fn stroke(style: &Style) -> String {
     };
     let cap = if style.has_round_caps { "rnd" } else { "flat" };
     format!(
-        r#"<a:ln w="{}" cap="{cap}">{}<a:prstDash val="{dashes}"/><a:round/></a:ln>"#,
+        r#"<a:ln w="{}" cap="{cap}">{}<a:prstDash val="{dashes}"/><a:round/>{line_end}</a:ln>"#,
         emu(style.width),
         fill(style.stroke)
     )

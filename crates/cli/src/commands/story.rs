@@ -1,0 +1,71 @@
+//! `lightcone story`
+
+use std::io::{self, Write};
+
+use lightcone_diagram::story::{Episode, Story};
+use lightcone_lectures::deck::event_title;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::session::Session;
+use serde_json::{Value, json};
+
+use crate::Streams;
+use crate::failure::{Code, Failure, unless_closed};
+use crate::simulation::Simulation;
+
+struct Line {
+    at: Key,
+    event: EventId,
+    /// The name in JSON, and the sign in text.
+    kind: (&'static str, char),
+    text: String,
+}
+
+pub(super) fn run(
+    simulation: &Simulation<'_>,
+    json: bool,
+    streams: &mut Streams<'_>,
+) -> Result<Code, Failure> {
+    simulation.needs(50, 50, "tell its story")?;
+    let run = simulation.session.as_ref();
+    let story = Story::of(run.trace());
+    if story.is_empty() {
+        writeln!(streams.err, "lightcone: this run has no outcome. `lightcone run` prints its events")?;
+    }
+
+    unless_closed(print(&lines(run, &story, simulation.end()), json, streams.out))?;
+    Ok(simulation.conclude(streams.err)?)
+}
+
+fn lines(run: &dyn Session, story: &Story, end: Key) -> Vec<Line> {
+    let of_fault = |&(at, event): &(Key, EventId)| Line {
+        at,
+        event,
+        kind: ("fault", '*'),
+        text: event_title(run, event),
+    };
+    let of_episode = |episode: Episode<'_>| Line {
+        at: episode.end(),
+        event: episode.event(),
+        kind: if episode.rank() == Rank::Violation { ("violation", '!') } else { ("episode", ' ') },
+        text: episode.heading(run).to_string(),
+    };
+
+    let mut lines: Vec<Line> = story.faults(end).iter().map(of_fault).collect();
+    lines.extend(story.episodes(end).into_iter().map(of_episode));
+    lines.sort_by_key(|line| line.at);
+    lines
+}
+
+fn print(lines: &[Line], as_json: bool, out: &mut dyn Write) -> io::Result<()> {
+    if as_json {
+        let object = |Line { at, event, kind: (kind, _), text }: &Line| json!({ "at_ns": at.at.0, "kind": kind, "event": event.to_string(), "text": text });
+        return writeln!(out, "{:#}", json!({ "story": lines.iter().map(object).collect::<Value>() }));
+    }
+
+    for Line { at, kind: (_, sign), text, .. } in lines {
+        writeln!(out, "{:8.3} s {sign} {text}", at.at.0 as f64 / 1e9)?;
+    }
+    Ok(())
+}

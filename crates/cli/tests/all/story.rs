@@ -1,0 +1,167 @@
+//! A run's story as text, as one slide and as a deck.
+
+use serde_json::{Value, json};
+
+use crate::common::{TempFile, drawn, lightcone, lightcone_reading, printed};
+use crate::legible::deck;
+use crate::slides::{slides, unzipped, values, written};
+
+/// Raft's leader is cut off with one follower, each side gets a write, and after the heal a follower crashes.
+fn minority(name: &str) -> TempFile {
+    let mut scenario: Value =
+        serde_json::from_str(&printed(&["scenario", "raft", "--until", "1700ms"])).unwrap();
+    scenario["workload"]["clients"] = json!(2);
+    scenario["workload"]["start"] = json!("99s");
+    scenario["script"] = json!([
+        { "id": 1, "at": "518ms", "do": "partition", "groups": [["C", "E", "c1"], ["A", "B", "D", "c2"]] },
+        { "id": 2, "at": "530ms", "do": "op", "client": "c1", "op": "put x 1", "node": "C" },
+        { "id": 3, "at": "1100ms", "do": "op", "client": "c2", "op": "put x 2", "node": "B" },
+        { "id": 4, "at": "1400ms", "do": "heal" },
+        { "id": 5, "at": "1700ms", "do": "crash", "node": "E" },
+    ]);
+    TempFile::new(&format!("minority-{name}.json"), &scenario.to_string())
+}
+
+fn story(source: &str) -> Vec<Value> {
+    let whole: Value = serde_json::from_str(&printed(&["story", source, "--json"])).unwrap();
+    whole["story"].as_array().unwrap().clone()
+}
+
+fn is_story(svg: &str) -> bool {
+    svg.contains("class=\"episode-title")
+}
+
+#[test]
+fn the_headings_are_printed_with_the_faults_between_them() {
+    let file = minority("text");
+    let text = printed(&["story", file.path()]);
+    let places = [" s   C ", "0.518 s * ", " s   B ", "1.400 s * ", "C steps down", "1.700 s * "]
+        .map(|part| text.find(part));
+    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+
+    let lines = story(file.path());
+    assert_eq!(lines.len(), text.lines().count());
+    for (line, printed) in lines.iter().zip(text.lines()) {
+        assert!(printed.ends_with(line["text"].as_str().unwrap()), "{line}");
+        assert_eq!(line["kind"] == "fault", printed.contains(" s * "), "{line}");
+    }
+}
+
+#[test]
+fn a_run_without_an_outcome_says_so_and_is_drawn_with_all_messages() {
+    let said = lightcone(&["story", "#raft?until=50ms"]);
+    assert!(said.code == 0 && said.out.is_empty() && said.err.contains("no outcome"), "{said:?}");
+
+    let draw = |more: &[&str]| {
+        lightcone(&[&["draw", "#raft?until=50ms", "--size", "slide", "-o", "-"], more].concat())
+    };
+    assert_eq!(draw(&[]).out, draw(&["--view", "space-time"]).out);
+    assert_eq!(draw(&["--view", "story"]).code, 2);
+}
+
+#[test]
+fn a_deck_has_a_slide_for_each_heading_and_one_for_the_last_fault() {
+    let file = minority("deck");
+    let mut lines = story(file.path());
+    lines.retain(|line| line["kind"] == "episode" || line["at_ns"] == 1_700_000_000);
+
+    let (slides, warnings) = deck("story", "", &["draw", file.path()]);
+    let titles: Vec<&str> = slides.iter().map(|slide| slide.title.as_str()).collect();
+    assert_eq!(titles, lines.iter().map(|line| line["text"].as_str().unwrap()).collect::<Vec<_>>());
+    assert_eq!(warnings, "");
+    assert!(slides.iter().all(|slide| slide.shows("log")), "{slides:?}");
+    assert!(slides.last().unwrap().shows("crash"), "{slides:?}");
+}
+
+#[test]
+fn a_deck_reveals_its_arrows_in_place_and_each_is_one_connector() {
+    let parts = unzipped(&written("story-arrows.pptx", &["draw", "2pc", "--until", "1s"]));
+    let arrows = |slide: &str| -> Vec<(String, i64)> {
+        assert!(
+            !values(slide, "cNvPr", "name")
+                .iter()
+                .any(|name| name == "head" || name.starts_with("last head"))
+        );
+        let arrow = |xml: &str| {
+            let between = |from, to| xml.split_once(from).unwrap().1.split_once(to).unwrap().0;
+            assert!(between("<a:ln ", "</a:ln>").contains("<a:tailEnd "));
+            (between("name=\"", "\"").to_owned(), between("<a:off x=\"", "\"").parse().unwrap())
+        };
+        slide.split("<p:cxnSp>").skip(1).map(arrow).collect()
+    };
+
+    let [first, second] = [0, 1].map(|index| arrows(slides(&parts)[index]));
+    assert!(!first.is_empty() && first.len() < second.len());
+    assert!(first.iter().all(|arrow| second.contains(arrow)), "{first:?} {second:?}");
+}
+
+#[test]
+fn a_slide_has_the_rule_of_its_outcome_or_no_box() {
+    let file = minority("rule");
+    for view in ["story", "space-time"] {
+        let (slides, _) = deck("story-rule", "", &["draw", file.path(), "--rule", "--view", view]);
+        assert!(slides[0].shows("The rule that C follows"), "{slides:?}");
+        assert!(!slides.iter().any(|slide| slide.shows("No rule ran")), "{slides:?}");
+
+        let committed = slides.iter().find(|slide| slide.title.starts_with("x=2"));
+        assert!(view != "story" || committed.unwrap().shows("The rule that B follows"), "{slides:?}");
+    }
+}
+
+#[test]
+fn no_slide_is_titled_local_event() {
+    let sketch =
+        format!("nodes A, B, C\nA@1 -> B@2: hi\nC@2:\nC@3:\nnote A@4: {}\n", "far too long ".repeat(15));
+    let (slides, _) = deck("blank", &sketch, &["draw", "-"]);
+    assert_eq!(slides[1].title, "B: receives hi from A");
+    assert_eq!(slides[2].title, "C takes a step");
+    assert!(slides[3].title.starts_with("far too long") && slides[3].title.ends_with('…'), "{slides:?}");
+}
+
+#[test]
+fn the_slide_of_paxos_has_both_phases() {
+    let svg = printed(&["draw", "paxos", "--size", "slide", "-o", "-"]);
+    for label in [">prepare", ">promise", ">accept ", "chosen"] {
+        assert!(is_story(&svg) && svg.contains(label), "{label}");
+    }
+}
+
+#[test]
+fn the_slide_of_a_long_run_counts_the_episodes_that_it_leaves_out() {
+    let svg = printed(&["draw", "raft", "--size", "slide", "-o", "-"]);
+    let later = story("raft").len() - svg.matches("class=\"episode-border").count();
+    assert!(svg.contains(&format!(">Not shown: {later} episodes after ")), "{later}");
+}
+
+#[test]
+fn flags_and_saved_views_keep_all_messages() {
+    let draw =
+        |source, more: &[&str]| drawn(&[&["draw", source, "--size", "slide", "-o", "-"], more].concat());
+    assert!(is_story(&draw("#2pc?until=1s", &[])));
+    for flags in [["--focus", "auto"], ["--from", "0ms"], ["--view", "space-time"], ["--scale", "true"]] {
+        assert!(!is_story(&draw("#2pc?until=1s", &flags)), "{flags:?}");
+    }
+
+    let saved = printed(&["link", "#2pc?until=1s"]);
+    for link in ["#2pc?until=1s&view.labels=kinds", saved.trim()] {
+        assert!(!is_story(&draw(link, &[])) && is_story(&draw(link, &["--view", "story"])), "{link}");
+    }
+    let said = lightcone(&["draw", "2pc", "--view", "story", "--focus", "auto", "-o", "-"]);
+    assert!(said.code == 2 && said.err.contains("does not go with --focus"), "{said:?}");
+}
+
+#[test]
+fn a_hunted_failure_opens_as_a_story_that_ends_in_its_violation() {
+    let said = lightcone(&["hunt", "2pc", "--set", "variant=decide-alone", "--json"]);
+    let found = &serde_json::from_str::<Value>(&said.out).unwrap()["found"];
+    let link = found["link"].as_str().unwrap();
+
+    let of_link = lightcone(&["draw", link, "-o", "-"]);
+    let of_file =
+        lightcone_reading(&found["scenario"].to_string(), &["draw", "-", "--size", "slide", "-o", "-"]);
+    for svg in [of_link.out, of_file.out] {
+        assert!(svg.contains("class=\"episode-title broken"));
+    }
+    let said = lightcone(&["story", link]);
+    assert!(said.code == 1 && said.out.contains(" s ! "), "{said:?}");
+}

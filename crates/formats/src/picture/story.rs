@@ -1,0 +1,146 @@
+//! A run's story as a picture: its room, and the episodes that a single slide shows.
+
+use std::rc::Rc;
+
+use lightcone_diagram::story::Story;
+use lightcone_diagram::text::brief;
+use lightcone_diagram::{AUTO_STATE, Anchor, Flow, Fold, Layer, Layout, Scene, Telling};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+use super::screen::Extras;
+use super::views::Pen;
+use super::{Picture, PictureLayout, Screen, Size, fit};
+
+/// The height of the line that says what a slide leaves out, in em.
+const FOOT: f64 = 1.8;
+/// A slide of a whole run ends within so many episodes of the one that it is about.
+const MAX_EPISODES: usize = 16;
+
+impl Screen {
+    /// The run's story, if this screen shows it. Sketches, logs and runs without outcomes have none.
+    pub fn story(&self, session: &dyn Session) -> Option<Story> {
+        let view = &self.picture.view;
+        let is_wanted = self.shows_story && view.focus.is_none() && !view.overview;
+        let is_simulated = !is_recorded(session.scenario()) && !session.trace().is_sketch();
+        (is_wanted && is_simulated && self.is_diagram(session))
+            .then(|| Story::of(session.trace()))
+            .filter(|story| !story.is_empty())
+    }
+
+    /// Computes one layout for all episodes of `page`. An earlier moment reveals a part of them.
+    pub fn lay_story(&self, session: &dyn Session, story: &Story, page: &Telling) -> PictureLayout {
+        self.lay_by(session, |picture| picture.lay_story(session, story, page, None))
+    }
+
+    /// Divides the episodes of `whole` into pictures in which none folds.
+    pub fn story_pages(&self, session: &dyn Session, story: &Story, whole: &Telling) -> Vec<Telling> {
+        let layout = self.lay_story(session, story, whole).layout;
+        Layout::story_pages(session, story, whole, layout.view(), layout.space())
+    }
+
+    /// The story up to `now`. A slide of a whole run may end sooner, and then says so.
+    pub(super) fn still_story(&self, session: &dyn Session, story: &Story, now: Key) -> PictureLayout {
+        let Picture { size, from, to, .. } = self.picture;
+        let mut telling = Telling::at(to.map_or(now, |to| now.min(Key::end_of(to))));
+        telling.fills = true;
+        if let Some(before) = from.and_then(|from| from.0.checked_sub(1)) {
+            telling.from = Key::end_of(Ns(before));
+        }
+
+        let mut foot = None;
+        if size == Size::Slide && from.or(to).is_none() && session.trace().step(now).is_none() {
+            telling.now = self.end_of_slide(session, story, telling).unwrap_or(now);
+            foot = later(story, telling.now, now);
+        }
+        self.lay_by(session, |picture| picture.lay_story(session, story, &telling, foot))
+    }
+
+    /// A slide ends at the first violation. Otherwise it goes on while the first turn after a fault keeps its heading,
+    /// or in a run without faults, while the opening keeps its arrows.
+    fn end_of_slide(&self, session: &dyn Session, story: &Story, whole: Telling) -> Option<Key> {
+        let episodes = story.episodes(whole.now);
+        if let Some(broken) = episodes.iter().find(|episode| episode.rank() == Rank::Violation) {
+            return Some(broken.end());
+        }
+
+        let faults = story.faults(whole.now);
+        let fault = faults.iter().map(|&(at, _)| at).find(|fault| fault.at > Ns::ZERO);
+        let after = episodes.partition_point(|it| Some(it.end()) < fault).min(episodes.len().checked_sub(1)?);
+        let turn = fault.and_then(|_| episodes[after..].iter().position(|it| it.rank() == Rank::Turn));
+        let rest = &episodes[after + turn.unwrap_or(0)..];
+
+        let is_news = |rank: Rank| rank > Rank::Background || rest[0].rank() <= Rank::Background;
+        let news = rest.iter().take(MAX_EPISODES).filter(|episode| is_news(episode.rank()));
+        let last = rest.last().map(|last| last.end()).max(faults.last().map(|&(at, _)| at));
+        let ends = news.map(|episode| episode.end()).chain(last.filter(|_| rest.len() <= MAX_EPISODES));
+
+        let most = if fault.is_some() { Fold::Narrow } else { Fold::Open };
+        let keeps_first = |&end: &Key| {
+            let mut telling = whole;
+            telling.now = end;
+            let laid = self.lay_story(session, story, &telling);
+            laid.columns().iter().any(|column| column.first == rest[0].first() && column.fold <= most)
+        };
+        ends.take_while(keeps_first).last()
+    }
+}
+
+/// A sentence that counts the episodes and faults between `shown` and `end`, if there are any.
+fn later(story: &Story, shown: Key, end: Key) -> Option<String> {
+    let counts = [
+        (story.episodes(end).len() - story.episodes(shown).len(), "episode"),
+        (story.faults(end).len() - story.faults(shown).len(), "fault event"),
+    ];
+    let words = counts
+        .into_iter()
+        .filter(|&(count, _)| count > 0)
+        .map(|(count, noun)| format!("{count} {noun}{}", if count == 1 { "" } else { "s" }));
+    let words = words.reduce(|one, other| format!("{one} and {other}"))?;
+    Some(format!("Not shown: {words} after {}", brief(shown.at)))
+}
+
+impl Picture {
+    fn lay_story(
+        &self,
+        session: &dyn Session,
+        story: &Story,
+        telling: &Telling,
+        foot: Option<String>,
+    ) -> PictureLayout {
+        let mut view = self.sized_view();
+        view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
+        if foot.is_some() {
+            view.flow = Flow::LeftToRight;
+        }
+
+        let room = self.size.room();
+        let mut space = fit::frame(session, &view, room, self.size.width());
+        space.across_px -= foot.as_ref().map_or(0.0, |_| foot_px(view.text_px));
+        let layout = Layout::story(None, session, story, telling, &view, space);
+
+        PictureLayout {
+            part: fit::part(&layout, (None, None)),
+            sheet: room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills)),
+            layout,
+            theme: self.theme,
+            ends: (telling.from, telling.now),
+            extras: Extras { latest: Some(telling.now), foot, ..Extras::default() },
+        }
+    }
+}
+
+fn foot_px(text_px: f64) -> f64 {
+    (FOOT * text_px).ceil()
+}
+
+/// Makes a horizontal scene one line taller, and writes `text` there.
+pub(super) fn append_foot(scene: &mut Scene, text: &str, text_px: f64) {
+    let mut pen = Pen::default();
+    pen.text("state-aside", (0.0, scene.height + 1.2 * text_px), Anchor::Start, text_px, text);
+    scene.height += foot_px(text_px);
+    scene.layers.push(Layer { name: "foot", chunk: 0, shapes: Rc::new(pen.0) });
+}

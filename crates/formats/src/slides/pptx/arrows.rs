@@ -1,0 +1,74 @@
+//! Joins each arrow's line and head, so that PowerPoint gets one connector whose end can be dragged.
+
+use crate::drawing::{Form, Mark, Point, Segment};
+
+/// The last message is drawn a second time, heavier. The tips of both arrows are at most this far apart, in px.
+const SAME_TIP_PX: f64 = 4.0;
+/// A line end of medium size is three times as long as its line is wide, and a large one five times.
+const LARGE_FROM: f64 = 4.0;
+
+/// A mark, or an arrow's line up to its tip.
+pub(super) struct Piece {
+    pub mark: Mark,
+    /// The arrow's head in DrawingML.
+    pub line_end: Option<String>,
+}
+
+pub(super) fn joined(marks: &[Mark]) -> Vec<Piece> {
+    let mut pieces: Vec<Piece> = Vec::new();
+    let mut marks = marks.iter().peekable();
+    while let Some(mark) = marks.next() {
+        let Some(mut arrow) = marks.peek().and_then(|head| arrow(mark, head)) else {
+            pieces.push(Piece { mark: mark.clone(), line_end: None });
+            continue;
+        };
+        marks.next();
+
+        if mark.name == "last arrow"
+            && let Some(below) = pieces.iter().position(|piece| piece.is_covered_by(&arrow))
+        {
+            arrow.mark.name = pieces.remove(below).mark.name;
+        }
+        pieces.push(arrow);
+    }
+    pieces
+}
+
+impl Piece {
+    fn is_covered_by(&self, arrow: &Piece) -> bool {
+        let both = ends(&self.mark).zip(ends(&arrow.mark)).filter(|_| self.line_end.is_some());
+        both.is_some_and(|(own, other)| own.0 == other.0 && distance(own.1, other.1) <= SAME_TIP_PX)
+    }
+}
+
+/// One arrow, if `head` is a triangle in which `line` ends.
+fn arrow(line: &Mark, head: &Mark) -> Option<Piece> {
+    let (from, to) = ends(line).filter(|_| line.group == head.group)?;
+    let Form::Path(outline) = &head.form else { return None };
+    let [Segment::Move(tip), Segment::Line(corner), Segment::Line(_), Segment::Close] = outline[..] else {
+        return None;
+    };
+    let length = distance(tip, corner);
+    if distance(to, tip) > length || !head.name.contains("head") {
+        return None;
+    }
+
+    // DrawingML has no hollow triangle, so a hollow head becomes an open one.
+    let is_filled = head.style.stroke.is_none() || head.style.fill == head.style.stroke;
+    let kind = if is_filled { "triangle" } else { "arrow" };
+    let size = if length > LARGE_FROM * line.style.width { "lg" } else { "med" };
+    Some(Piece {
+        mark: Mark { form: Form::Path(vec![Segment::Move(from), Segment::Line(tip)]), ..line.clone() },
+        line_end: Some(format!(r#"<a:tailEnd type="{kind}" w="{size}" len="{size}"/>"#)),
+    })
+}
+
+fn ends(mark: &Mark) -> Option<(Point, Point)> {
+    let Form::Path(segments) = &mark.form else { return None };
+    let [Segment::Move(from), Segment::Line(to)] = segments[..] else { return None };
+    Some((from, to))
+}
+
+fn distance(one: Point, other: Point) -> f64 {
+    (one.0 - other.0).hypot(one.1 - other.1)
+}

@@ -1,0 +1,99 @@
+//! The figures of a story. Each page is laid out once, and its slides reveal it an episode at a time.
+
+use lightcone_diagram::story::Story;
+use lightcone_diagram::{Fold, Telling, Theme};
+use lightcone_formats::drawing::Drawing;
+use lightcone_formats::picture::{PictureLayout, Screen};
+use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+
+use super::draft::Draft;
+use super::fit::{TEXT_PX, for_slide, overfull};
+
+/// The end of each episode up to `end`. After the last one come the last fault, and the last event of an exchange
+/// that is still under way.
+pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
+    let trace = run.trace();
+    let fault = story.faults(end).last().map(|&(at, _)| at);
+    let open =
+        trace.last_event(end).filter(|&id| story.is_unfinished(trace, id, end) && !story.is_routine(run, id));
+
+    let mut moments: Vec<Key> = story.episodes(end).iter().map(|episode| episode.end()).collect();
+    for later in [fault, open.and_then(|id| Some(trace.event(id)?.key))] {
+        moments.extend(later.filter(|later| Some(later) > moments.last()));
+    }
+    moments
+}
+
+pub(super) struct Pages<'a> {
+    pub run: &'a dyn Session,
+    pub story: &'a Story,
+    pub screen: &'a Screen,
+    pub theme: Theme,
+}
+
+impl Pages<'_> {
+    /// One slide for each draft, in the largest type that costs neither a page nor a text.
+    pub fn slides(&self, drafts: &[Draft]) -> Vec<Slide> {
+        let mut pages = self.pages(drafts, MIN_TEXT_PX);
+        if let [only] = &mut pages[..] {
+            let mut larger = TEXT_PX.into_iter().filter_map(|text_px| self.whole_page(drafts, text_px));
+            *only = larger.next().unwrap_or(std::mem::take(only));
+        }
+        pages.concat()
+    }
+
+    fn pages(&self, drafts: &[Draft], text_px: f64) -> Vec<Vec<Slide>> {
+        let screen = for_slide(self.screen, Slide::default().room(), text_px);
+        let mut planned = screen.story_pages(self.run, self.story, &self.telling(drafts));
+        // The last page also takes the moments after its last episode.
+        planned.pop();
+
+        let mut pages = Vec::new();
+        let mut rest = drafts;
+        while let Some(first) = rest.first() {
+            let end = planned.iter().map(|page| page.now).find(|&end| end >= first.now);
+            let most = rest.partition_point(|draft| end.is_none_or(|end| draft.now <= end));
+            let fitting = (2..=most).rev().find_map(|count| self.whole_page(&rest[..count], text_px));
+            let page = fitting.unwrap_or_else(|| self.draw(&rest[..1], self.lay(&rest[..1], text_px)));
+
+            rest = &rest[page.len()..];
+            pages.push(page);
+        }
+        pages
+    }
+
+    /// The drafts on one layout, if that folds none of their episodes and holds all texts.
+    fn whole_page(&self, drafts: &[Draft], text_px: f64) -> Option<Vec<Slide>> {
+        let layout = self.lay(drafts, text_px);
+        let is_open = layout.columns().iter().all(|it| it.fold == Fold::Open || it.end < drafts[0].now);
+        is_open.then(|| self.draw(drafts, layout)).filter(|slides| overfull(slides) == 0)
+    }
+
+    /// Begins with the latest episode of the first draft.
+    fn telling(&self, drafts: &[Draft]) -> Telling {
+        let latest = drafts.first().and_then(|first| self.story.episodes(first.now).pop());
+        let mut telling = Telling::at(drafts.last().map_or(Key::START, |last| last.now));
+        telling.from = latest.map_or(Key::START, |episode| episode.first());
+        telling.fills = true;
+        telling
+    }
+
+    fn lay(&self, drafts: &[Draft], text_px: f64) -> PictureLayout {
+        let screen = for_slide(self.screen, Slide::default().room(), text_px);
+        screen.lay_story(self.run, self.story, &self.telling(drafts))
+    }
+
+    fn draw(&self, drafts: &[Draft], mut layout: PictureLayout) -> Vec<Slide> {
+        layout.hide_empty_rule();
+        let draw = |draft: &Draft| {
+            let (scene, sheet) = layout.shapes(self.run, draft.now);
+            let mut slide = draft.slide.clone();
+            slide.figure = Some(Drawing::of(&scene, &sheet, self.theme));
+            slide.unplaced = layout.unplaced(self.run, draft.now);
+            slide
+        };
+        drafts.iter().map(draw).collect()
+    }
+}
