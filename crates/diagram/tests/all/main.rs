@@ -12,6 +12,7 @@ mod differences;
 mod fates;
 mod focus;
 mod groups;
+mod headings;
 mod illustrations;
 mod labels;
 mod layout;

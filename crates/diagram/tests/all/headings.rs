@@ -1,0 +1,446 @@
+//! The headings that protocols declare: the stories that they tell, and their truth.
+
+use std::collections::BTreeMap;
+
+use lightcone_diagram::story::Story;
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::program;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use serde_json::{Value, json};
+
+use crate::common::run;
+
+/// Two seconds with two clients, in which only the script makes calls.
+fn scripted(protocol: &str, nodes: u16, script: &[Value]) -> Scenario {
+    let mut scenario = (lightcone_protocols::find(protocol).unwrap().scenario)(Some(nodes));
+    scenario.until = Ns::s(2);
+    scenario.workload.clients = 2;
+    scenario.workload.ops.clear();
+    scenario.script.clear();
+    script.iter().cloned().fold(scenario, with)
+}
+
+fn with(mut scenario: Scenario, mut entry: Value) -> Scenario {
+    entry["id"] = json!(scenario.script.len() + 1);
+    scenario.script.push(serde_json::from_value(entry).unwrap());
+    scenario
+}
+
+fn call(at: &str, client: &str, op: &str, node: &str) -> Value {
+    json!({ "at": at, "do": "op", "client": client, "op": op, "node": node })
+}
+
+/// C leads, and is cut off with E. Each side gets a write.
+fn minority(protocol: &str) -> Scenario {
+    let script = [
+        json!({ "at": "500ms", "do": "partition", "groups": [["C", "E", "c1"], ["A", "B", "D", "c2"]] }),
+        call("550ms", "c1", "put x 1", "C"),
+        call("1100ms", "c2", "put x 2", "B"),
+        json!({ "at": "1400ms", "do": "heal" }),
+    ];
+    Scenario { until: Ns::ms(1_540), ..scripted(protocol, 5, &script) }
+}
+
+fn headings(session: &dyn Session) -> Vec<String> {
+    let story = Story::of(session.trace());
+    let episodes = story.episodes(Key::end_of(session.scenario().until));
+    episodes.iter().map(|episode| episode.heading(session).to_string()).collect()
+}
+
+/// Every text of `headline` and `toward`. Checks that a replay declares as many as the run has recorded.
+fn declared(session: &dyn Session) -> Vec<(EventId, String)> {
+    let mut all = Vec::new();
+    for &event in session.trace().order() {
+        let texts = session.headlines(event);
+        let recorded = &session.trace().lane(event.node).unwrap().headlines;
+        assert_eq!(texts.len(), recorded.iter().filter(|it| it.event == event.index).count(), "{event}");
+        all.extend(texts.into_iter().map(|text| (event, text)));
+    }
+    all
+}
+
+fn declaring(session: &dyn Session, start: &str) -> Vec<EventId> {
+    declared(session)
+        .into_iter()
+        .filter(|(_, text)| text.starts_with(start))
+        .map(|(event, _)| event)
+        .collect()
+}
+
+#[test]
+fn raft_loses_the_write_of_a_minority() {
+    let session = run(minority("raft"));
+    assert_eq!(
+        headings(&*session),
+        [
+            "C wins term 1: with B and E",
+            "x=1 is not committed: 2 of 5 have it",
+            "B wins term 2: with A and D",
+            "x=2 is committed: 3 of 5 have it",
+            "C steps down: and deletes x=1",
+        ]
+    );
+
+    for deletion in ["C deletes x=1", "E deletes x=1"] {
+        let notes = session.explain(declaring(&*session, deletion)[0]).unwrap().notes;
+        assert!(notes[0].contains("deletes its log from 2 on: its entry x=1"), "{notes:?}");
+        assert!(notes.iter().any(|note| note.contains("hears of term 2")), "{notes:?}");
+    }
+}
+
+#[test]
+fn multi_paxos_loses_the_write_of_a_minority() {
+    assert_eq!(
+        headings(&*run(minority("multi_paxos"))),
+        [
+            "C leads with 1.C: B, C and E promise",
+            "x=1 awaits a quorum: C counts 2 of 5",
+            "B leads with 2.B: A, B and D promise",
+            "x=2 is chosen: A, B and D accept",
+            "C steps down: it follows B",
+            "C drops x=1: for x=2 in slot 1"
+        ]
+    );
+}
+
+/// Delivers only these messages, after c1 has asked A for tea and c2 has asked C for coffee.
+fn duel(messages: &[&str]) -> Vec<String> {
+    let mut script = vec![
+        json!({ "at": "1ms", "do": "hold-all", "on": true }),
+        call("2ms", "c1", "propose tea", "A"),
+        call("3ms", "c2", "propose coffee", "C"),
+    ];
+    for (place, message) in (1..).zip(messages) {
+        script.push(json!({ "at": format!("{place}0ms"), "do": "deliver", "message": message }));
+    }
+    headings(&*run(Scenario { until: Ns::ms(150), ..scripted("paxos", 3, &script) }))
+}
+
+#[test]
+fn the_higher_ballot_wins_a_duel() {
+    assert_eq!(
+        duel(&["c1#1", "A#1", "B#1", "c2#1", "C#2", "B#2", "A#3", "C#4", "B#5"]),
+        [
+            "A prepares 1.A: A and B promise",
+            "C prepares 1.C: B and C promise",
+            "B rejects tea: it has promised 1.C",
+            "coffee is chosen: B and C accept",
+        ]
+    );
+}
+
+#[test]
+fn a_later_proposer_adopts_the_accepted_value() {
+    assert_eq!(
+        duel(&["c1#1", "A#1", "B#1", "A#3", "c2#1", "C#2", "B#4"]),
+        ["A prepares 1.A: A and B promise", "C prepares 1.C: and adopts tea"]
+    );
+}
+
+fn transaction() -> Scenario {
+    scripted("2pc", 3, &[call("100ms", "c1", "run", "A")])
+}
+
+/// Crashes the node that declares this heading, within that step.
+fn crashing_at(scenario: Scenario, heading: &str, after: u32) -> Scenario {
+    let session = run(scenario.clone());
+    let event = declaring(&*session, heading)[0];
+    let at = session.trace().event(event).unwrap().at();
+    with(scenario, json!({ "at": at, "do": "crash-inside", "event": event, "after": after }))
+}
+
+#[test]
+fn two_phase_commit_blocks_until_the_coordinator_is_back() {
+    let scenario = crashing_at(transaction(), "A commits", 1);
+    let scenario = with(scenario, json!({ "at": "900ms", "do": "recover", "node": "A" }));
+    assert_eq!(
+        headings(&*run(scenario)),
+        [
+            "C votes yes on t1: and keeps its locks",
+            "A commits t1: all voted yes",
+            "C is blocked on t1: voted yes, no decision",
+            "A resends commit t1: from its log",
+            "B commits t1: A ends its wait",
+            "run → committed t1: for c1"
+        ]
+    );
+}
+
+#[test]
+fn a_clock_that_is_set_back_breaks_a_lease() {
+    let script = [
+        call("1ms", "c1", "write", "A"),
+        json!({ "at": "200ms", "do": "clock", "node": "c1", "offset": -500_000_000 }),
+        call("650ms", "c2", "write", "A"),
+    ];
+    let mut scenario = Scenario { until: Ns::ms(930), ..scripted("lease", 2, &script) };
+    scenario.params.extend([("clock".into(), json!("wall")), ("writes".into(), json!(8))]);
+    assert_eq!(
+        headings(&*run(scenario.clone())),
+        [
+            "c1 is granted lease 1: for 600 ms",
+            "c1 trusts its clock: 828 ms of lease 1 left",
+            "c1's lease 1 expires: on the service's clock",
+            "c2 is granted lease 2: for 600 ms",
+            "“at most one holder” is broken: c1 writes on old lease 1"
+        ]
+    );
+
+    scenario.params.insert("fencing".into(), json!(true));
+    assert_eq!(
+        headings(&*run(scenario.clone())).last().unwrap(),
+        "c1's write is refused: token 1 is older than 2"
+    );
+
+    scenario.params.insert("clock".into(), json!("monotonic"));
+    let session = run(scenario);
+    assert_eq!(declaring(&*session, "c1 trusts"), []);
+    assert_eq!(declaring(&*session, "c1 gives up lease 1").len(), 1);
+}
+
+const COPIES: &str = r#"const disk = durable({ safe: null });
+    let copies;
+    onCall("save", (call, value) => { copies = 1; now(); send(peers, "Copy", { call, value }); });
+    on("Copy", (m, from) => send(from, "Ack", m));
+    on("Ack", ({ call, value }) => {
+      if (++copies < servers.length) return toward(value, `${value} is not safe: ${copies} copies`);
+      cancelTimer("retry");
+      disk.safe = value;
+      headline(value, `${value} is safe: ${copies} copies`);
+      reply(call);
+    });"#;
+
+fn saving(source: &str) -> Scenario {
+    let scenario = program::scenario(lightcone_protocols::find("own").unwrap(), source);
+    with(Scenario { until: Ns::s(1), ..scenario }, call("100ms", "c1", "save tea", "A"))
+}
+
+#[test]
+fn a_program_declares_outcomes_without_changing_its_run() {
+    let scenario = with(saving(COPIES), json!({ "at": "400ms", "do": "crash", "node": "C" }));
+    let scenario = with(scenario, call("500ms", "c1", "save jam", "A"));
+    assert_eq!(headings(&*run(scenario)), ["tea is safe: 3 copies", "jam is not safe: 2 copies"]);
+
+    // A program may have its own functions of these names.
+    let silent = run(saving(&format!("function headline() {{}} const toward = headline; {COPIES}")));
+    assert_eq!(declared(&*silent), []);
+    let end = Key::end_of(Ns::s(1));
+    assert_eq!(silent.hash(end), run(saving(COPIES)).hash(end));
+}
+
+#[test]
+fn a_program_reads_the_clock_only_where_it_calls_now() {
+    let session = run(saving(COPIES));
+    let readers = session.trace().order().iter().filter(|&&event| session.reads_clock(event));
+    assert_eq!(readers.map(ToString::to_string).collect::<Vec<_>>(), ["A:2"]);
+}
+
+#[test]
+fn a_program_is_told_what_is_wrong_with_its_headline() {
+    let entry = lightcone_protocols::find("own").unwrap();
+    for (source, complaint) in [
+        (r#"headline("tea is chosen")"#, "`headline(topic, text)` needs a text such as"),
+        (r#"toward(1, " ")"#, "`toward(topic, text)` needs a text such as"),
+        (r#"headline([1], "won")"#, "needs a string or a number as its topic, but got [1]"),
+        (r#"headline(1, "won", "big")"#, r#"needs "turn", "step" or nothing"#),
+        (r#"toward(1, "won", "step")"#, "needs no third argument"),
+        (r#"role(() => headline(1, "won"))"#, "only looks at state, so it cannot call `headline`"),
+    ] {
+        let error = (entry.start)(saving(source)).err().unwrap().to_string();
+        assert!(error.contains(complaint) && error.to_lowercase().contains("line 1"), "{error}");
+    }
+}
+
+#[test]
+fn a_crash_inside_a_step_keeps_a_headline_only_after_its_write() {
+    let mut unforced = transaction();
+    unforced.params.insert("variant".into(), json!("decision-not-forced"));
+
+    for (scenario, heading, effects) in
+        [(transaction(), "A commits", 1), (unforced, "A commits", 1), (saving(COPIES), "tea is safe", 2)]
+    {
+        let told = |after| declaring(&*run(crashing_at(scenario.clone(), heading, after)), heading).len();
+        assert_eq!([told(effects - 1), told(effects)], [0, 1], "{heading}");
+    }
+}
+
+#[test]
+fn a_step_on_a_slow_disk_declares_once_when_it_has_written() {
+    let slow = json!({ "at": "1300ms", "do": "slow-disk", "node": "C", "write": { "constant": "5ms" } });
+    let session = run(with(minority("raft"), slow));
+    let deletions = declaring(&*session, "C deletes x=1");
+
+    assert_eq!(deletions.len(), 1);
+    assert_eq!(declaring(&*session, "C steps down"), deletions);
+    assert!(session.trace().begins_write(session.trace().cause(deletions[0]).unwrap()));
+    assert!(!Moment::of(&*session, deletions[0]).logs(deletions[0].node, "x=1"));
+}
+
+#[test]
+fn headlines_pass_through_the_connection_layer() {
+    let mut scenario = scripted("raft", 3, &[call("1s", "c1", "put x 1", "A")]);
+    scenario.params.insert("transport".into(), json!("connections"));
+    let session = run(scenario);
+    assert_eq!(declaring(&*session, "x=1 is committed: 2 of 3 have it").len(), 1);
+}
+
+#[test]
+fn a_resumed_run_has_the_headlines_of_a_fresh_one() {
+    let before = run(minority("raft"));
+    for at in ["570ms", "1150ms", "1390ms"] {
+        let edited = with(minority("raft"), json!({ "at": at, "do": "crash", "node": "B" }));
+        let mut resumed =
+            (lightcone_protocols::find("raft").unwrap().resume)(&*before, &edited).unwrap().unwrap();
+        resumed.run_until(edited.until, u64::MAX);
+        let fresh = run(edited);
+
+        assert_ne!(declared(&*fresh), declared(&*before));
+        assert_eq!(declared(&*resumed), declared(&*fresh));
+        assert_eq!(headings(&*resumed), headings(&*fresh));
+    }
+}
+
+/// The nodes' real states, up to an event.
+struct Moment<'a> {
+    session: &'a dyn Session,
+    now: Key,
+}
+
+impl Moment<'_> {
+    fn of(session: &dyn Session, event: EventId) -> Moment<'_> {
+        Moment { session, now: session.trace().event(event).unwrap().key }
+    }
+
+    fn field(&self, node: NodeId, name: &str) -> String {
+        let fields = self.session.node(node, self.now).and_then(|it| it.view).unwrap_or_default().fields;
+        fields.into_iter().find(|field| field.name == name).map(|field| field.value).unwrap_or_default()
+    }
+
+    /// Whether each of the log's entries with this text is committed.
+    fn entries(&self, node: NodeId, text: &str) -> Vec<bool> {
+        let log = self.session.log(node, self.now, 0, 1_000).unwrap();
+        log.items.iter().filter(|item| item.text == text).map(|item| item.committed).collect()
+    }
+
+    fn logs(&self, node: NodeId, text: &str) -> bool {
+        !self.entries(node, text).is_empty()
+    }
+
+    fn leads(&self, node: NodeId) -> bool {
+        self.session.trace().status(node, self.now).is_some_and(|status| status.role == "leader")
+    }
+
+    fn has_sent(&self, node: NodeId, words: &str) -> bool {
+        let trace = self.session.trace();
+        let sent = (1..=trace.node_count_until(node, self.now))
+            .flat_map(|index| trace.sends(EventId { node, index }));
+        sent.filter_map(|seq| self.session.message(MsgId::new(node, seq)))
+            .any(|view| view.sentence.starts_with(words))
+    }
+
+    /// Whether a node has ever been in such a state. It may have moved on while its reply travelled.
+    fn once(&self, node: NodeId, holds: impl Fn(&Moment<'_>) -> bool) -> bool {
+        let count = self.session.trace().node_count_until(node, self.now);
+        (1..=count).rev().any(|index| holds(&Moment::of(self.session, EventId { node, index })))
+    }
+
+    /// Returns the kind of a heading of `me`, and whether it is true.
+    fn judge(&self, me: NodeId, heading: &str) -> Option<(&'static str, bool)> {
+        let (title, detail) = heading.split_once(": ").unwrap_or((heading, ""));
+        let servers = || (0..self.session.scenario().nodes).map(NodeId::server);
+        let named: Vec<NodeId> = detail.split([' ', ',']).filter_map(|word| word.parse().ok()).collect();
+        let count = detail.split(' ').find_map(|word| word.parse().ok()).unwrap_or(1);
+
+        let copies =
+            |text: &str| servers().filter(|&node| self.once(node, |then| then.logs(node, text))).count();
+        let all_showed = |field, text: &str| {
+            named.iter().all(|&node| self.once(node, |then| then.field(node, field).contains(text)))
+        };
+
+        Some(match (self.session.scenario().protocol.as_str(), &title.split(' ').collect::<Vec<_>>()[..]) {
+            ("raft", &[_, "wins", "term", term]) => {
+                let has_voted = |&node: &NodeId| {
+                    self.once(node, |then| {
+                        then.field(node, "currentTerm") == term
+                            && then.field(node, "votedFor") == me.to_string()
+                    })
+                };
+                ("wins", self.leads(me) && named.len() == 2 && named.iter().all(has_voted))
+            }
+            ("raft", &[entry, "is", "committed"]) => {
+                let have = servers().filter(|&node| self.logs(node, entry)).count();
+                ("committed", self.entries(me, entry).contains(&true) && (3..=have).contains(&count))
+            }
+            ("raft", &[entry, "is", "not", "committed"]) => {
+                ("not committed", self.entries(me, entry).contains(&false) && count <= copies(entry).min(2))
+            }
+            ("raft", &[_, "commits", entry]) => ("commits", self.entries(me, entry).contains(&true)),
+            (_, [_, "steps", "down"]) => {
+                ("steps down", !self.leads(me) && self.once(me, |then| then.leads(me)))
+            }
+            ("paxos", &[_, "prepares", ballot]) => {
+                ("prepares", !named.is_empty() && all_showed("promised", ballot))
+            }
+            ("paxos", [_, "rejects", _]) => ("rejects", detail.ends_with(&self.field(me, "promised"))),
+            ("paxos", &[_, "learns", value]) => ("learns", self.field(me, "learned") == value),
+            (_, &[value, "is", "chosen"]) => ("chosen", named.len() == 3 && all_showed("accepted", value)),
+            (_, &[_, "leads", "with", ballot]) => {
+                // With `accept-old-ballot`, a server sends a promise that its state does not show.
+                let has_promised =
+                    |&node: &NodeId| node == me || self.has_sent(node, &format!("I promise ballot {ballot}"));
+                ("leads", self.leads(me) && named.len() == 3 && named.iter().all(has_promised))
+            }
+            ("2pc", &[_, "is", "blocked", "on", txn]) => {
+                let is_decided = ["commit", "abort"].iter().any(|it| self.logs(me, &format!("{it} {txn}")));
+                ("blocked", self.logs(me, &format!("yes {txn}")) && !is_decided)
+            }
+            ("2pc", &[_, "commits", txn]) => ("all voted yes", copies(&format!("yes {txn}")) == 4),
+            _ => return None,
+        })
+    }
+}
+
+/// Five servers on a lossy network, with a partition and a crash that the seed places.
+fn troubled(protocol: &str, variant: &str, seed: u16) -> Scenario {
+    let mut scenario = (lightcone_protocols::find(protocol).unwrap().scenario)(Some(5));
+    scenario.params.insert("variant".into(), json!(variant));
+    scenario.seed = seed.into();
+    scenario.until = Ns::ms(2_500);
+    scenario.network.loss_ppm = 50_000;
+    scenario.network.duplicate_ppm = 50_000;
+    scenario.workload.clients = 2;
+    scenario.workload.every = Ns::ms(200);
+
+    let server = |place: u16| NodeId::server((seed + place) % 5);
+    let groups = vec![(0..2).map(server).collect(), (2..5).map(server).collect()];
+    let cut = Ns::ms(150 + 80 * u64::from(seed));
+    scenario.push(cut, Action::Partition { groups, until: Some(cut + Ns::ms(800)), one_way: false });
+    scenario.push(Ns::ms(1_500), Action::Crash { node: server(3) });
+    scenario.push(Ns::ms(1_700), Action::Recover { node: server(3) });
+    scenario
+}
+
+#[test]
+fn headings_agree_with_the_states_of_the_nodes() {
+    let mut judged = BTreeMap::<&str, u32>::new();
+    for (protocol, variants) in [
+        ("raft", &["correct", "vote-not-persisted", "vote-without-log-check", "no-consistency-check"][..]),
+        ("paxos", &["correct", "ignore-accepted", "quorum-too-small", "invent-value"]),
+        ("multi_paxos", &["correct", "accept-old-ballot", "skip-gaps"]),
+        ("2pc", &["correct", "decision-not-forced", "decide-alone"]),
+    ] {
+        for (variant, seed) in variants.iter().flat_map(|variant| (0..10).map(move |seed| (variant, seed))) {
+            let session = run(troubled(protocol, variant, seed));
+            for (event, heading) in declared(&*session) {
+                if let Some((kind, is_true)) = Moment::of(&*session, event).judge(event.node, &heading) {
+                    assert!(is_true, "{protocol}, {variant}, seed {seed}, {event}: {heading}");
+                    *judged.entry(kind).or_default() += 1;
+                }
+            }
+        }
+    }
+    assert_eq!(judged.values().filter(|&&count| count >= 5).count(), 12, "{judged:?}");
+}
