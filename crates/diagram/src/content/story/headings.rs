@@ -41,7 +41,8 @@ impl Episode<'_> {
 
         let others =
             self.outcomes.iter().filter(|other| other.event == lead.event && other.kind != lead.kind);
-        let mut others = others.filter(|other| other.call().is_none() || heading.detail.is_empty());
+        let is_minor = |other: &Outcome| matches!(other.kind, Kind::Answer(_) | Kind::Stall { .. });
+        let mut others = others.filter(|other| !is_minor(other) || heading.detail.is_empty());
         if let Some(second) = others.next() {
             let title = &second.heading(session).title;
             heading.detail = match (heading.title.split_once(' '), title.split_once(' ')) {
