@@ -47,14 +47,14 @@ function panels(page) {
 }
 
 for (const [place, viewport] of [["laptop", LAPTOP], ["phone", PHONE]]) {
-  test(`${place}: the first screen has one bar, at most 25 controls, and a word for what the page is for`, async (t) => {
+  test(`${place}: the first screen has one bar, at most 28 controls, and a word for what the page is for`, async (t) => {
     const { page, shot } = await open(t, { viewport });
     await firstScreen(page);
     const rule = place === "laptop" ? await page.locator(".rule-strip").boundingBox() : { width: 0, height: 0 };
     await shot(`calm-${place}`);
     const words = await controls(page);
-    assert.ok(words.length <= 25, `${words.length} controls`);
-    for (const word of ["Partition", "Crash", "Skew a clock", "Choose the next message", "Present", "Lessons", "Share"]) {
+    assert.ok(words.length <= 28, `${words.length} controls`);
+    for (const word of ["Write", "Read", "Traffic", "Partition", "Crash", "Skew a clock", "Choose the next message", "Present", "Lessons", "Share"]) {
       assert.ok(words.includes(word), word);
     }
     const [bar, diagram] = [await page.locator(".bar").boundingBox(), await page.locator(".scroll").boundingBox()];
@@ -67,8 +67,8 @@ for (const [place, viewport] of [["laptop", LAPTOP], ["phone", PHONE]]) {
 test("a newcomer crashes the leader, skews a clock and chooses a message, with left clicks alone", async (t) => {
   const { page } = await raft(t);
   await button(page, "Crash…").click();
-  const leader = page.locator(".crash-list li", { hasText: "leader" });
-  await telling(page, () => leader.getByRole("button", { name: "Crash C" }).click());
+  const leader = page.locator(".aim-nodes button", { hasText: "leader" });
+  await telling(page, () => leader.getByText("Crash C").click());
 
   await button(page, "Skew a clock…").click();
   const skew = page.locator('[data-sheet="skew"]');

@@ -218,6 +218,7 @@ for (const [place, viewport] of [["desk", { width: 1440, height: 900 }], ["phone
     await ready(page);
     const here = page.getByRole("button", { name: "Explore from here" });
     await page.locator("article[data-node] .card-name").first().click();
+    await page.locator(".menu-rest > summary").click();
     await here.click();
     await page.locator(".explore").waitFor();
     await page.locator('[data-sheet="lane"]').waitFor({ state: "detached" });

@@ -213,6 +213,7 @@ test("a lane that is clicked at a time asks for what happens then, and the playh
   const menu = page.locator('[data-sheet="lane"]');
   const title = await menu.getByRole("heading").first().textContent();
   assert.ok(seconds(title) < 0.9, title);
+  await menu.getByText("More", { exact: true }).click();
   await menu.getByRole("combobox", { name: "Operation" }).fill("put x 9");
   await telling(page, () => menu.getByRole("button", { name: "Ask" }).click());
   assert.match((await script(page)).join(), /put x 9 at A/);

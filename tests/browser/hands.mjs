@@ -241,7 +241,7 @@ export async function playing(page, role) {
   return (await cards(page)).filter((card) => card.role === role && card.condition === "up");
 }
 
-/** Opens the menu of a node by its name in the list of nodes. */
+/** Opens the menu of a node by its name in the list of nodes, and unfolds *More*. */
 export async function laneMenu(page, name) {
   const card = page.locator(`article[data-node="${name}"] .card-name`);
   // Where the panels are put away, there are no cards.
@@ -249,6 +249,7 @@ export async function laneMenu(page, name) {
   await ((await card.isVisible()) ? card : head).click();
   const menu = page.locator('[data-sheet="lane"]');
   await menu.waitFor();
+  await menu.evaluate((sheet) => sheet.querySelector(".menu-rest:not([open]) > summary")?.click());
   return menu;
 }
 

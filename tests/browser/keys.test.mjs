@@ -40,7 +40,7 @@ test("“c” crashes the node of the event that is looked into; with nothing se
   await page.keyboard.press("c");
   const asked = page.locator('[data-sheet="crash"]');
   await asked.waitFor();
-  assert.deepEqual(await asked.locator(".crash-list button").allTextContents(), ["Crash A", "Crash B", "Crash C", "Crash D", "Crash E"]);
+  assert.deepEqual(await asked.locator(".aim-nodes b").allTextContents(), ["Crash A", "Crash B", "Crash C", "Crash D", "Crash E"]);
   await shot("crash-which");
   await telling(page, () => asked.getByRole("button", { name: "Crash E" }).click());
   await asked.waitFor({ state: "detached" });
@@ -163,18 +163,22 @@ test("letters can be turned off as keys; arrows and Space go on", async (t) => {
   assert.equal(await page.locator("[data-sheet]").count(), 0, "it is remembered");
 });
 
-test("whoever has stopped what plays is not made to watch the next protocol play; whoever watches goes on watching", async (t) => {
+test("whoever has stopped what plays is not made to watch the next run play; whoever watches goes on watching", async (t) => {
   const { page } = await raft(t);
   const button = (name) => page.getByRole("button", { name, exact: true });
-  await openProtocol(page, "paxos");
+  await page.locator("select[name=examples]").selectOption("1");
+  await ready(page);
   await button("Play").waitFor();
   const { event } = await playhead(page);
   await page.waitForTimeout(400);
   assert.equal((await playhead(page)).event, event, "it stands");
   await page.keyboard.press("Space");
   await button("Pause").waitFor();
-  await openProtocol(page, "raft");
+  await page.locator("select[name=examples]").selectOption("0");
+  await ready(page);
   await button("Pause").waitFor();
+  await openProtocol(page, "paxos");
+  await button("Play").waitFor();
 });
 
 test("“d” and a button go to the next highlight, “a” to the one before, and a sentence in sight says what it is", async (t) => {

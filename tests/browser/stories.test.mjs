@@ -208,7 +208,7 @@ test("stepping leaves the browser's history alone; Back returns to the work that
   assert.equal(await length(), entries + 1);
   await ready(page);
   await pause(page);
-  assert.deepEqual(await script(page), ["c1: propose tea at A", "c2: propose coffee at C"]);
+  assert.deepEqual(await script(page), []);
 
   await page.goBack();
   await page.waitForFunction(() => document.querySelector("select[name=protocol]").value === "raft");

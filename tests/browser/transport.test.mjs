@@ -86,7 +86,9 @@ test("a window that cannot be is told of in its place, datagrams come back, and 
 test("Paxos and two-phase commit can be had over connections, and some protocols cannot", async (t) => {
   const { page, transport } = await setup(t, "#paxos?t=300ms");
   for (const protocol of ["paxos", "2pc"]) {
-    await openProtocol(page, protocol);
+    await page.evaluate((name) => (location.hash = `${name}?t=300ms`), protocol);
+    await page.waitForFunction((name) => document.querySelector("select[name=protocol]").value === name, protocol);
+    await ready(page);
     await pause(page);
     await transport.selectOption("connections");
     await shows(page, /^SYN \d{4}$/);

@@ -10,6 +10,7 @@
 //! | key | meaning |
 //! |---|---|
 //! | `nodes`, `seed`, `until` | of the scenario; `until` is a time such as `20s` |
+//! | `quiet` | nothing happens unless the reader asks: see [`quiet`]; it has no value |
 //! | `p.NAME` | a parameter of the protocol: JSON, or a time with its unit, or plain text |
 //! | `t` | the playhead: a time, or a [`Key`] in full |
 //! | `view.NAME` | an option of the page's view: JSON or plain text |
@@ -101,6 +102,19 @@ impl Document {
             self.view.entry("stamps").or_insert_with(|| clocks.clone());
         }
     }
+}
+
+/// Removes a scenario's script and random faults, and has its workload make no call. The workload keeps its operations.
+pub fn quiet(mut scenario: Scenario) -> Scenario {
+    scenario.script.clear();
+    scenario.faults.clear();
+    scenario.workload.count = Some(0);
+    scenario
+}
+
+/// Whether the workload is switched off, as by [`quiet`].
+pub fn is_quiet(scenario: &Scenario) -> bool {
+    scenario.workload.count == Some(0)
 }
 
 fn has_changed(scenario: &Scenario, seal: &checksum::Seal, entry: &ProtocolEntry) -> bool {

@@ -207,9 +207,12 @@ fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
         |mark: String| dom::middle(&format!("svg.body [data-target='{mark}']")).unwrap_or((360.0, 180.0));
     let pop = match pick.or(trace.last_event(work.now).map(Pick::Event)) {
         Some(Pick::Message(id)) => Some(Pop::Message(id, beside(format!("message {id}")))),
-        Some(Pick::Event(id)) => trace
-            .event(id)
-            .map(|event| Pop::Lane(id.node, beside(format!("event {id}")), pick.map(|_| event.at()))),
+        Some(Pick::Event(id)) => {
+            let at = beside(format!("event {id}"));
+            let fault = pick.and_then(|pick| pick.fault(&*session)).filter(|_| !actions.offer.arranges_views);
+            let lane = trace.event(id).map(|event| Pop::Lane(id.node, at, pick.map(|_| event.at())));
+            fault.map(|fault| Pop::Fault(fault, at)).or(lane)
+        }
         None => None,
     };
     drop(session);

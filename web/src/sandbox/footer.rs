@@ -2,7 +2,6 @@
 
 use yew::prelude::*;
 
-use super::holds_all;
 use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::use_store;
 use crate::sandbox::hooks::computing::use_computing;
@@ -15,7 +14,7 @@ use crate::sandbox::top::teach::use_scenes;
 use crate::sandbox::transport::audit::use_audit;
 use crate::sandbox::transport::caption::use_caption;
 use crate::sandbox::transport::health::Health;
-use crate::sandbox::transport::verbs::verbs;
+use crate::sandbox::transport::verbs::{Switches, verbs};
 use crate::sandbox::transport::{Transport, keys, speeds, transport};
 use crate::state::actions::use_actions;
 use crate::state::offer::StageProps;
@@ -55,15 +54,17 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport 
     };
     let keys = use_html((work.playing, work.is_story()), || keys(&actions, &work));
     let speeds = use_html(speed, || speeds(&actions, speed));
-    let buttons =
-        use_html((chrome.clone(), work.run.clone(), work.can_undo(), holds_all(&work), pop.clone()), || {
+    let buttons = use_html(
+        (chrome.clone(), work.run.clone(), work.can_undo(), Switches::of(&work), pop.clone()),
+        || {
             html! {
                 <>
                     if chrome.has_verbs { { verbs(&actions, &work, &pop) } }
                     if chrome.is_slim { { slim_buttons(&actions, chrome, &work, &pop) } }
                 </>
             }
-        });
+        },
+    );
     let audit = use_audit(&actions, &work, own_transport.is_none());
     if let Some(transport) = own_transport {
         return html! { <>{ transport.clone() }<Overlay /></> };

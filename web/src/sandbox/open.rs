@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use lightcone_formats::link::Document;
+use lightcone_formats::link::{Document, is_quiet};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -49,6 +49,8 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     if document.playhead.is_none() {
         if let Some(still) = link::still_moment(&work.run) {
             work.now = still;
+        } else if is_quiet(&work.scenario) && work.scenario.script.is_empty() {
+            work.now = Key::end_of(Ns::ZERO);
         } else if matches(STILL) {
             work.now = link::representative_moment(&work.run, work.scenario.until);
         } else {

@@ -5,8 +5,9 @@ use yew::prelude::*;
 
 use crate::base::hooks::store::{Handle, use_store};
 use crate::base::lazy::Lazy;
+use crate::sandbox::diagram::aim::{CallProps, RunProps};
 use crate::sandbox::diagram::inbox::{INBOX, Waiting};
-use crate::sandbox::diagram::menu::{Crash, LaneMenuProps};
+use crate::sandbox::diagram::menu::LaneMenuProps;
 use crate::sandbox::diagram::menus::{MENUS, Menu};
 use crate::sandbox::diagram::message_menu::MessageMenuProps;
 use crate::sandbox::diagram::span::SpanMenuProps;
@@ -49,7 +50,7 @@ fn overlay(
     preferences: &Preferences,
 ) -> Html {
     let scenario = work.scenario.clone();
-    let nodes = || Crash { actions: actions.clone(), work: work.clone(), lanes: order(look, work) };
+    let nodes = || RunProps { actions: actions.clone(), work: work.clone(), lanes: order(look, work) };
     match pop.clone() {
         None => html! { <span key="nothing" /> },
         Some(Pop::Lane(node, at, when)) => {
@@ -78,6 +79,8 @@ fn overlay(
             let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
             html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
         }
+        Some(Pop::Fault(id, at)) => menus(format!("fault {id}"), Menu::Fault(nodes(), id, at)),
+        Some(Pop::Call(verb)) => menus(verb.name.clone(), Menu::Call(CallProps { run: nodes(), verb })),
         Some(Pop::Crash) => menus("crash".to_owned(), Menu::Crash(nodes())),
         Some(Pop::Skew) => menus("skew".to_owned(), Menu::Skew(nodes())),
         Some(Pop::Load) => menus("load".to_owned(), Menu::Load(nodes())),

@@ -4,13 +4,15 @@ use std::rc::Rc;
 
 use lightcone_check::Model;
 use lightcone_formats::link::Document;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
+use crate::base::hooks::media::{STILL, matches};
 use crate::base::store::Store;
+use crate::state::calls::Verb;
 use crate::state::lecture::{Lecture, Order};
 use crate::state::look::{Look, LookAction};
 use crate::state::offer::Offer;
@@ -66,13 +68,16 @@ pub enum Pop {
     Span(NodeId, Ns, Ns, (f64, f64)),
     /// A message's menu, and its position in the window.
     Message(MsgId, (f64, f64)),
-    /// The menu of the messages that wait for a node, and its position in the window.
-    Inbox(NodeId, (f64, f64)),
+    /// The menu of the messages that wait for a node (`None`: those that would change nothing), and its position.
+    Inbox(Option<NodeId>, (f64, f64)),
     /// The menu of the waiting timers, and its position in the window.
     Timers((f64, f64)),
     /// The menu of landmarks to jump to.
     Jump,
+    Call(Verb),
     Crash,
+    /// A fault's menu, and its position in the window.
+    Fault(EntryId, (f64, f64)),
     /// The partition editor: an initial node, and the time to act at (`None` for the playhead).
     Partition(Option<NodeId>, Option<Ns>),
     Share,
@@ -119,6 +124,12 @@ impl Actions {
 
     pub fn act(&self, intervention: Intervention) {
         self.work.dispatch(WorkAction::Do(intervention));
+    }
+
+    /// Has a spare client call `op` at `server`, and closes the open menu.
+    pub fn call(&self, op: String, server: NodeId) {
+        self.pop.set(None);
+        self.work.dispatch(WorkAction::Call { op, server, is_still: matches(STILL) });
     }
 
     pub fn acting(&self, intervention: Intervention) -> Callback<MouseEvent> {

@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, CutRule, Entry, Scenario};
 use lightcone_sim::session::{Pending, PendingWhat, Session};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{CutSpan, FateKind, Instant};
+use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
 /// The delay before a held message arrives once it is chosen, so that its arrow slants.
 const FLIGHT: Ns = Ns::ms(10);
@@ -51,6 +51,11 @@ pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
         pending.sort_by_key(|pending| matches!(pending.what, PendingWhat::Timer(_)));
     }
     pending
+}
+
+/// The cuts that stand at `now`.
+pub fn cuts(trace: &Trace, now: Key) -> impl Iterator<Item = &CutSpan> {
+    trace.cuts().iter().filter(move |span| (span.from..span.to).contains(&now.instant()))
 }
 
 /// Whether a cut link prevents an in-flight message from arriving.

@@ -2,6 +2,7 @@
 //! simulates, and nothing here draws.
 
 pub mod actions;
+pub mod calls;
 pub mod code;
 pub mod gesture;
 pub mod keep;

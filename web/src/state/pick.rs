@@ -1,7 +1,8 @@
 //! The selection: an event or a message to inspect.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Cause, Trace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,6 +69,13 @@ impl Pick {
             },
             Pick::Message(_) => self.event(trace).map(Pick::Event),
         }
+    }
+
+    /// The script entry of which this event is the mark.
+    pub fn fault(self, session: &dyn Session) -> Option<EntryId> {
+        let Pick::Event(id) = self else { return None };
+        let cause = session.trace().event(id)?.cause;
+        session.scenario().script.iter().map(|entry| entry.id).find(|&entry| cause == Cause::Entry(entry))
     }
 
     pub fn happened(self, trace: &Trace, now: Key) -> bool {

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
+use lightcone_sim::ids::NodeId;
 use yew::{Callback, hook};
 
 use crate::base::hooks::latest::use_latest;
@@ -22,6 +23,8 @@ pub enum Request {
     Answer(usize),
     /// Applies the partition in the open editor.
     Cut,
+    /// Names the node at which to call, crash or skew.
+    Aim(NodeId),
     /// Goes to the next or the previous difference between two branches.
     Difference {
         is_back: bool,

@@ -239,8 +239,8 @@ pub fn intervention(intervention: &Intervention, scenario: &Scenario, session: &
         }
         Intervention::Change(entry) => format!("Changed: {}.", action(&entry.action)),
         Intervention::Remove(id) => match entry_of(*id, scenario) {
-            Some(entry) => format!("Taken out: {}.", action(&entry.action)),
-            None => "Taken out.".to_owned(),
+            Some(entry) => format!("Removed: {}.", action(&entry.action)),
+            None => "Removed.".to_owned(),
         },
         Intervention::Rename(node, name) => format!("{node} is now called {name}."),
     }

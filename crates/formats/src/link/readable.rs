@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::Value;
 
-use super::{BadLink, Document, Names, VERSION};
+use super::{BadLink, Document, Names, VERSION, is_quiet, quiet};
 use crate::checksum::Seal;
 use crate::text::{decode, exact_time, excerpt, push_encoded};
 
@@ -19,6 +19,9 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
     let usual_nodes = names.scenario(&scenario.protocol, None)?.nodes;
     let usual = names.scenario(&scenario.protocol, Some(scenario.nodes))?;
     let mut link = Writer::new(&scenario.protocol);
+    if is_quiet(scenario) {
+        link.flag("quiet");
+    }
     link.pair_unless(scenario.nodes == usual_nodes, "nodes", || scenario.nodes.to_string());
     link.pair_unless(scenario.seed == usual.seed, "seed", || scenario.seed.to_string());
     link.pair_unless(scenario.until == usual.until, "until", || exact_time(scenario.until));
@@ -172,14 +175,15 @@ fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) 
         }
         "t" => document.playhead = Some(moment(key, &value)?),
         "quiz" if value.is_empty() => document.quiz = true,
-        "quiz" => return Err(bad(key, &value, "allowed: write `quiz` without a value")),
+        "quiet" if value.is_empty() => *scenario = quiet(scenario.clone()),
+        "quiz" | "quiet" => return Err(bad(key, &value, &format!("allowed: write `{key}` without a value"))),
         // Already handled in `read`.
         "v" | "nodes" => {}
         "h" => seal.hash = Some(value),
         "trail" => seal.trail = Some(value),
         "at" => seal.at = Some(moment(key, &value)?),
         _ => {
-            let known = "nodes, seed, until, t, quiz, p.… (parameters) and view.…";
+            let known = "nodes, seed, until, t, quiz, quiet, p.… (parameters) and view.…";
             return Err(BadLink::Damaged(format!(
                 "a link cannot say `{}`; it can say {known}",
                 excerpt(key)

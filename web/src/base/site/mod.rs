@@ -8,7 +8,7 @@ use crate::base::dom;
 use crate::base::icons::{Sign, icon};
 
 /// The fragment of the default sandbox.
-pub const SANDBOX: &str = "#raft";
+pub const SANDBOX: &str = "#raft?quiet";
 /// The query that asks for the welcome in a tab that has a stored run.
 pub(crate) const WELCOME: &str = "?welcome";
 

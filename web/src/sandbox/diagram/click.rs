@@ -15,6 +15,7 @@ use crate::state::actions::{Actions, Pop};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::pointer::Click;
+use crate::state::requests::Request;
 
 /// The hit radius of a mark in px, large enough for a finger.
 pub const NEAR: f64 = 14.0;
@@ -26,27 +27,36 @@ pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
     Some((x - bounds.left(), y - bounds.top()))
 }
 
+/// Gives the nearest lane to a sheet that asks for a node, whatever mark was hit. Returns whether there is such a sheet.
+pub fn aimed(actions: &Actions, layout: &Layout, node: &NodeRef, event: &MouseEvent) -> bool {
+    let place = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
+    let across = place.map(|(x, y)| if layout.view().flow == Flow::LeftToRight { y } else { x });
+    across
+        .and_then(|across| layout.lane_at(across))
+        .is_some_and(|lane| actions.requests.send(Request::Aim(lane)))
+}
+
 pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     if let Some(onpoint) = &*actions.onpoint.get() {
         return onpoint.emit(click);
     }
+
+    let at = (f64::from(event.client_x()), f64::from(event.client_y()));
     match click {
         Click::Pick(pick) => {
             actions.pick.set(pick);
             actions.look.dispatch(LookAction::Picked);
+            let fault = pick.and_then(|pick| pick.fault(&*actions.work.get().run.session()));
+            // In an author's scene, a click on a fault only inspects it.
+            if let Some(fault) = fault.filter(|_| !actions.offer.arranges_views) {
+                actions.pop.set(Some(Pop::Fault(fault, at)));
+            }
         }
-        Click::Menu(node, when) => {
-            actions.pop.set(Some(Pop::Lane(
-                node,
-                (f64::from(event.client_x()), f64::from(event.client_y())),
-                when,
-            )));
-        }
+        Click::Menu(node, _) if actions.requests.send(Request::Aim(node)) => {}
+        Click::Menu(node, when) => actions.pop.set(Some(Pop::Lane(node, at, when))),
         Click::Message(id) => {
             actions.pick.set(Some(Pick::Message(id)));
-            actions
-                .pop
-                .set(Some(Pop::Message(id, (f64::from(event.client_x()), f64::from(event.client_y())))));
+            actions.pop.set(Some(Pop::Message(id, at)));
         }
         Click::Go(now) => actions.go(now),
         Click::Nothing => {}

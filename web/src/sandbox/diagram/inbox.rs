@@ -9,12 +9,14 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::session::{PendingItem, Session};
 use yew::prelude::*;
 
+use crate::base::hooks::media::matches;
 use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::{lazy, style};
 use crate::render::epoch;
 use crate::sandbox::parts::pop::Sheet;
+use crate::sandbox::transport::verbs::offered_calls;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::shown::Plan;
 use crate::state::work::{Intervention, Work};
@@ -24,9 +26,12 @@ use crate::state::{gesture, words};
 const TEXT_WIDTH: f64 = 11.5;
 const LINE: f64 = 1.2;
 const PADDING: f64 = 0.75;
-/// The room for *Time out* above the first stack, and between two stacks, in text sizes.
-const HEADER: f64 = 2.4;
+/// The room between *Time out* and the first stack, and between two stacks, in text sizes.
+const HEADER: f64 = 0.4;
 const GAP: f64 = 0.5;
+/// The least height of a button, for a mouse and for a finger.
+const TARGET_PX: f64 = 32.0;
+const FINGER_PX: f64 = 44.0;
 /// The most messages that one lane shows unfolded.
 const MOST: usize = 8;
 
@@ -37,8 +42,8 @@ pub struct HasInboxes(pub bool);
 #[derive(PartialEq)]
 pub enum Waiting {
     Lanes(Handle<Work>, Plan),
-    /// The menu of all messages to one node, and its position in the window.
-    Messages(Actions, Handle<Work>, NodeId, (f64, f64)),
+    /// The menu of the messages to one node (`None`: those that would change nothing), and its position.
+    Messages(Actions, Handle<Work>, Option<NodeId>, (f64, f64)),
     Timers(Actions, Handle<Work>, (f64, f64)),
 }
 
@@ -71,10 +76,17 @@ struct Message {
     /// Sender and receiver, as in `A→B`.
     route: String,
     is_cut: bool,
+    /// Whether its arrival would change nothing.
+    is_futile: bool,
     epoch: Option<u64>,
 }
 
 impl Message {
+    /// The lane at which it stands, unless it is folded away.
+    fn lane(&self) -> Option<NodeId> {
+        (!self.is_futile).then_some(self.to)
+    }
+
     fn kind(&self) -> &str {
         self.label.split(' ').next().unwrap_or_default()
     }
@@ -93,10 +105,13 @@ fn messages(work: &Work) -> Vec<Message> {
         let PendingItem::Message { id, to } = pending.what else { return None };
         let is_cut = gesture::is_cut(&*session, id, work.now);
         let route = format!("{}→{}", words::name(&work.scenario, id.node), words::name(&work.scenario, to));
-        Some(Message { id, to, label: pending.label, route, is_cut, epoch: pending.epoch })
+        Some(Message { id, to, label: pending.label, route, is_cut, is_futile: is_cut, epoch: pending.epoch })
     });
     let mut messages: Vec<_> = messages.collect();
     messages.sort_by_key(|message| session.trace().message(message.id).map(|record| record.sent));
+
+    let futile = work.futile(messages.iter().filter(|message| !message.is_cut).map(|message| message.id));
+    messages.iter_mut().for_each(|message| message.is_futile |= futile.contains(&message.id));
     messages
 }
 
@@ -120,25 +135,42 @@ struct Stack<'a> {
     messages: Vec<&'a Message>,
     /// The number of oldest messages that share one button.
     folded: usize,
+    /// The least height of a button with its margin.
+    row: f64,
 }
 
 impl Stack<'_> {
     fn height(&self) -> f64 {
-        let shown: f64 = self.messages[self.folded..].iter().map(|message| message.height()).sum();
-        shown + if self.folded > 0 || self.messages.is_empty() { LINE + PADDING } else { 0.0 }
+        let shown: f64 =
+            self.messages[self.folded..].iter().map(|message| message.height().max(self.row)).sum();
+        shown + if self.folded > 0 || self.messages.is_empty() { self.row } else { 0.0 }
     }
 }
 
-/// Returns a stack for each lane with waiting messages or an idle client, from top to bottom.
-fn stacks<'a>(layout: &Layout, work: &Work, messages: &'a [Message]) -> Vec<Stack<'a>> {
-    let (text, session) = (layout.view().text_px, work.run.session());
+fn target_px() -> f64 {
+    if matches("(any-pointer: coarse)") { FINGER_PX } else { TARGET_PX }
+}
+
+/// Returns a stack for each lane with something to choose, from top to bottom.
+fn stacks<'a>(actions: &Actions, layout: &Layout, work: &Work, messages: &'a [Message]) -> Vec<Stack<'a>> {
+    let session = work.run.session();
+    let text = layout.view().text_px;
+    let row = ((target_px() + 4.0) / text).max(LINE + PADDING);
     let most = if layout.view().flow == Flow::LeftToRight { MOST } else { 0 };
+    let is_at_rest = messages.iter().all(|message| message.is_futile);
+
     let stack = |node: NodeId| {
-        let messages: Vec<_> = messages.iter().filter(|message| message.to == node).collect();
-        let is_idle =
-            node.is_client() && session.trace().lane(node)?.ops.last().is_none_or(|op| op.returned.is_some());
-        let (lane, folded) = (layout.lane_y(node)? / text, messages.len().saturating_sub(most));
-        (is_idle || !messages.is_empty()).then_some(Stack { node, lane, top: 0.0, messages, folded })
+        let messages: Vec<_> = messages.iter().filter(|message| message.lane() == Some(node)).collect();
+        let can_start = if node.is_client() {
+            // An author's scene has no buttons for calls.
+            actions.offer.arranges_views
+                && session.trace().lane(node)?.ops.last().is_none_or(|op| op.returned.is_some())
+        } else {
+            is_at_rest
+        };
+        let lane = layout.lane_y(node)? / text;
+        let folded = messages.len().saturating_sub(most);
+        (can_start || !messages.is_empty()).then_some(Stack { node, lane, top: 0.0, messages, folded, row })
     };
     let mut stacks: Vec<_> = work.run.nodes().iter().filter_map(stack).collect();
     stacks.sort_by(|one, other| one.lane.total_cmp(&other.lane));
@@ -158,7 +190,7 @@ fn stacks<'a>(layout: &Layout, work: &Work, messages: &'a [Message]) -> Vec<Stac
 /// returns the stack that must fold a message.
 fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
     // The stacks from `first` on push each other.
-    let (mut free, mut first) = (HEADER, 0);
+    let (mut free, mut first) = (HEADER + stacks.first()?.row, 0);
     for place in 0..stacks.len() {
         let stack = &mut stacks[place];
         stack.top = free.max(stack.lane - stack.height() + GAP);
@@ -187,7 +219,11 @@ fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
     let actions = use_actions();
     let pointed = use_state_eq(Vec::<MsgId>::new);
     let onpoint = use_callback(pointed.setter(), |ids: Vec<MsgId>, pointed| pointed.set(ids));
-    let (messages, text, now) = (messages(work), layout.view().text_px, layout.x_of(work.now.instant()));
+    let messages = use_memo((work.run.clone(), work.now), |_| messages(work));
+    let futile = messages.iter().filter(|message| message.is_futile).count();
+    let text = layout.view().text_px;
+    let now = layout.x_of(work.now.instant());
+
     let mut end = 0.0;
     let lane = |stack: Stack<'_>| {
         // Margins rather than positions, so that a stack that is taller than estimated covers no other.
@@ -204,7 +240,7 @@ fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
             </ul>
         }
     };
-    let lanes: Html = stacks(layout, work, &messages).into_iter().map(lane).collect();
+    let lanes: Html = stacks(&actions, layout, work, &messages).into_iter().map(lane).collect();
     let ways: Html = messages
         .iter()
         .filter(|message| pointed.contains(&message.id))
@@ -214,16 +250,22 @@ fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
     let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
     let style = format!(
-        "font-size: {text}px; --heads: {}px; --now: {now}px; --tail: {}px",
+        "font-size: {text}px; --heads: {}px; --now: {now}px; --tail: {}px; --target: {}px",
         layout.gutter().ceil(),
-        layout.tail()
+        layout.tail(),
+        target_px()
     );
     html! {
         <div class="inboxes" ~style={style} role="group" aria-label="Waiting messages" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
             <svg class="inbox-way" aria-hidden="true">{ ways }</svg>
             <div class="inbox-column">
                 <div>{ lanes }</div>
-                <div class="inbox-timers">{ opener(&actions, "Time out…".to_owned(), Pop::Timers) }</div>
+                <div class="inbox-timers">
+                    if futile > 0 {
+                        { opener(&actions, format!("{futile} no effect…"), |at| Pop::Inbox(None, at)) }
+                    }
+                    { opener(&actions, "Time out…".to_owned(), Pop::Timers) }
+                </div>
             </div>
         </div>
     }
@@ -237,6 +279,9 @@ fn buttons(
     onpoint: &Callback<Vec<MsgId>>,
 ) -> Html {
     let node = stack.node;
+    if stack.messages.is_empty() && !node.is_client() {
+        return starters(actions, work, node, flow);
+    }
     if stack.messages.is_empty() {
         return html! { <li>{ opener(actions, "Call…".to_owned(), move |at| Pop::Lane(node, at, None)) }</li> };
     }
@@ -255,11 +300,34 @@ fn buttons(
             <li key="folded" title={kinds}
                 onpointerenter={pointing::<PointerEvent>(onpoint, ids())} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
                 onfocusin={pointing::<FocusEvent>(onpoint, ids())} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
-                { opener(actions, summary, move |at| Pop::Inbox(node, at)) }
+                { opener(actions, summary, move |at| Pop::Inbox(Some(node), at)) }
             </li>
         }
     });
     fold.into_iter().chain(shown.iter().map(|message| card(actions, work, message, onpoint))).collect()
+}
+
+/// The ways to set something off at a server: the first kind of call, and its first timer.
+fn starters(actions: &Actions, work: &Work, node: NodeId, flow: Flow) -> Html {
+    let session = work.run.session();
+    let name = words::name(&work.scenario, node);
+    let button = |text: String, onclick: Callback<MouseEvent>| {
+        let label = format!("{text} at {name}");
+        html! { <button type="button" class="inbox-choice inbox-more" aria-label={label.clone()} title={label} {onclick}>{ text }</button> }
+    };
+
+    let call = offered_calls(actions, work).into_iter().next().map(|verb| {
+        let actions = actions.clone();
+        let op = verb.fresh_op(&*session);
+        button(verb.name, Callback::from(move |_| actions.call(op.clone(), node)))
+    });
+    let timer = session.pending(work.now).into_iter().find_map(|pending| match pending.what {
+        PendingItem::Timer(id) if id.node == node && flow == Flow::LeftToRight => {
+            Some(button(format!("Fire {}", pending.label), choosing(actions, Intervention::Fire(id))))
+        }
+        _ => None,
+    });
+    html! { <li class="inbox-starters">{ call }{ timer }</li> }
 }
 
 /// A listener that shows where these messages came from.
@@ -311,11 +379,12 @@ fn way(layout: &Layout, work: &Work, message: &Message) -> Option<Html> {
     Some(html! { <path class={epoch::class(message.epoch)} {d} /> })
 }
 
-fn message_menu(actions: &Actions, work: &Work, node: NodeId, at: (f64, f64)) -> Html {
+fn message_menu(actions: &Actions, work: &Work, node: Option<NodeId>, at: (f64, f64)) -> Html {
     let messages = messages(work);
-    let own = messages.iter().filter(|message| message.to == node);
+    let own = messages.iter().filter(|message| message.lane() == node);
     let kinds = grouped(own.map(|message| (message.kind(), card(actions, work, message, &Callback::noop()))));
-    menu(format!("Waiting for {}", words::name(&work.scenario, node)), at, kinds)
+    let title = node.map(|node| format!("Waiting for {}", words::name(&work.scenario, node)));
+    menu(title.unwrap_or_else(|| "These would change nothing now".to_owned()), at, kinds)
 }
 
 fn timer_menu(actions: &Actions, work: &Work, at: (f64, f64)) -> Html {

@@ -8,13 +8,13 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::sandbox::diagram::menu::Crash;
+use crate::sandbox::diagram::aim::RunProps;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::words;
 
 #[component]
-pub fn LoadMenu(props: &Crash) -> Html {
-    let Crash { actions, work, .. } = props;
+pub fn LoadMenu(props: &RunProps) -> Html {
+    let RunProps { actions, work, .. } = props;
     let times = use_state_eq(|| "3".to_owned());
     let long = use_state_eq(|| if work.scenario.until < Ns::s(10) { "1s" } else { "10s" }.to_owned());
     let ramp = use_state_eq(String::new);

@@ -1,31 +1,29 @@
-//! The menu of node actions on a lane.
+//! The menus on a lane and on a fault's mark.
 
 use std::rc::Rc;
 
-use lightcone_diagram::clock_words;
-use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::fill_op;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Condition, Session};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::dom;
-use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
+use crate::sandbox::diagram::aim::RunProps;
 use crate::sandbox::diagram::model_menu::models;
 use crate::sandbox::parts::pop::Sheet;
 use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::calls::suggestions;
 use crate::state::look::LookAction;
-use crate::state::run::{Run, is_program, protocol};
-use crate::state::work::{Intervention, Work, WorkAction};
+use crate::state::run::{Run, protocol};
+use crate::state::work::{Intervention, WorkAction};
 use crate::state::{gesture, words};
 
 /// The default duration in the "For a while…" menu.
@@ -58,19 +56,17 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
     let act = |sign: Sign, word: &'static str, action: Action| {
         html! { <key={word}>{ Button::new(sign, word, actions.at_and_close(when, action)).worded().html() }</> }
     };
-    let life = match condition {
-        Condition::Up => vec![
-            act(Sign::Cross, "Crash", Action::Crash { node }),
-            act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node }),
-            act(Sign::Pause, "Pause", Action::Pause { node, vm: false }),
-            act(Sign::Hold, "Suspend the machine", Action::Pause { node, vm: true }),
-        ],
-        Condition::Paused => vec![
-            act(Sign::Play, "Resume", Action::Resume { node }),
-            act(Sign::Cross, "Crash", Action::Crash { node }),
-            act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node }),
-        ],
-        Condition::Down => vec![act(Sign::Play, "Recover", Action::Recover { node })],
+    let crash = || act(Sign::Cross, "Crash", Action::Crash { node });
+    let amnesia = || act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node });
+    let (likely, rare) = match condition {
+        Condition::Up => (
+            vec![crash(), act(Sign::Pause, "Pause", Action::Pause { node, vm: false })],
+            vec![amnesia(), act(Sign::Hold, "Suspend the machine", Action::Pause { node, vm: true })],
+        ),
+        Condition::Paused => {
+            (vec![act(Sign::Play, "Resume", Action::Resume { node }), crash()], vec![amnesia()])
+        }
+        Condition::Down => (vec![act(Sign::Play, "Recover", Action::Recover { node })], Vec::new()),
     };
     if is_recorded(&props.scenario) {
         return html! {
@@ -87,25 +83,33 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
     };
     let playhead = format!("At the playhead instead, {}", words::clock(props.now.at));
     let while_to = now.at + WHILE;
+    let cut = gesture::cut_off(&props.scenario, node, None);
+    let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
     html! {
         <Sheet key={node.to_string()} {title} name="lane" at={props.at}>
             <div hidden={when.is_none()}>{ Button::new(Sign::Go, playhead, to_now).worded().class("quiet").html() }</div>
-            <div class="menu-life" role="group" aria-label="Crash and recover">
-                { for life }
+            <div class="menu-life" role="group" aria-label="Faults">
+                <>{ for likely }</>
+                { Button::new(Sign::Split, "Cut it off", actions.at_and_close(when, cut)).worded().hint("from all other servers").html() }
                 { Button::new(Sign::Later, "For a while…", actions.popping(Some(Pop::Span(node, now.at, while_to, props.at)))).worded().html() }
             </div>
-            <div class="menu-life" role="group" aria-label="Links">
-                { isolate(&actions, node, &props.scenario, when) }
-                { Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
-            </div>
-            { request }
-            if node.is_client() && !props.scenario.workload.ops.is_empty() {
-                <div class="menu-life">{ Button::new(Sign::Chart, "Change the load…", actions.popping(Some(Pop::Load))).worded().html() }</div>
-            }
-            { clock_form(&actions, node, (&props.run, now.at), when) }
-            { models(&actions, node, (&props.run, now), when) }
-            <div class="menu-life">{ explore_from(&actions, when) }</div>
-            { lane_form(&actions, node, &name, &props.lanes) }
+            // A lab's text may name any of these.
+            <details class="menu-rest" open={actions.offer.arranges_views}>
+                <summary>{ "More" }</summary>
+                <div class="menu-life">
+                    <>{ for rare }</>
+                    { Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
+                    { Button::new(Sign::Link, "Heal all links", heal).text("Heal all").html() }
+                </div>
+                { request }
+                if node.is_client() && !props.scenario.workload.ops.is_empty() {
+                    <div class="menu-life">{ Button::new(Sign::Chart, "Change the load…", actions.popping(Some(Pop::Load))).worded().html() }</div>
+                }
+                { clock_form(&actions, node, (&props.run, now.at), when) }
+                { models(&actions, node, (&props.run, now), when) }
+                <div class="menu-life">{ explore_from(&actions, when) }</div>
+                { lane_form(&actions, node, &name, &props.lanes) }
+            </details>
         </Sheet>
     }
 }
@@ -134,89 +138,27 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
     }
 }
 
-/// The props shared by the crash, skew and load menus.
-#[derive(Clone, Properties, PartialEq)]
-pub struct Crash {
-    pub actions: Actions,
-    pub work: Handle<Work>,
-    pub lanes: Vec<NodeId>,
-}
-
-pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
-    let session = work.run.session();
-    let one = |&node: &NodeId| {
-        let action = crash_or_recover(&*session, work.now, node);
-        let (sign, word) = match action {
-            Action::Recover { .. } => (Sign::Play, "Recover"),
-            _ => (Sign::Bolt, "Crash"),
-        };
-        let label = format!("{word} {}", words::name(&work.scenario, node));
-        let status = session.trace().status(node, work.now);
-        html! {
-            <li key={node.to_string()}>
-                { Button::new(sign, label, actions.at_and_close(None, action)).worded().html() }
-                <span class="small">{ status.map(|status| session.role_words(status)) }</span>
-            </li>
-        }
+/// The menu on a fault's mark.
+pub fn fault_menu(RunProps { actions, work, .. }: &RunProps, id: EntryId, at: (f64, f64)) -> Html {
+    let Some(entry) = work.scenario.script.iter().find(|entry| entry.id == id) else {
+        return html! { <span /> };
     };
+    let actions = actions.clone();
+    let remove = Callback::from(move |_| {
+        actions.pop.set(None);
+        actions.act(Intervention::Remove(id));
+    });
     html! {
-        <Sheet key="crash" title={format!("Crash at {}", words::clock(work.now.at))} name="crash">
-            <ul class="crash-list">{ for lanes.iter().filter(|node| !node.is_client()).map(one) }</ul>
-            <p class="small">{ "Click a lane for more: a pause, a lost disk, a crash at another time." }</p>
+        <Sheet title={words::action(&entry.action, &work.scenario, &*work.run.session())} name="fault" {at}>
+            { Button::new(Sign::Cross, "Remove", remove).worded().hint("the playhead stays").html() }
         </Sheet>
     }
-}
-
-#[component]
-pub fn Skew(props: &Crash) -> Html {
-    let Crash { actions, work, lanes } = props;
-    let chosen = use_state_eq(|| None::<NodeId>);
-    let Some(node) = chosen.or(lanes.first().copied()) else { return html! { <span /> } };
-    let name = |node: NodeId| words::name(&work.scenario, node);
-    let one = |&other: &NodeId| {
-        let chosen = chosen.setter();
-        let onclick = Callback::from(move |_| chosen.set(Some(other)));
-        html! { <button key={other.to_string()} type="button" class="button" aria-pressed={(other == node).to_string()} {onclick}>{ name(other) }</button> }
-    };
-    let skew = clock_words(work.run.session().trace(), node, work.now);
-    let skew = if skew.is_empty() { "true time" } else { skew.trim_start_matches("clock ") };
-    html! {
-        <Sheet key="skew" title={format!("Skew a clock at {}", words::clock(work.now.at))} name="skew">
-            <div class="menu-life" role="group" aria-label="Node">{ for lanes.iter().map(one) }</div>
-            { clock_form(actions, node, (&work.run, work.now.at), None) }
-            <p role="status">{ format!("{}'s clock: {skew}", name(node)) }</p>
-        </Sheet>
-    }
-}
-
-fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
-    let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
-    let cut = gesture::cut_off(scenario, node, None);
-    html! {
-        <>
-            { Button::new(Sign::Split, "Cut it off", actions.at_and_close(when, cut)).worded().hint("from all other servers").html() }
-            { Button::new(Sign::Link, "Heal all links", heal).text("Heal all").html() }
-        </>
-    }
-}
-
-/// The operations to offer. A program names its own, as the templates of its workload.
-fn sample_ops(scenario: &Scenario) -> Vec<String> {
-    if is_program(scenario) {
-        return scenario
-            .workload
-            .ops
-            .iter()
-            .map(|op| fill_op(&op.op, Chance::new(0), NodeId::client(0), 9))
-            .collect();
-    }
-    protocol(&scenario.protocol).iter().flat_map(|entry| entry.ops).map(|&op| op.to_owned()).collect()
 }
 
 /// Renders the form for a client operation, with `node` preselected as the client or the server.
 #[hook]
 fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
-    let ops = sample_ops(scenario);
+    let ops = suggestions(scenario);
     let op = use_state_eq(|| ops.first().map(ToString::to_string).unwrap_or_default());
     let clients: Vec<NodeId> = scenario.node_set().iter().filter(|node| node.is_client()).collect();
     let client = use_state_eq(|| if node.is_client() { Some(node) } else { clients.first().copied() });
@@ -267,7 +209,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
     }
 }
 
-fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
+pub fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
     let session = run.session();
     let offset = |ms: i64| {
         let ahead = ms * 1_000_000;
@@ -276,7 +218,7 @@ fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Opt
     };
     let drift = |percent: i64| Action::clock(node, None, Some(percent * 10_000));
     let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
-    let drifts = [(-90, "−90 %"), (-30, "−30 %"), (0, "true"), (10, "+10 %"), (40, "+40 %")];
+    let drifts = [(-90, "−90 %"), (-30, "−30 %"), (0, "true"), (10, "+10 %"), (40, "+40 %"), (900, "+900 %")];
     let button = |(word, action): (&'static str, Action)| {
         html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
     };

@@ -1,10 +1,12 @@
 //! Bundles the diagram's menus into one lazily loaded chunk.
 
+use lightcone_sim::ids::EntryId;
 use yew::prelude::*;
 
 use crate::base::lazy;
+use crate::sandbox::diagram::aim::{Call, CallProps, RunProps, Skew, crash};
 use crate::sandbox::diagram::load::LoadMenu;
-use crate::sandbox::diagram::menu::{Crash, LaneMenu, LaneMenuProps, Skew, crash_list};
+use crate::sandbox::diagram::menu::{LaneMenu, LaneMenuProps, fault_menu};
 use crate::sandbox::diagram::message_menu::{MessageMenu, MessageMenuProps};
 use crate::sandbox::diagram::span::{SpanMenu, SpanMenuProps};
 use crate::sandbox::top::more::{More, more};
@@ -15,11 +17,13 @@ pub enum Menu {
     Lane(LaneMenuProps),
     Span(SpanMenuProps),
     Message(MessageMenuProps),
-    Crash(Crash),
+    Fault(RunProps, EntryId, (f64, f64)),
+    Call(CallProps),
+    Crash(RunProps),
     Options(Options),
-    Skew(Crash),
+    Skew(RunProps),
     More(More),
-    Load(Crash),
+    Load(RunProps),
 }
 
 lazy::chunk! {
@@ -27,7 +31,9 @@ lazy::chunk! {
         Menu::Lane(props) => html! { <LaneMenu ..props.clone() /> },
         Menu::Span(props) => html! { <SpanMenu ..props.clone() /> },
         Menu::Message(props) => html! { <MessageMenu ..props.clone() /> },
-        Menu::Crash(crash) => crash_list(crash),
+        Menu::Fault(run, id, at) => fault_menu(run, *id, *at),
+        Menu::Call(props) => html! { <Call ..props.clone() /> },
+        Menu::Crash(run) => crash(run),
         Menu::Options(shown) => options(shown),
         Menu::Skew(nodes) => html! { <Skew ..nodes.clone() /> },
         Menu::Load(run) => html! { <LoadMenu ..run.clone() /> },

@@ -1,5 +1,6 @@
 //! The diagram pane: layout, scrolling, zooming and pointer input.
 
+pub mod aim;
 pub mod beside;
 pub mod click;
 mod columns;

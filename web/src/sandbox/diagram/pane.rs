@@ -17,7 +17,7 @@ use crate::base::hooks::store::Handle;
 use crate::base::lazy::{Lazy, Wanted};
 use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::beside::Lit;
-use crate::sandbox::diagram::click::{clicked, meaning};
+use crate::sandbox::diagram::click::{aimed, clicked, meaning};
 use crate::sandbox::diagram::columns::{use_column_motion, use_columns, use_inspection};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
@@ -158,7 +158,9 @@ pub fn Pane(props: &PaneProps) -> Html {
         let (actions, run, plan, node, drag) =
             (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
-            if let Some(plan) = plan.as_ref().filter(|_| !drag.has_moved()) {
+            if let Some(plan) =
+                plan.as_ref().filter(|plan| !drag.has_moved() && !aimed(&actions, &plan.0, &node, &event))
+            {
                 // Release the borrow of the session before acting: a borrowed session cannot be computed further.
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {

@@ -19,6 +19,8 @@ pub fn use_pausing(actions: &Actions) {
                     Pop::Lane(..)
                         | Pop::Span(..)
                         | Pop::Message(..)
+                        | Pop::Call(_)
+                        | Pop::Fault(..)
                         | Pop::Crash
                         | Pop::Skew
                         | Pop::Start

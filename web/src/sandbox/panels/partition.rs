@@ -9,7 +9,6 @@ use lightcone_sim::scenario::{Action, Place, Scenario};
 use lightcone_sim::session::{Condition, Session};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::CutSpan;
 use yew::prelude::*;
 
 use crate::base::icons::Sign;
@@ -20,8 +19,8 @@ use crate::render::epoch;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::requests::{Request, use_request};
 use crate::state::run::Run;
-use crate::state::words;
 use crate::state::work::Intervention;
+use crate::state::{gesture, words};
 
 /// The group labels. The last means no group.
 const GROUPS: [&str; 4] = ["1", "2", "3", "–"];
@@ -79,16 +78,10 @@ type Link = (NodeId, NodeId);
 
 /// The links that are cut at `now`, in order and without duplicates.
 fn cut_links(session: &dyn Session, now: Key) -> Vec<Link> {
-    let (now, nodes) = (now.instant(), session.trace().nodes());
-    let mut links = Vec::new();
-    for from in nodes.iter() {
-        for to in nodes.iter() {
-            let is_it = |span: &CutSpan| span.sender == from && span.receiver == to;
-            if session.trace().cuts().iter().any(|span| is_it(span) && span.from <= now && now < span.to) {
-                links.push((from, to));
-            }
-        }
-    }
+    let mut links: Vec<Link> =
+        gesture::cuts(session.trace(), now).map(|cut| (cut.sender, cut.receiver)).collect();
+    links.sort();
+    links.dedup();
     links
 }
 

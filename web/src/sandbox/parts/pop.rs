@@ -18,6 +18,9 @@ pub struct SheetProps {
     /// The position in the window. `None` means the top right.
     #[prop_or_default]
     pub at: Option<(f64, f64)>,
+    /// Whether the sheet asks for a click on a node. It is then a strip below the diagram.
+    #[prop_or_default]
+    pub aims: bool,
     pub children: Html,
 }
 
@@ -26,9 +29,9 @@ pub struct SheetProps {
 pub fn Sheet(props: &SheetProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
-    use_effect_with((), {
+    use_effect_with(props.aims, {
         let (node, close, root) = (node.clone(), actions.pop.clone(), actions.root.clone());
-        move |()| {
+        move |&aims| {
             // On close, give the focus back only to an element that had keyboard focus. A button clicked with the mouse
             // would otherwise swallow the Space shortcut.
             let before =
@@ -42,7 +45,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
             let listener = EventListener::new(&root, "pointerdown", move |event| {
                 let target = event.target().and_then(|target| target.dyn_into::<Node>().ok());
                 let is_inside = inside.cast::<Element>().is_some_and(|sheet| sheet.contains(target.as_ref()));
-                if !is_inside && !keeps_open(target.as_ref()) {
+                if !is_inside && !keeps_open(target.as_ref(), aims) {
                     close.set(None);
                 }
             });
@@ -67,7 +70,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
         Some(format!("--x: {:.0}px; --y: {:.0}px", x - left, y - top))
     });
     html! {
-        <div class={classes!("sheet", props.at.is_some().then_some("placed"))} ~style={(*place).clone()} ref={node} tabindex="-1"
+        <div class={classes!("sheet", props.at.is_some().then_some("placed"), props.aims.then_some("aims"))} ~style={(*place).clone()} ref={node} tabindex="-1"
             role="dialog" aria-label={props.title.clone()} data-sheet={props.name}>
             <div class="sheet-head">
                 <h2>{ props.title.clone() }</h2>
@@ -78,8 +81,9 @@ pub fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-/// Whether the target toggles a sheet itself. Closing on its `pointerdown` would make its click reopen the sheet.
-fn keeps_open(target: Option<&Node>) -> bool {
+/// Whether the target toggles a sheet itself, or answers one that `aims`. Its click needs the sheet still open.
+fn keeps_open(target: Option<&Node>, aims: bool) -> bool {
+    let selector = if aims { "[data-pops], .scroll, [data-target]" } else { "[data-pops]" };
     let element = target.and_then(|node| node.dyn_ref::<Element>());
-    element.is_some_and(|element| element.closest("[data-pops]").ok().flatten().is_some())
+    element.is_some_and(|element| element.closest(selector).ok().flatten().is_some())
 }

@@ -113,7 +113,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario) -> Htm
         let actions = actions.clone();
         Callback::from(move |name: String| match name.as_str() {
             SEARCH => actions.pop.set(Some(Pop::Topics)),
-            _ => actions.open.emit(Opening::Link(name)),
+            _ => actions.open.emit(Opening::Link(name + "?quiet")),
         })
     };
     let examples = protocol(&scenario.protocol).map(|entry| (entry.examples)()).unwrap_or_default();

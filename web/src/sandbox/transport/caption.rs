@@ -5,6 +5,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
+use crate::sandbox::transport::verbs::invitation;
 use crate::state::lecture::Caption;
 use crate::state::words;
 use crate::state::work::Work;
@@ -35,7 +36,10 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
         let is_wrong = broken.is_some();
         Caption { is_wrong, text: lesson.clone().or(broken).unwrap_or_else(|| work.sentence_at(*at)).into() }
     });
-    (*caption).clone()
+    match invitation(work).filter(|_| !caption.is_wrong) {
+        Some(text) => Caption { text: text.into(), is_wrong: false },
+        None => (*caption).clone(),
+    }
 }
 
 fn broken(session: &dyn Session, now: Key) -> Option<String> {

@@ -48,6 +48,7 @@ impl Work {
 
     pub(super) fn act(&mut self, intervention: Intervention) {
         let words = words::intervention(&intervention, &self.scenario, &*self.run.session());
+        let is_removal = matches!(intervention, Intervention::Remove(_));
         let (scenario, goal) = self.resolve(intervention);
         if self.edit(scenario) {
             match goal {
@@ -57,6 +58,7 @@ impl Work {
                         self.reach(goal.0);
                     }
                 }
+                None if is_removal => {}
                 None => self.go_to_effect(),
             }
             self.say(words);
@@ -78,7 +80,7 @@ impl Work {
     }
 
     /// The scenario with an intervention applied, and the instant that the playhead moves to.
-    fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
+    pub(super) fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
         let mut scenario = (*self.scenario).clone();
         let session = self.run.session();
         let here = gesture::here(&*session, &scenario.script, self.now);
@@ -166,7 +168,7 @@ impl Work {
         scenario.script.retain(|entry| !waits(entry));
     }
 
-    fn next_instant(&self, here: Instant) -> Instant {
+    pub(super) fn next_instant(&self, here: Instant) -> Instant {
         let session = self.run.session();
         if gesture::holds_all(&*session, self.now) {
             gesture::soon(&*session, &self.scenario.script, self.now)
@@ -175,13 +177,14 @@ impl Work {
         }
     }
 
-    fn add(&self, scenario: &mut Scenario, (at, rank): Instant, action: Action) {
+    pub(super) fn add(&self, scenario: &mut Scenario, (at, rank): Instant, action: Action) -> EntryId {
         // Extend the run beyond the burst, so that it shows whether the system recovers.
         if let Action::Load { until: Some(until), .. } = action {
             scenario.until = scenario.until.max(until + until.since(at));
         }
         let id = EntryId(scenario.next_entry().0.max(self.highest + 1));
         scenario.script.push(Entry { id, at, rank, action });
+        id
     }
 }
 

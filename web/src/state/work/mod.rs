@@ -4,12 +4,14 @@
 //! the run is recomputed. An edit that makes the scenario invalid is rejected.
 
 pub mod branches;
+mod clients;
 pub mod computing;
 mod edits;
 mod episodes;
 mod steps;
 mod story;
 mod travel;
+mod trials;
 
 use std::rc::Rc;
 
@@ -181,6 +183,13 @@ pub enum WorkAction {
     Advance(usize),
     WantStory(bool),
     Do(Intervention),
+    /// Has a spare client call `op` at `server`. Plays to the outcome, or jumps there if `is_still`.
+    Call {
+        op: String,
+        server: NodeId,
+        is_still: bool,
+    },
+    ToggleTraffic,
     /// Replaces the scenario as an undoable edit, such as a change of seed or parameter.
     Apply(Box<Scenario>),
     Undo,
@@ -374,6 +383,8 @@ impl Reducible for Work {
             WorkAction::Advance(steps) if work.playing => work.advance(steps),
             WorkAction::Tick(_) | WorkAction::Advance(_) => return base,
             WorkAction::Do(intervention) => work.act(intervention),
+            WorkAction::Call { op, server, is_still } => work.call(op, server, is_still),
+            WorkAction::ToggleTraffic => work.toggle_traffic(),
             WorkAction::Apply(scenario) => {
                 work.edit(*scenario);
             }

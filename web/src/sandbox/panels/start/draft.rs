@@ -1,11 +1,13 @@
 //! The state that is being edited, and its run at time 0.
 
+use lightcone_formats::link::quiet;
+use lightcone_models::PREPARED_STATES;
 use lightcone_sim::given::Given;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
-use crate::state::run::Run;
+use crate::state::run::{Run, is_same_run};
 
 #[derive(Clone, PartialEq)]
 pub struct Draft {
@@ -23,6 +25,18 @@ impl Draft {
             given.set(NodeId::server(number), "log", log.to_string().replace(['[', ',', ']'], " ").trim());
         }
         Draft { base, given }
+    }
+
+    /// Keeps a run's state at time 0, and none of its calls and later faults. A prepared state keeps its one call.
+    pub fn quiet(scenario: &Scenario) -> Draft {
+        let whole = Draft::of(scenario.clone());
+        if PREPARED_STATES.iter().any(|state| is_same_run(&state.scenario(), scenario)) {
+            return whole;
+        }
+
+        let mut draft = Draft::of(quiet(scenario.clone()));
+        whole.servers().for_each(|node| draft.set_down(node, whole.is_down(node)));
+        draft
     }
 
     pub fn scenario(&self) -> Scenario {

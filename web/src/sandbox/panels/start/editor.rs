@@ -30,7 +30,7 @@ pub struct EditorProps {
 pub fn Editor(props: &EditorProps) -> Html {
     style::adopt(CSS);
     let actions = use_actions();
-    let draft = use_state(|| Draft::of((*props.scenario).clone()));
+    let draft = use_state(|| Draft::quiet(&props.scenario));
     let preview = draft.preview();
     // While one field is half typed, the others keep their pictures.
     let last_valid = use_mut_ref(|| None::<Run>);
@@ -97,8 +97,7 @@ fn prepared(draft: &UseStateHandle<Draft>) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| draft.set(Draft::of(state.scenario())));
         html! { <button type="button" class="button" aria-pressed={(chosen == Some(state)).to_string()} {onclick}>{ state.title }</button> }
     };
-    let invitation =
-        "Choose a prepared state, or click a field and type. The run begins with this state at time 0.";
+    let invitation = "Choose a prepared state, or click a field and type. The run begins with this state at time 0, without calls or later faults.";
     html! {
         <>
             <div class="row" role="group" aria-label="Prepared states">{ for states().map(button) }</div>

@@ -1,0 +1,159 @@
+//! The strips that ask at which node to call, crash or skew. A click on a lane answers, and so does the node's button.
+
+use std::rc::Rc;
+
+use lightcone_diagram::clock_words;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::scenario::Action;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::hooks::store::Handle;
+use crate::sandbox::diagram::menu::{clock_form, crash_or_recover};
+use crate::sandbox::parts::pop::Sheet;
+use crate::state::actions::Actions;
+use crate::state::calls::{Verb, suggestions};
+use crate::state::requests::{Request, use_requests};
+use crate::state::run::protocol;
+use crate::state::words;
+use crate::state::work::{Intervention, Work};
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct RunProps {
+    pub actions: Actions,
+    pub work: Handle<Work>,
+    pub lanes: Vec<NodeId>,
+}
+
+#[derive(Properties, PartialEq)]
+struct NodesProps {
+    run: RunProps,
+    /// Each node, and the text of its button.
+    choices: Vec<(NodeId, String)>,
+    #[prop_or_default]
+    chosen: Option<NodeId>,
+    onchoose: Callback<NodeId>,
+}
+
+#[component]
+fn Nodes(props: &NodesProps) -> Html {
+    let RunProps { actions, work, .. } = &props.run;
+    let choices = props.choices.clone();
+    let onchoose = props.onchoose.clone();
+    let handler = move |request| {
+        let Request::Aim(node) = request else { return false };
+        if choices.iter().any(|choice| choice.0 == node) {
+            onchoose.emit(node);
+        }
+        true
+    };
+    use_requests(&actions.requests, Rc::new(handler));
+
+    let session = work.run.session();
+    let button = |(node, text): &(NodeId, String)| {
+        let node = *node;
+        let role = session
+            .trace()
+            .status(node, work.now)
+            .map_or("down".to_owned(), |status| session.role_words(status));
+        let pressed = props.chosen.map(|chosen| (chosen == node).to_string());
+        html! {
+            <button key={node.to_string()} type="button" class="button" aria-label={text.clone()} aria-description={role.clone()} aria-pressed={pressed} onclick={props.onchoose.reform(move |_| node)}>
+                <b>{ text }</b><span class="small">{ role }</span>
+            </button>
+        }
+    };
+    html! { <div class="aim-nodes" role="group" aria-label="Node">{ for props.choices.iter().map(button) }</div> }
+}
+
+impl RunProps {
+    fn nodes(&self) -> impl Iterator<Item = (NodeId, String)> {
+        self.lanes.iter().map(|&node| (node, words::name(&self.work.scenario, node)))
+    }
+
+    fn servers(&self) -> impl Iterator<Item = (NodeId, String)> {
+        self.nodes().filter(|(node, _)| !node.is_client())
+    }
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct CallProps {
+    pub run: RunProps,
+    pub verb: Verb,
+}
+
+#[component]
+pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
+    let scenario = &run.work.scenario;
+    let op = use_state_eq(|| verb.fresh_op(&*run.work.run.session()));
+    let error = protocol(&scenario.protocol).and_then(|entry| (entry.check_op)(op.trim()).err());
+    let oninput = {
+        let op = op.setter();
+        Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
+    };
+    let onchoose = if error.is_some() {
+        Callback::noop()
+    } else {
+        let actions = run.actions.clone();
+        let op = op.trim().to_owned();
+        Callback::from(move |server| actions.call(op.clone(), server))
+    };
+
+    html! {
+        <Sheet title={format!("{}: click a server", verb.name)} name="call" aims=true>
+            <Nodes run={run.clone()} choices={run.servers().collect::<Vec<_>>()} {onchoose} />
+            <input type="text" list="operations" aria-label="Operation" value={(*op).clone()} {oninput} />
+            <datalist id="operations">{ for suggestions(scenario).into_iter().map(|op| html! { <option value={op} /> }) }</datalist>
+            <p class="wrong" role="status">{ error.map(|why| format!("“{}” is not an operation: {why}.", op.trim())) }</p>
+        </Sheet>
+    }
+}
+
+pub fn crash(run: &RunProps) -> Html {
+    let RunProps { actions, work, .. } = run.clone();
+    let action = move |node| crash_or_recover(&*work.run.session(), work.now, node);
+    let choice = |(node, name)| {
+        let word = if matches!(action(node), Action::Recover { .. }) { "Recover" } else { "Crash" };
+        (node, format!("{word} {name}"))
+    };
+    let choices: Vec<_> = run.servers().map(choice).collect();
+    let onchoose = Callback::from(move |node| {
+        actions.pop.set(None);
+        actions.act(Intervention::Now(action(node)));
+    });
+
+    html! {
+        <Sheet title="Crash: click a server" name="crash" aims=true>
+            <Nodes run={run.clone()} {choices} {onchoose} />
+        </Sheet>
+    }
+}
+
+#[component]
+pub fn Skew(run: &RunProps) -> Html {
+    let RunProps { actions, work, lanes } = run;
+    // The clock of a leader or a lease's holder is the likeliest to matter.
+    let chosen = use_state_eq(|| {
+        let session = work.run.session();
+        let leads = |&&node: &&NodeId| {
+            session.trace().status(node, work.now).is_some_and(|it| it.weight == Weight::Thick)
+        };
+        lanes.iter().find(leads).or(lanes.first()).copied().unwrap_or(NodeId::server(0))
+    });
+    let node = *chosen;
+    let why_idle = use_memo((work.run.clone(), work.now, node), |_| work.why_skew_is_idle(node));
+    let onchoose = Callback::from(move |node| chosen.set(node));
+
+    let skew = clock_words(work.run.session().trace(), node, work.now);
+    let skew = if skew.is_empty() { "true time" } else { skew.trim_start_matches("clock ") };
+    html! {
+        <Sheet title="Skew a clock" name="skew" aims=true>
+            <Nodes run={run.clone()} choices={run.nodes().collect::<Vec<_>>()} chosen={node} {onchoose} />
+            { clock_form(actions, node, (&work.run, work.now.at), None) }
+            <p role="status">
+                { format!("{}'s clock: {skew}. ", words::name(&work.scenario, node)) }<b>{ (*why_idle).clone() }</b>
+            </p>
+        </Sheet>
+    }
+}
