@@ -15,6 +15,8 @@ pub mod picture;
 pub mod schema;
 pub mod slides;
 mod spans;
+#[doc(hidden)]
+pub mod stops;
 mod text;
 pub mod zip;
 

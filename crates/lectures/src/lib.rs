@@ -7,7 +7,6 @@
 //! - [`handout`] draws one scene per page, and [`deck`] one beat per slide.
 
 mod beats;
-mod compat;
 mod course;
 pub mod deck;
 pub mod handout;

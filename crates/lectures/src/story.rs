@@ -4,6 +4,7 @@ use std::fmt;
 
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::picture::Screen;
+use lightcone_formats::stops;
 use lightcone_labs::{Lesson, lessons};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -12,7 +13,6 @@ use lightcone_sim::session::Session;
 use serde_json::Value;
 
 use crate::Item;
-use crate::compat::numbered_stops;
 use crate::read::excerpt;
 
 /// The most stops between a run's first and last: in a story, and among all messages. A busy run has hundreds.
@@ -116,7 +116,7 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
     let last = trace.order().last().and_then(|&id| trace.event(id)).map(|event| event.key);
     let (stops, most) = match Screen::of(&document.view, true).ok().and_then(|screen| screen.story(&*run)) {
         Some(story) => (story.stops(), MAX_STORY_STOPS),
-        None => (numbered_stops(trace), MAX_STOPS),
+        None => (stops::among_all_messages(trace), MAX_STOPS),
     };
 
     let mut moments = vec![first];

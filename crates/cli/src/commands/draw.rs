@@ -70,7 +70,7 @@ pub(super) fn run(
         return Failure::bad("a GIF plays the whole run. Leave out --frames, or use .svg, .png or .pdf");
     }
     simulation.needs(500, 500, "draw it")?;
-    let (session, screen) = (simulation.session.as_ref(), screen(simulation, picture)?);
+    let (session, screen) = (simulation.session.as_ref(), legible_screen(simulation, picture)?);
     let now = moment(simulation, picture);
     let layout =
         if picture.frames || kind == Kind::Gif { screen.lay(session) } else { screen.still(session, now) };
@@ -115,7 +115,8 @@ fn write_tikz(simulation: &Simulation<'_>, picture: &Picture, err: &mut dyn Writ
         return Failure::bad("TikZ shows one moment. For a page per step, use --frames --pages -o steps.pdf");
     }
     simulation.needs(500, 500, "draw it")?;
-    let text = screen(simulation, picture)?.tikz(simulation.session.as_ref(), moment(simulation, picture));
+    let text =
+        legible_screen(simulation, picture)?.tikz(simulation.session.as_ref(), moment(simulation, picture));
     if let Some(warning) = Format::Tikz.warning(&text) {
         writeln!(err, "lightcone: {warning}")?;
     }
@@ -168,6 +169,19 @@ fn advise(
         )?;
     }
     Ok(())
+}
+
+/// A story that nobody asked for yields to all messages if it does not fit the picture.
+fn legible_screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<Screen, Failure> {
+    let mut screen = screen(simulation, picture)?;
+    let session = simulation.session.as_ref();
+    let now = moment(simulation, picture);
+
+    let is_default = picture.view.is_none() && simulation.document.view.is_empty();
+    if screen.shows_story && is_default && screen.still(session, now).warning(session, now).is_some() {
+        screen.shows_story = false;
+    }
+    Ok(screen)
 }
 
 /// Returns the view stored in the link or file, overridden by the flags.

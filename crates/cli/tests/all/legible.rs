@@ -106,9 +106,9 @@ fn a_long_sketch_takes_several_pictures_and_a_note_is_a_title() {
 
 #[test]
 fn the_message_that_a_title_names_has_its_label() {
-    let mut slides = legible_deck("label", "", &["draw", "2pc", "--frames", "--until", "1s"]);
+    let mut slides = legible_deck("label", "", &["draw", "2pc", "--view", "space-time"]);
     slides.extend(legible_deck("routine", "", &["draw", "raft", "--frames", "--until", "400ms"]));
-    assert!(slides.iter().any(|slide| slide.title == "B got work t1 from A"));
+    assert!(slides.iter().any(|slide| slide.title == "B got work t2 from A"));
     for slide in &slides {
         let named = slide.title.split_once(" got ").and_then(|(_, rest)| rest.rsplit_once(" from "));
         assert!(named.is_none_or(|(label, _)| slide.shows(label)), "{slide:?}");
@@ -150,11 +150,24 @@ fn a_long_table_continues_below_its_headings() {
 
 #[test]
 fn a_crowded_run_shows_the_node_that_the_title_tells_of() {
-    let slides = legible_deck("crowd", "", &["draw", "raft", "--nodes", "15", "--until", "250ms"]);
+    let slides = legible_deck(
+        "crowd",
+        "",
+        &["draw", "raft", "--nodes", "15", "--until", "250ms", "--view", "space-time"],
+    );
     assert!(slides.iter().any(|slide| slide.foot.contains("Not shown: other events; lanes")), "{slides:?}");
     for slide in slides.iter().filter(|slide| slide.title.contains(" has heard no leader")) {
         assert!(slide.shows(&slide.title[..1]), "{slide:?}");
     }
+}
+
+#[test]
+fn a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
+    let slides = legible_deck("gain", "", &["draw", "shards", "--until", "2s"]);
+    assert!(
+        slides[0].shows("folded") && slides.iter().any(|slide| slide.foot.contains("Not shown")),
+        "{slides:?}"
+    );
 }
 
 #[test]

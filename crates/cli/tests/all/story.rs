@@ -134,6 +134,31 @@ fn the_slide_of_a_long_run_counts_the_episodes_that_it_leaves_out() {
 }
 
 #[test]
+fn the_slide_of_a_run_without_faults_ends_with_an_answer() {
+    let svg = printed(&["draw", "2pc", "--size", "slide", "-o", "-"]);
+    assert!(svg.contains(">work t1") && svg.contains("committed t1"));
+    assert_eq!(svg.contains(">work t2"), svg.contains("committed t2"));
+}
+
+#[test]
+fn a_deck_without_outcomes_stops_at_each_correction_of_a_clock() {
+    assert_eq!(deck("no-outcome", "", &["draw", "cristian", "--until", "2s"]).0.len(), 5);
+}
+
+#[test]
+fn a_story_with_too_many_lanes_is_drawn_only_on_request() {
+    let draw = |more: &[&str]| drawn(&[&["draw", "epidemic", "--size", "slide", "-o", "-"], more].concat());
+    assert!(!is_story(&draw(&[])) && is_story(&draw(&["--view", "story"])));
+}
+
+#[test]
+fn a_story_fits_a_paper_without_shrinking() {
+    for size in ["column", "page"] {
+        assert!(is_story(&printed(&["draw", "#raft?until=1s&view.story=true", "--size", size, "-o", "-"])));
+    }
+}
+
+#[test]
 fn flags_and_saved_views_keep_all_messages() {
     let draw =
         |source, more: &[&str]| drawn(&[&["draw", source, "--size", "slide", "-o", "-"], more].concat());

@@ -1,7 +1,6 @@
 //! The page's whole scene as a picture: the chosen view, the selection, and the rule beside them.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::story::Story;
 use lightcone_diagram::{Flow, Focus, Selected, Stamps, TimeScale};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -11,7 +10,7 @@ use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
 use super::{BadView, Picture, PictureLayout, Size, fit, views};
-use crate::slides;
+use crate::{slides, stops};
 
 /// The size of a view other than the diagram, if none is asked for.
 const VIEW_PX: (f64, f64) = (960.0, 540.0);
@@ -173,7 +172,7 @@ impl Screen {
     }
 }
 
-/// All messages between as many of the story's stops as fit a slide. They lead up to `now`. At the end of a run, they
+/// All messages between as many consecutive stops as fit a slide. They lead up to `now`. At the end of a run, they
 /// surround its first violation, or else its first fault.
 fn fitting_span(session: &dyn Session, now: Key) -> Focus {
     let trace = session.trace();
@@ -184,7 +183,7 @@ fn fitting_span(session: &dyn Session, now: Key) -> Focus {
         .iter()
         .filter(|entry| !matches!(entry.action, Action::Op { .. } | Action::Note { .. }));
     let fault = faults.map(|entry| entry.at).filter(|&at| at > Ns::ZERO).min();
-    let mut times: Vec<Ns> = Story::of(trace).stops().iter().map(|stop| stop.at).collect();
+    let mut times: Vec<Ns> = stops::among_all_messages(trace).iter().map(|stop| stop.at).collect();
     let is_over = trace.step(now).is_none();
     let end = if is_over {
         trace.last_event(now).and_then(|id| trace.event(id)).map_or(now.at, |last| last.at())

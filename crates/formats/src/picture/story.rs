@@ -85,7 +85,19 @@ impl Screen {
             let laid = self.lay_story(session, story, &telling);
             laid.columns().iter().any(|column| column.first == rest[0].first() && column.fold <= most)
         };
-        ends.take_while(keeps_first).last()
+        let fitting: Vec<Key> = ends.take_while(keeps_first).collect();
+        let latest = fitting.last().copied();
+
+        // An opening does not break off in the middle of a further call.
+        let answered = rest.iter().rfind(|it| fitting.contains(&it.end()) && it.calls().next().is_some());
+        let trace = session.trace();
+        let calls_until = |end: Key| {
+            trace.ops().filter(|op| op.invoked <= trace.node_count_until(op.id.client, end)).count()
+        };
+        let breaks_off = |&end: &Key| {
+            fault.is_none() && latest != last && latest.map(calls_until) > Some(calls_until(end))
+        };
+        answered.map(|episode| episode.end()).filter(breaks_off).or(latest)
     }
 }
 
@@ -122,9 +134,11 @@ impl Picture {
         space.across_px -= foot.as_ref().map_or(0.0, |_| foot_px(view.text_px));
         let layout = Layout::story(None, session, story, telling, &view, space);
 
+        // A scene's height is rounded up.
+        let sheet = room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills));
         PictureLayout {
             part: fit::part(&layout, (None, None)),
-            sheet: room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills)),
+            sheet: sheet.map(|(width, height)| (width, height.ceil())),
             layout,
             theme: self.theme,
             ends: (telling.from, telling.now),

@@ -47,6 +47,8 @@ pub struct Slide {
     pub link: Option<String>,
     /// Whether the text stands to the right of the figure, which then has the whole height.
     pub has_text_beside: bool,
+    /// Whether the figure takes the margins too.
+    pub is_wide: bool,
     /// The parts of the scene that the figure leaves out, such as `lane c2`. The foot names them.
     pub omitted: Vec<String>,
     /// The texts for which the figure has no room. The foot and [`Deck::warning`] say so.
@@ -170,7 +172,11 @@ impl Slide {
         }
         let text =
             if self.text.is_empty() { 0.0 } else { self.caption(0.0).height().min(MAX_TEXT_HEIGHT) + 12.0 };
-        (BODY[2] - BODY[0], (BODY[3] - BODY[1] - text).floor())
+        (SIZE.0 - 2.0 * self.margin(), (BODY[3] - BODY[1] - text).floor())
+    }
+
+    fn margin(&self) -> f64 {
+        if self.is_wide { 0.0 } else { BODY[0] }
     }
 
     fn caption(&self, top: f64) -> TextBox {
@@ -184,7 +190,7 @@ impl Slide {
 
     fn figure_room(&self, figure: &Drawing) -> Bounds {
         let (width, height) = self.room();
-        [BODY[0], BODY[1], BODY[0] + width, BODY[1] + figure.size.1.min(height)]
+        [self.margin(), BODY[1], self.margin() + width, BODY[1] + figure.size.1.min(height)]
     }
 
     /// The size of the figure's smallest text as the slide shows it, if that is below [`MIN_TEXT_PX`].

@@ -9,7 +9,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use super::draft::Draft;
-use super::fit::{TEXT_PX, for_slide, overfull};
+use super::fit::{for_slide, overfull};
 
 /// The end of each episode up to `end`. After the last one come the last fault, and the last event of an exchange
 /// that is still under way.
@@ -27,46 +27,42 @@ pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
 }
 
 pub(super) struct Pages<'a> {
-    pub run: &'a dyn Session,
-    pub story: &'a Story,
-    pub screen: &'a Screen,
-    pub theme: Theme,
+    run: &'a dyn Session,
+    story: &'a Story,
+    screen: Screen,
+    theme: Theme,
 }
 
-impl Pages<'_> {
-    /// One slide for each draft, in the largest type that costs neither a page nor a text.
-    pub fn slides(&self, drafts: &[Draft]) -> Vec<Slide> {
-        let mut pages = self.pages(drafts, MIN_TEXT_PX);
-        if let [only] = &mut pages[..] {
-            let mut larger = TEXT_PX.into_iter().filter_map(|text_px| self.whole_page(drafts, text_px));
-            *only = larger.next().unwrap_or(std::mem::take(only));
-        }
-        pages.concat()
+impl<'a> Pages<'a> {
+    /// Takes the slide's whole width and its smallest type, which leaves most room for episodes and state.
+    pub fn new(run: &'a dyn Session, story: &'a Story, screen: &Screen, theme: Theme) -> Pages<'a> {
+        let screen = for_slide(screen, widened(Slide::default()).room(), MIN_TEXT_PX);
+        Pages { run, story, screen, theme }
     }
 
-    fn pages(&self, drafts: &[Draft], text_px: f64) -> Vec<Vec<Slide>> {
-        let screen = for_slide(self.screen, Slide::default().room(), text_px);
-        let mut planned = screen.story_pages(self.run, self.story, &self.telling(drafts));
+    /// One slide for each draft.
+    pub fn slides(&self, drafts: &[Draft]) -> Vec<Slide> {
+        let mut planned = self.screen.story_pages(self.run, self.story, &self.telling(drafts));
         // The last page also takes the moments after its last episode.
         planned.pop();
 
-        let mut pages = Vec::new();
+        let mut slides = Vec::new();
         let mut rest = drafts;
         while let Some(first) = rest.first() {
             let end = planned.iter().map(|page| page.now).find(|&end| end >= first.now);
             let most = rest.partition_point(|draft| end.is_none_or(|end| draft.now <= end));
-            let fitting = (2..=most).rev().find_map(|count| self.whole_page(&rest[..count], text_px));
-            let page = fitting.unwrap_or_else(|| self.draw(&rest[..1], self.lay(&rest[..1], text_px)));
+            let fitting = (2..=most).rev().find_map(|count| self.whole_page(&rest[..count]));
+            let page = fitting.unwrap_or_else(|| self.draw(&rest[..1], self.lay(&rest[..1])));
 
             rest = &rest[page.len()..];
-            pages.push(page);
+            slides.extend(page);
         }
-        pages
+        slides
     }
 
     /// The drafts on one layout, if that folds none of their episodes and holds all texts.
-    fn whole_page(&self, drafts: &[Draft], text_px: f64) -> Option<Vec<Slide>> {
-        let layout = self.lay(drafts, text_px);
+    fn whole_page(&self, drafts: &[Draft]) -> Option<Vec<Slide>> {
+        let layout = self.lay(drafts);
         let is_open = layout.columns().iter().all(|it| it.fold == Fold::Open || it.end < drafts[0].now);
         is_open.then(|| self.draw(drafts, layout)).filter(|slides| overfull(slides) == 0)
     }
@@ -80,20 +76,24 @@ impl Pages<'_> {
         telling
     }
 
-    fn lay(&self, drafts: &[Draft], text_px: f64) -> PictureLayout {
-        let screen = for_slide(self.screen, Slide::default().room(), text_px);
-        screen.lay_story(self.run, self.story, &self.telling(drafts))
+    fn lay(&self, drafts: &[Draft]) -> PictureLayout {
+        self.screen.lay_story(self.run, self.story, &self.telling(drafts))
     }
 
     fn draw(&self, drafts: &[Draft], mut layout: PictureLayout) -> Vec<Slide> {
         layout.hide_empty_rule();
         let draw = |draft: &Draft| {
             let (scene, sheet) = layout.shapes(self.run, draft.now);
-            let mut slide = draft.slide.clone();
+            let mut slide = widened(draft.slide.clone());
             slide.figure = Some(Drawing::of(&scene, &sheet, self.theme));
             slide.unplaced = layout.unplaced(self.run, draft.now);
             slide
         };
         drafts.iter().map(draw).collect()
     }
+}
+
+fn widened(mut slide: Slide) -> Slide {
+    slide.is_wide = true;
+    slide
 }

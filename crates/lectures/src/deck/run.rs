@@ -1,11 +1,11 @@
 //! The slides of a run, a sketch or a lesson.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::story::Story;
 use lightcone_diagram::{Focus, lane_order};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
+use lightcone_formats::stops;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
@@ -14,16 +14,18 @@ use super::episodes::{self, Pages};
 use super::figures::draw;
 use super::fit::{Group, overfull};
 use super::{SlideMaker, words};
+use crate::Story;
 
 /// The most slides of one run.
 pub const MAX_SLIDES: usize = 200;
-/// A deck of all messages with fewer outcomes and faults goes step by step.
+/// A deck of all messages with fewer stops goes step by step.
 const FEW_STOPS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Pace {
-    /// A slide for each episode of a story. Among all messages, one for each outcome and each fault.
+    /// A slide for each episode of a story. Among all messages, one for each fault, change of role, answer and
+    /// violation.
     Highlights,
     Steps,
 }
@@ -42,7 +44,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
 
     let steps = std::iter::successors(trace.step(Key::START), |&now| trace.step(now));
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
-    let mut moments: Vec<Key> = Story::of(trace).stops().into_iter().filter(is_wanted).collect();
+    let mut moments: Vec<Key> = stops::among_all_messages(trace).into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
         moments = steps.iter().map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
@@ -81,8 +83,15 @@ impl SlideMaker<'_> {
         let Some(story) = &story else { return self.all_messages(run, screen, drafts) };
 
         // A story has all lanes. If they are too many, a slide shows those that its outcome is about.
-        let slides = Pages { run, story, screen, theme: self.theme }.slides(&drafts);
-        if slides.iter().any(Slide::holds_figure) { slides } else { self.all_messages(run, screen, drafts) }
+        let mut slides = Pages::new(run, story, screen, self.theme).slides(&drafts);
+        if overfull(&slides) > 0 {
+            for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts)) {
+                if !slide.holds_figure() && scene.holds_figure() {
+                    *slide = scene;
+                }
+            }
+        }
+        slides
     }
 
     fn all_messages(&self, run: &dyn Session, screen: &Screen, mut drafts: Vec<Draft>) -> Vec<Slide> {
@@ -113,7 +122,7 @@ impl SlideMaker<'_> {
         draw(run, &drafts, self.theme).into_iter().flatten().collect()
     }
 
-    pub(super) fn story(&self, label: &str, story: &crate::Story) -> Result<Vec<Slide>, String> {
+    pub(super) fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
         let moments: Vec<Key> =
             story.stops.iter().map(|stop| stop.document.playhead.unwrap_or(Key::START)).collect();
         let mut drafts = Vec::new();

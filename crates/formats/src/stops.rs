@@ -1,5 +1,5 @@
-//! The stops of a lecture's run that is not shown as a story. Saved links such as `#lecture/mine/3.2` count them, so
-//! this rule must never change.
+//! The stops of slides and lectures that show all messages, and not a story. Saved links such as `#lecture/mine/3.2`
+//! count them, so this rule must never change.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -9,7 +9,7 @@ use lightcone_sim::trace::{Cause, EventKind, Lane, OpRecord, Trace};
 
 /// Faults and their ends, violations, clock corrections, answers and the events that decided them, requests to a stale
 /// leader, and changes of role, in order.
-pub(crate) fn numbered_stops(trace: &Trace) -> Vec<Key> {
+pub fn among_all_messages(trace: &Trace) -> Vec<Key> {
     let mut events: Vec<EventId> = trace.violations().iter().map(|broken| broken.event).collect();
     for (node, lane) in trace.lanes() {
         let faults = (1..).zip(&lane.events).filter(|(_, event)| !event.kind.is_activation());
