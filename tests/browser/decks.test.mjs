@@ -42,6 +42,21 @@ test("an improvised run becomes a deck in three clicks", async (t) => {
   assert.ok(latex.includes(`<1-${pages}>`) && latex.includes(`{${pdf.name}}`), latex);
 });
 
+test("the picture and the slides of a story show that story", async (t) => {
+  const { page } = await open(t, { url: "#raft?until=3s&t=700ms&view.story=true" });
+  await ready(page);
+  const picture = await sharing(page, "Picture");
+  const { text } = await download(page, () => picture.getByRole("button", { name: "Save SVG" }).click());
+  assert.match(text, /class="episode-title/);
+  await page.keyboard.press("Escape");
+
+  const slides = await sharing(page, "Slides");
+  const deck = await download(page, () => slides.getByRole("button", { name: "Save PowerPoint" }).click());
+  await assertValid(deck.bytes);
+  // The election, and the first call.
+  assert.ok(deck.bytes.includes("slides/slide2.xml") && !deck.bytes.includes("slides/slide3.xml"));
+});
+
 test("a picture is copied as PNG", undrivable("its harness cannot read pictures from the clipboard"), async (t) => {
   const context = { permissions: ["clipboard-read", "clipboard-write"] };
   const { page } = await open(t, { url: "#2pc?until=130ms", context });

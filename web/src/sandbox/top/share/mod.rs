@@ -43,6 +43,7 @@ impl ShareProps {
         let mut options = self.look.for_run(&self.work).to_map();
         let state = self.shown.plan().and_then(|plan| plan.0.view().state.clone());
         options.extend(state.map(|names| ("state".to_owned(), Value::from(names))));
+        options.insert("story".to_owned(), self.work.is_story().into());
         options.insert("rule".to_owned(), crate::sandbox::rule::is_shown().into());
         options
     }

@@ -87,7 +87,7 @@ struct Choice {
 impl Choice {
     /// Defaults to the time range that is visible in the diagram.
     fn first(ShareProps { work, look, shown: on_page }: &ShareProps) -> Choice {
-        let element = document().query_selector(".scroll").ok().flatten();
+        let element = document().query_selector(".scroll").ok().flatten().filter(|_| !work.is_story());
         let span = on_page.plan().zip(element).and_then(|(Plan(layout), element)| {
             let (from, to) = span_in_sight(&element, &layout);
             let is_part = from > Ns::ZERO || to < layout.time_at(layout.length());
@@ -104,7 +104,7 @@ impl Choice {
             size,
             theme,
             span: span.unwrap_or_default(),
-            prefers_highlights: is_plain && (is_over || has_more),
+            prefers_highlights: is_plain && !work.is_story() && (is_over || has_more),
         }
     }
 
@@ -116,10 +116,11 @@ impl Choice {
     /// Lays out the run as `lightcone draw` does.
     fn lay(&self, run: &Run, view: &Map<String, Value>, quiz: bool, now: Key) -> Option<(Screen, Rc<Laid>)> {
         let mut screen = Screen::of(view, quiz).ok()?;
+        let is_story = screen.shows_story && matches!(self.shown, Shown::Moment | Shown::End);
         let drawing = &mut screen.picture;
         (drawing.size, drawing.theme) = (self.size, self.theme);
         (drawing.from, drawing.to) = self.span();
-        drawing.view.overview = events(run, self.span()) > MANY;
+        drawing.view.overview = !is_story && events(run, self.span()) > MANY;
         if matches!(drawing.view.stamps, Stamps::Dotted | Stamps::Tree) {
             with_ghosts(format_logical_clock);
         }
@@ -165,7 +166,7 @@ pub fn Picture(props: &ShareProps) -> Html {
             props.on_screen(),
             work.quiz,
             (*choice).clone(),
-            (choice.size == Size::Slide).then_some(now),
+            (choice.size == Size::Slide || work.is_story()).then_some(now),
         ),
         |(run, view, quiz, choice, _)| choice.lay(run, view, *quiz, now),
     );

@@ -31,7 +31,7 @@ use crate::state::run::{Run, protocol};
 const MAX_EVENTS: usize = 50_000;
 const NOT_LOADED: &str = "The writer could not be loaded: a download failed. Try again.";
 const PACES: [(Pace, &str, &str); 2] =
-    [(Pace::Highlights, "highlights", "Each highlight"), (Pace::Steps, "steps", "Each step")];
+    [(Pace::Highlights, "highlights", "Each outcome"), (Pace::Steps, "steps", "Each step")];
 const ENDS: [(bool, &str, &str); 2] = [(false, "moment", "This moment"), (true, "end", "The end of the run")];
 
 pub type Pending<T> = LocalBoxFuture<'static, Result<T, String>>;
@@ -78,10 +78,10 @@ pub fn Slides(props: &ShareProps) -> Html {
     let pace = use_state_eq(|| Pace::Highlights);
     // An improvised run ends at the playhead. A prepared one still has script entries ahead.
     let is_whole = use_state_eq(|| {
-        let has_begun = trace.notable().first().is_some_and(|&first| first <= work.now);
+        let has_begun = work.run.story().stops().first().is_some_and(|&first| first <= work.now);
         trace.is_sketch() || !has_begun || work.scenario.script.iter().any(|entry| entry.at > work.now.at)
     });
-    let has_rule = use_state_eq(crate::sandbox::rule::is_shown);
+    let has_rule = use_state_eq(|| crate::sandbox::rule::is_shown() && !work.is_story());
     if let Some(name) = props.look.lesson.clone().filter(|_| work.story().is_some()) {
         return html! { <SaveSlides title={Item::Lesson(name.clone()).label()} source={Source::Lesson(name)} /> };
     }
@@ -90,6 +90,7 @@ pub fn Slides(props: &ShareProps) -> Html {
     }
     let mut document = Document { view: props.on_screen(), ..Document::from((*work.scenario).clone()) };
     document.view.insert("rule".to_owned(), (*has_rule).into());
+    document.view.insert("story".to_owned(), (work.is_story() && *pace == Pace::Highlights).into());
     let end = if *is_whole { Key::end_of(work.scenario.until) } else { work.now };
     let moments =
         Screen::of(&document.view, true).map_or(Vec::new(), |screen| moments(&*session, &screen, *pace, end));
