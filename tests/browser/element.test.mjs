@@ -36,6 +36,15 @@ test("a diagram far below is a figure, and is live when it comes into sight", as
   await shot("element");
 });
 
+test("with `story`, a step is an episode", async (t) => {
+  const { page } = await opened(t, `<lightcone-diagram story src="raft?until=2s" step="2"></lightcone-diagram>`);
+  const frame = await live(page);
+  await shows(frame, 2);
+  await frame.getByRole("button", { name: /^C wins term 1/ }).waitFor();
+  await to(page, () => document.querySelector("lightcone-diagram").next());
+  await until(async () => (await frame.locator(".episodes button").count()) === 2, "a second episode");
+});
+
 test("attributes that change later, methods and events", async (t) => {
   const { page } = await opened(t, `<lightcone-diagram lab="raft/election"></lightcone-diagram>`);
   await to(page, () => {

@@ -52,6 +52,14 @@ async function answer(page, sort) {
 /** @param {string} text an answer that found nothing */
 const runs = (text) => Number(text.match(/Nothing found in ([\d\u202f]+) run/)[1].replace(/\D/g, ""));
 
+test("a failure opens as a story that ends at its violation", async (t) => {
+  const { page } = await hunting(t, BROKEN, { story: true });
+  await button(page, "Try hostile runs").click();
+  await answer(page, "broken");
+  await button(page, "Show the failure").click();
+  await page.locator(".pane.story .episode-title.broken").first().waitFor();
+});
+
 test("a variant's failure opens at its violation, can be edited, and the reader's run comes back", async (t) => {
   const { page } = await hunting(t, BROKEN);
   assert.match(await page.locator(".hunt").innerText(), /the protocol promises:[^]*under all benign faults[^]*Benign faults are/);

@@ -10,9 +10,9 @@ import { longRun } from "./long-run.mjs";
 
 const viewport = { width: 1440, height: 900 };
 
-/** Runs in the page: the rightmost message that ends in sight and that a click can reach, and the point to click. */
-function lastMessage() {
-  const edge = document.querySelector("svg.tail").getBoundingClientRect().left;
+/** Runs in the page: the rightmost message that ends `margin` px before the state and that a click can reach, and the point to click. */
+function lastMessage(margin = 0) {
+  const edge = document.querySelector("svg.tail").getBoundingClientRect().left - margin;
   const points = [...document.querySelectorAll("svg.body line.arrow")].filter((arrow) => arrow.getBoundingClientRect().right < edge).map((arrow) => {
     const { x, y, width, height } = arrow.getBoundingClientRect();
     return { target: arrow.dataset.target, x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
@@ -21,12 +21,19 @@ function lastMessage() {
   return reachable.sort((one, other) => other.x - one.x)[0];
 }
 
-for (const [name, url] of [["a run that fills the window", "#paxos?t=100ms"], ["a long run", longRun(2_000)]]) {
+/** The panel takes this many px from the diagram, unless it shares the column of the rule's card. */
+const PANEL = 380;
+
+for (const [name, url, margin] of [
+  ["a run that fills the window", "#paxos?t=100ms", PANEL],
+  ["a long run beside the rule's card", longRun(2_000, 0.5, { rule: true }), 0],
+  ["a story", "#paxos?t=300ms&view.story=true", PANEL],
+]) {
   test(`clicking a message opens its panel and does not move ${name}`, async (t) => {
     const { page } = await open(t, { url, viewport });
     await firstScreen(page);
     await painted(page);
-    const { target, x, y } = await page.evaluate(lastMessage);
+    const { target, x, y } = await page.evaluate(lastMessage, margin);
     const place = async () => {
       for (let frames = 0; frames < 3; frames += 1) await painted(page);
       return page.locator(`line.arrow[data-target="${target}"]`).first().evaluate((arrow) => arrow.getBoundingClientRect().toJSON());

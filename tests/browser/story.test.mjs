@@ -144,6 +144,14 @@ test("a selected event that is folded shows all messages until Escape", async (t
   await seesStory(page);
 });
 
+test("selecting a partition, which has a band in place of events, keeps the story", async (t) => {
+  const page = await visit(t, link(1400));
+  await page.keyboard.press("e");
+  await page.locator("[data-pick]").waitFor();
+  await painted(page);
+  assert.equal(await page.locator(".pane.story").count(), 1);
+});
+
 test("the address keeps either view", async (t) => {
   const page = await visit(t, "#raft", { context: { reducedMotion: "reduce" } });
   await seesStory(page);

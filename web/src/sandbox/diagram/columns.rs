@@ -14,6 +14,7 @@ use crate::sandbox::diagram::pane::{PaneProps, selected};
 use crate::sandbox::diagram::scene::{animate, stretch_from};
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
+use crate::state::pick::Pick;
 use crate::state::pointer::Click;
 use crate::state::shown::Plan;
 use crate::state::work::Work;
@@ -98,16 +99,19 @@ impl Columns {
 /// Shows all messages while the reader inspects a folded mark, a consistency verdict or an edit's light cone. A
 /// selected mark that folds later changes nothing.
 #[hook]
-pub fn use_inspection(props: &PaneProps, plan: Option<Plan>) {
+pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     let store = use_actions().look;
     let run = props.work.run.clone();
+    // A band or a bar stands for events that have no mark of their own.
+    let is_in_sight = is_clicked || props.pick == props.work.last_event().map(Pick::Event);
     let has_overlay = props.marks.is_some() || props.work.changed() == Some(true);
     let applies = !props.fixed && plan.is_some() && props.look.story == Some(true);
 
     use_effect_with((props.pick, has_overlay, applies), move |&(pick, ..)| {
         let Some(Plan(layout)) = plan.filter(|_| applies) else { return };
-        let is_folded =
-            |pick| store.get().is_inspecting || !layout.draws(run.session().trace(), selected(pick));
+        let is_folded = |pick| {
+            store.get().is_inspecting || !(is_in_sight || layout.draws(run.session().trace(), selected(pick)))
+        };
         store.dispatch(LookAction::Inspect(has_overlay || pick.is_some_and(is_folded)));
     });
 }

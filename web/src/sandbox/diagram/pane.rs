@@ -121,7 +121,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         space.map(|space| if has_inboxes { before_inboxes(space, view.text_px) } else { space });
     let story_plan = use_story_plan(&work.run, view.clone(), columns.telling.zip(story_space));
     let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story), has_formatter).or(story_plan);
-    use_inspection(props, plan.clone());
+    use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
     let has_switch = is_offered && !props.fixed && props.look.view.focus.is_none() && work.can_be_story();
 
