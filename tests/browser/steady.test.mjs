@@ -21,8 +21,8 @@ function lastMessage(margin = 0) {
   return reachable.sort((one, other) => other.x - one.x)[0];
 }
 
-/** The panel takes this many px from the diagram, unless it shares the column of the rule's card. */
-const PANEL = 380;
+/** The panel takes up to this many px from the diagram, unless it shares the column of the rule's card. */
+const PANEL = 400;
 
 for (const [name, url, margin] of [
   ["a run that fills the window", "#paxos?t=100ms", PANEL],

@@ -152,6 +152,10 @@ test("selecting a partition, which has a band in place of events, keeps the stor
   assert.equal(await page.locator(".pane.story").count(), 1);
 });
 
+test("a run in which no message leads to an outcome opens with all messages", async (t) => {
+  await seesAll(await visit(t, "#gossip"));
+});
+
 test("the address keeps either view", async (t) => {
   const page = await visit(t, "#raft", { context: { reducedMotion: "reduce" } });
   await seesStory(page);
@@ -207,7 +211,7 @@ test("a dragged playhead comes back with the pointer, although the columns move"
 test("on a phone the story's end stays in sight", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
   const [, y] = await middle(page, ".episodes button");
-  assert.match(await page.evaluate((y) => document.elementFromPoint(200, y).ariaLabel, y), /C steps down/);
+  assert.match(await page.evaluate((y) => document.elementFromPoint(40, y).ariaLabel, y), /C steps down/);
 });
 
 test("Share writes a frame that steps by episodes; without the option a step is an event", async (t) => {

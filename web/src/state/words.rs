@@ -89,12 +89,17 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
 pub fn outcome(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
     let heading = heading.to_string().replacen(": and ", " and ", 1);
     let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;
-    let shared = |note: &&String| {
-        heading.split([' ', ':']).filter(|word| word.len() > 3 && note.contains(word)).count()
-    };
+    let words: Vec<&str> = heading.split([' ', ':', ',']).filter(|word| word.len() > 3).collect();
+    let shared = |note: &&String| words.iter().filter(|&&word| note.contains(word)).count();
 
-    let why = notes.iter().rev().max_by_key(shared).map(|note| format!(" {note}")).unwrap_or_default();
-    format!("{}: {}.{why}", clock(at.at), heading.trim_end_matches('.'))
+    let heading = heading.trim_end_matches('.');
+    let at = clock(at.at);
+    match notes.iter().rev().max_by_key(shared) {
+        // The note says all that the heading does.
+        Some(note) if words.len() > 1 && shared(&note) == words.len() => format!("{at}: {note}"),
+        Some(note) => format!("{at}: {heading}. {note}"),
+        None => format!("{at}: {heading}."),
+    }
 }
 
 /// Describes a crash in the middle of a step, or the end of a partition, which the script entry's own sentence does not
