@@ -58,6 +58,11 @@ lazy::chunk! {
     };
 }
 
+/// The px that the two rows of buttons take if time runs down.
+pub fn rows_px(text_px: f64) -> f64 {
+    2.0 * (target_px() + text_px)
+}
+
 /// Removes the arrows of held messages, since their buttons stand for them.
 pub fn hide_held(session: &dyn Session, layers: &mut [Layer]) {
     let is_held = |shape: &Shape| match shape.target {
@@ -186,8 +191,8 @@ fn stacks<'a>(actions: &Actions, layout: &Layout, work: &Work, messages: &'a [Me
     stacks
 }
 
-/// Moves each stack as high as it can stand while touching its lane. If one is pushed off its lane or beyond `end`,
-/// returns the stack that must fold a message.
+/// Moves each stack as high as it can stand while touching its lane. Its neighbours may push it further down, since each
+/// button names its receiver. If one is pushed beyond `end`, returns the stack that must fold a message.
 fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
     // The stacks from `first` on push each other.
     let (mut free, mut first) = (HEADER + stacks.first()?.row, 0);
@@ -198,7 +203,7 @@ fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
             first = place;
         }
         free = stack.top + stack.height() + GAP;
-        if stack.top > stack.lane || free > end + GAP {
+        if free > end + GAP {
             let foldable = (first..=place).filter(|&it| stacks[it].folded.max(1) < stacks[it].messages.len());
             if let Some(fullest) = foldable.max_by_key(|&it| stacks[it].messages.len() - stacks[it].folded) {
                 return Some(fullest);
@@ -289,10 +294,11 @@ fn buttons(
     let kinds = grouped(folded.iter().map(|message| (message.kind(), ())));
     let kinds =
         kinds.iter().map(|(kind, all)| format!("{} {kind}", all.len())).collect::<Vec<_>>().join(", ");
+    let to = words::name(&work.scenario, node);
     let summary = match flow {
         Flow::TopToBottom => format!("{}…", folded.len()),
-        _ if width(&kinds, 1.0) <= TEXT_WIDTH => format!("{kinds}…"),
-        _ => format!("{} {}…", folded.len(), if shown.is_empty() { "messages" } else { "more" }),
+        _ if width(&format!("{kinds} to {to}"), 1.0) <= TEXT_WIDTH => format!("{kinds} to {to}…"),
+        _ => format!("{} {} to {to}…", folded.len(), if shown.is_empty() { "messages" } else { "more" }),
     };
     let fold = (!folded.is_empty()).then(|| {
         let ids = || folded.iter().map(|message| message.id).collect::<Vec<_>>();

@@ -117,8 +117,7 @@ pub fn Pane(props: &PaneProps) -> Html {
 
     let columns = use_columns(work);
     let is_story = columns.telling.is_some();
-    let story_space =
-        space.map(|space| if has_inboxes { before_inboxes(space, view.text_px) } else { space });
+    let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
     let story_plan = use_story_plan(&work.run, view.clone(), columns.telling.zip(story_space));
     let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story), has_formatter).or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);

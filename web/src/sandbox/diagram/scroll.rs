@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use lightcone_diagram::{Flow, Layout, Space};
+use lightcone_diagram::{Flow, Layout, Space, View};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
@@ -16,6 +16,7 @@ use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::measure::use_size;
 use crate::base::store::Store;
 use crate::render::layer::Edges;
+use crate::sandbox::diagram::inbox::rows_px;
 use crate::sandbox::diagram::zoom::use_zoom;
 use crate::state::look::Look;
 use crate::state::shown::Plan;
@@ -278,14 +279,19 @@ fn sees_playhead(element: &Element, anchor: &Anchor, layout: &Layout) -> bool {
         .contains(&(anchor.offset + anchor.now - offset(element, flow)))
 }
 
+/// The px that waiting messages take along the time axis.
+fn waiting_px(view: &View) -> f64 {
+    if view.flow == Flow::LeftToRight { WAITING * view.text_px } else { rows_px(view.text_px) }
+}
+
 /// The px to keep free after the playhead for waiting messages, in a viewport of length `room`.
 fn waiting_room(plan: &Plan, room: f64) -> f64 {
-    (WAITING * plan.0.view().text_px).min(room * 0.5)
+    waiting_px(plan.0.view()).min(room * 0.5)
 }
 
 /// Shortens a story's space, to leave room for waiting messages.
-pub fn before_inboxes(space: Space, text_px: f64) -> Space {
-    Space { along_px: space.along_px - (WAITING * text_px).min(space.along_px * 0.4), ..space }
+pub fn before_inboxes(space: Space, view: &View) -> Space {
+    Space { along_px: space.along_px - waiting_px(view).min(space.along_px * 0.4), ..space }
 }
 
 /// Lets the diagram scroll until `end` is in sight, even if the run ends before it.

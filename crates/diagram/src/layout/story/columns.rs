@@ -20,6 +20,8 @@ use crate::layout::story::{Fold, Telling};
 /// The length of an arrow: where there is room, and then in two steps before an episode folds for want of it.
 const SLANTS: [f64; 3] = [5.8, 4.2, TIGHT];
 const TIGHT: f64 = 3.1;
+/// One step more while the reader chooses each message, and wants to see them all.
+const BY_HAND: f64 = 2.0;
 
 /// The least distance between two marks: on different lanes, and on one lane.
 const APART: f64 = 0.3;
@@ -150,6 +152,10 @@ impl<'a> Plan<'a> {
     /// Folds episodes until the story fits `room`, or only the newest and the unfolded one are left. Folds or
     /// tightens at `least` so many times, and returns how often it did.
     pub fn fit(&mut self, room: f64, telling: &Telling, least: usize) -> usize {
+        let now = telling.now.instant();
+        let is_held = self.session.trace().held_spans().iter().any(|&(from, to)| from <= now && now < to);
+        let is_by_hand = is_held && self.flow == Flow::LeftToRight && !telling.fills;
+
         let mut squeezes = 0;
         while self.length() > room || squeezes < least {
             match self.next_fold(telling.unfolded) {
@@ -157,6 +163,7 @@ impl<'a> Plan<'a> {
                 _ if let Some(shorter) = SLANTS.into_iter().find(|&it| it < self.slant) => {
                     self.slant = shorter
                 }
+                _ if is_by_hand && self.slant > BY_HAND => self.slant = BY_HAND,
                 Some((_, place, fold)) => self.parts[place].fold = fold,
                 None => break,
             }
@@ -226,7 +233,7 @@ impl<'a> Plan<'a> {
             (own, rest) = rest.split_at_mut(rest.partition_point(|(at, _)| *at <= part.end));
 
             let needed = space_out(own, if part.fold == Fold::Open { self.slant } else { TIGHT });
-            let label = if part.fold == Fold::Open { part.label } else { 0.0 };
+            let label = if part.fold == Fold::Open && self.slant >= TIGHT { part.label } else { 0.0 };
             let length = needed.max(label).max(part.head.length(part.fold, self.flow));
 
             for (_, stop) in own {

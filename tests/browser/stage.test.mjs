@@ -1,0 +1,170 @@
+// The quiet stage: a lecturer improvises the classic stories with the buttons below the diagram.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { firstScreen, painted, playhead, press, script, telling } from "./hands.mjs";
+import { open } from "./harness.mjs";
+
+const NEXT = "Next highlight";
+const BACK = "Back to the previous highlight";
+
+/**
+ * Opens the page on a projector, and returns gestures that count their clicks.
+ * @param {import("node:test").TestContext} t
+ * @param {string} url
+ */
+async function stage(t, url, options = {}) {
+  const { page, shot } = await open(t, { url, story: true, viewport: { width: 1280, height: 720 }, ...options });
+  if (url) await firstScreen(page);
+  let clicks = 0;
+
+  /** @type {(name: string | RegExp) => import("playwright-core").Locator} */
+  const button = (name) => page.getByRole("button", { name, exact: true }).or(page.getByRole("switch", { name, exact: true })).first();
+  const rest = async () => {
+    clicks += 1;
+    await painted(page);
+    await button("Play").waitFor();
+    await painted(page);
+  };
+  /** @type {(...names: (string | RegExp)[]) => Promise<void>} */
+  const click = async (...names) => {
+    for (const name of names) await button(name).click().then(rest);
+  };
+  /** @type {(verb: string, node: string) => Promise<void>} */
+  const at = async (verb, node) => {
+    await click(`${verb}…`);
+    await page.locator(".sheet.aims").waitFor();
+    await shot(`stage-aim-${verb}-${page.viewportSize()?.width}`);
+    await page.locator(`.head-name[data-target="lane ${node}"]`).first().click().then(rest);
+  };
+  const sentence = () => page.locator(".last-event").innerText();
+  /** @type {(words: RegExp, name?: string) => Promise<void>} */
+  const goTo = async (words, name = NEXT) => {
+    const seen = [];
+    while (!words.test(await sentence())) {
+      assert.ok(seen.push(await sentence()) <= 5, seen.join("\n"));
+      await click(name);
+    }
+  };
+  return { page, shot, button, click, at, sentence, goTo, clicks: () => clicks };
+}
+
+test("from the welcome, Raft's old leader deletes its entry within 14 clicks", async (t) => {
+  const { page, shot, button, click, at, sentence, goTo, clicks } = await stage(t, "");
+  await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await page.getByText("The run waits for you").waitFor();
+  await shot("stage-quiet");
+
+  await click(NEXT, "Partition…", "Cut");
+  const rows = await page.locator(".transport-row .button:visible").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().y));
+  assert.ok(Math.max(...rows) - Math.min(...rows) < 10, "all buttons share a row");
+  await at("Write", "C");
+  await goTo(/[BDE] wins/);
+  await at("Write", (await sentence()).match(/([BDE]) wins/)[1]);
+  await click("Heal");
+  await goTo(/\bC\b[^.]* deletes/);
+  await shot("stage-raft");
+
+  assert.ok(1 + clicks() <= 14, `${1 + clicks()} clicks`);
+  assert.equal(await button("Heal").count(), 0);
+  assert.match((await script(page)).join("; "), /^Partition A C c1 \| B D E c2; c1: put x 1 at C; c2: put x 2 at .; All links heal$/);
+});
+
+test("a Paxos duel of twelve deliveries stays in sight", async (t) => {
+  const { page, shot, click, at } = await stage(t, "#raft?quiet");
+  await page.locator("select[name=protocol]").selectOption("paxos");
+  await page.getByText("Press Propose").waitFor();
+  await click("Choose the next message");
+  await shot("stage-starters");
+  await click("Propose at A");
+  await at("Propose", "C");
+  const messages = [
+    ...["propose tea", "prepare 1.A .* to B", "promise 1.A", "propose coffee", "prepare 1.C .* to B", "promise 1.C"],
+    ...["accept 1.A .* to B", "nack", "accept 1.C .* to B", "accepted 1.C .* to C", "prepare 1.A .* to C", "accept 1.C .* to A"],
+  ];
+  await click(...messages.map((message) => new RegExp(`^Deliver ${message}`)));
+  await page.mouse.move(0, 0);
+  await shot("stage-duel");
+
+  const [heads, column] = [await page.locator("svg.heads").boundingBox(), await page.locator(".inbox-column").boundingBox()];
+  const arrows = await page.locator("svg.body .arrow.delivered").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+  assert.equal(arrows.filter(({ left, right }) => left >= heads.x + heads.width && right <= column.x).length, 12);
+  await click(/^\d+ no effect/);
+  await page.getByRole("dialog").getByRole("button", { name: /^Deliver nack/ }).waitFor();
+});
+
+test("two-phase commit blocks without its coordinator, and Remove leaves the playhead", async (t) => {
+  const { page, shot, click, at, goTo } = await stage(t, "#2pc?quiet");
+  await at("Transact", "A");
+  await goTo(/votes yes/, BACK);
+  await at("Crash", "A");
+  await goTo(/blocked/);
+  await shot("stage-2pc");
+
+  const { now } = await playhead(page);
+  await page.locator("svg.body .crash").first().click({ force: true });
+  await page.getByRole("dialog", { name: "A crashes" }).waitFor();
+  await shot("stage-remove");
+  await click("Remove");
+  assert.equal((await playhead(page)).now, now);
+  assert.deepEqual(await script(page), ["c1: run at A"]);
+});
+
+test("an offset leaves a lease alone and the page says why; a slow clock breaks it", async (t) => {
+  const { page, shot, click, at, goTo } = await stage(t, "#lease?quiet");
+  await at("Write", "A");
+  await click("Skew a clock…", "−0.5 s");
+  await page.getByText("No effect: c1 does not read its wall clock").waitFor();
+  await shot("stage-skew");
+  await click("−90 %");
+  assert.equal(await page.getByText("No effect").count(), 0);
+  await at("Write", "A");
+  await goTo(/at most one holder/);
+  await shot("stage-lease");
+});
+
+test("a typed state of two-phase commit resolves t1, and starts nothing else", async (t) => {
+  const { page, click } = await stage(t, "#2pc?t=0s");
+  await click("Start from…");
+  for (const [node, log] of [["A", "start-2pc t1, commit t1"], ["B", "yes t1"], ["C", "yes t1, commit t1"]]) {
+    await page.getByLabel(new RegExp(`^${node}: .*log`)).fill(log);
+  }
+  await click("Start here");
+  await page.waitForURL(/#2pc\?quiet&p\.start/);
+  await page.reload();
+  await firstScreen(page);
+  await press(page, "End");
+  assert.match(await page.locator("svg.heads").textContent(), /B\W*committed/);
+  assert.doesNotMatch(await page.locator(".stage").textContent(), /t2/);
+});
+
+test("a call is typed and aimed by keys, and a lane's menu begins short", async (t) => {
+  const { page, shot, button } = await stage(t, "#raft?quiet&t=500ms&view.story=true", { colorScheme: "dark" });
+  await page.locator('.head-name[data-target="lane B"]').click();
+  await button("Cut it off").waitFor();
+  assert.deepEqual(await page.locator(".sheet-body").getByRole("button").allInnerTexts(), ["Crash", "Pause", "Cut it off", "For a while…"]);
+  await shot("stage-menu");
+
+  await button("Read…").press("Enter");
+  await page.getByRole("dialog", { name: "Read" }).getByLabel("Operation").fill("fetch y");
+  await page.getByText("“fetch y” is not an operation").waitFor();
+  await page.getByLabel("Operation").fill("get y");
+  await page.keyboard.press("Shift+Tab");
+  await press(page, "Enter");
+  assert.deepEqual(await script(page), ["c1: get y at E"]);
+});
+
+test("on a phone, a finger writes and chooses a message", async (t) => {
+  const { page, shot, button, click, at } = await stage(t, "#raft?quiet&t=500ms&view.story=true", { viewport: { width: 390, height: 844 }, context: { hasTouch: true } });
+  await click("Partition…", "Cut", "Choose the next message");
+  await at("Write", "C");
+  await shot("stage-phone");
+  await page.getByRole("list", { name: "Waiting for C" }).getByRole("button").tap();
+  await button(/^Deliver .* from c1/).waitFor();
+  for (const choice of await page.locator(".inbox-choice").all()) {
+    const { width, height } = await choice.boundingBox();
+    assert.ok(Math.min(width, height) >= 44, `${width} × ${height}`);
+  }
+  await telling(page, () => button(/^Deliver .* from c1/).tap());
+});
