@@ -53,7 +53,7 @@ pub use content::sides::{lane_order, shared_lane_order};
 pub use content::stamps::{ClockFormatter, can_format, format_logical_clock, with_ghosts};
 pub use content::state::{StateNames, state_names};
 pub use content::status::clock_words;
-pub use content::{critical, differences, focus, groups, search, slower, story, table};
+pub use content::{critical, differences, focus, groups, search, slower, table};
 pub use layout::Layout;
 pub use layout::bar_scale::Scale;
 pub use layout::late::load_scenes;

@@ -16,7 +16,6 @@ pub mod schema;
 pub mod slides;
 mod spans;
 #[doc(hidden)]
-pub mod stops;
 mod text;
 pub mod zip;
 

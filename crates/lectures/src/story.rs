@@ -4,7 +4,6 @@ use std::fmt;
 
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::picture::Screen;
-use lightcone_formats::stops;
 use lightcone_labs::{Lesson, lessons};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -116,7 +115,7 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
     let last = trace.order().last().and_then(|&id| trace.event(id)).map(|event| event.key);
     let (stops, most) = match Screen::of(&document.view, true).ok().and_then(|screen| screen.story(&*run)) {
         Some(story) => (story.stops(), MAX_STORY_STOPS),
-        None => (stops::among_all_messages(trace), MAX_STOPS),
+        None => (trace.notable(), MAX_STOPS),
     };
 
     let mut moments = vec![first];

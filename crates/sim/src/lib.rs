@@ -65,6 +65,7 @@ pub mod run;
 pub mod runaway;
 pub mod scenario;
 pub mod session;
+pub mod story;
 pub mod trace;
 pub mod why;
 

@@ -1,7 +1,7 @@
 //! The random runs as stories: soon after a fault, and at their last stop.
 
-use lightcone_diagram::story::Story;
 use lightcone_diagram::{AUTO_STATE, Frame, Layout, Telling, View};
+use lightcone_sim::story::Story;
 
 use crate::runs::moments;
 use crate::{Picture, SIZES, in_room};

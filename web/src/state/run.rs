@@ -4,7 +4,6 @@ use std::cell::{Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
-use lightcone_diagram::story::Story;
 use lightcone_formats::checksum::Seal;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::order::Key;
@@ -12,6 +11,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::runaway::Runaway;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
 use crate::base::dom;

@@ -1,11 +1,11 @@
 //! The page's descriptions of nodes, times, entries and steps, in a teacher's words.
 
-use lightcone_diagram::story::Heading;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario, Words};
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Heading;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 

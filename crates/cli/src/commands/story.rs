@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
-use lightcone_diagram::story::{Episode, Story};
 use lightcone_lectures::deck::event_title;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::{Episode, Story};
 use serde_json::{Value, json};
 
 use crate::Streams;

@@ -4,10 +4,10 @@ use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, FateKind, Trace};
 
 use crate::content::state;
-use crate::content::story::{Episode, Story};
 
 /// A column draws at most this many of its episode's messages: the latest.
 const MESSAGES: usize = 64;
@@ -45,11 +45,9 @@ impl Cast {
         for id in episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)) {
             cast.add(trace, id, end);
         }
-        // An outcome's own messages are strong where they give a server another role, as the decision of 2PC does.
+        // An outcome's own messages are strong where they give a node another role, as the decision of 2PC does.
         for id in sent(trace, episode.event()).take(MESSAGES).filter(|_| episode.rank() != Rank::Setup) {
-            if handler(trace, id, now)
-                .is_some_and(|event| !event.node.is_client() && changes_role(trace, event))
-            {
+            if handler(trace, id, now).is_some_and(|event| changes_role(trace, event)) {
                 cast.add(trace, id, now);
             }
         }

@@ -20,7 +20,6 @@ pub(crate) mod stale;
 pub(crate) mod stamps;
 pub(crate) mod state;
 pub(crate) mod status;
-pub mod story;
 pub mod table;
 pub(crate) mod titles;
 pub(crate) mod two;

@@ -76,9 +76,9 @@ impl Moment<'_> {
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
-                (true, true) => " told",
+                (true, true) => " in-story",
                 (true, false) => IN_FOCUS,
-                (false, true) => " dim aside told",
+                (false, true) => " dim aside in-story",
                 (false, false) => ASIDE,
             };
         }

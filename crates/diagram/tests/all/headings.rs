@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_diagram::story::Story;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use serde_json::{Value, json};
 
@@ -76,11 +76,11 @@ fn raft_loses_the_write_of_a_minority() {
     assert_eq!(
         headings(&*session),
         [
-            "C wins term 1: with B and E",
+            "C wins term 1 with B and E",
             "x=1 is not committed: 2 of 5 have it",
-            "B wins term 2: with A and D",
+            "B wins term 2 with A and D",
             "x=2 is committed: 3 of 5 have it",
-            "C steps down: and deletes x=1",
+            "C steps down and deletes x=1",
         ]
     );
 
@@ -101,7 +101,7 @@ fn multi_paxos_loses_the_write_of_a_minority() {
             "B leads with 2.B: A, B and D promise",
             "x=2 is chosen: A, B and D accept",
             "C steps down: it follows B",
-            "C drops x=1: for x=2 in slot 1"
+            "C drops x=1 for x=2 in slot 1"
         ]
     );
 }
@@ -136,7 +136,7 @@ fn the_higher_ballot_wins_a_duel() {
 fn a_later_proposer_adopts_the_accepted_value() {
     assert_eq!(
         duel(&["c1#1", "A#1", "B#1", "A#3", "c2#1", "C#2", "B#4"]),
-        ["A prepares 1.A: A and B promise", "C prepares 1.C: and adopts tea"]
+        ["A prepares 1.A: A and B promise", "C prepares 1.C and adopts tea"]
     );
 }
 
@@ -159,12 +159,12 @@ fn two_phase_commit_blocks_until_the_coordinator_is_back() {
     assert_eq!(
         headings(&*run(scenario)),
         [
-            "C votes yes on t1: and keeps its locks",
+            "C votes yes on t1 and keeps its locks; B too",
             "A commits t1: all voted yes",
-            "C is blocked on t1: voted yes, no decision",
+            "C is blocked on t1: voted yes, no decision; B too",
             "A resends commit t1: from its log",
-            "B commits t1: A ends its wait",
-            "run → committed t1: for c1"
+            "B commits t1: A ends its wait; C too",
+            "run → committed t1 for c1"
         ]
     );
 }
@@ -181,10 +181,10 @@ fn a_clock_that_is_set_back_breaks_a_lease() {
     assert_eq!(
         headings(&*run(scenario.clone())),
         [
-            "c1 is granted lease 1: for 600 ms",
+            "c1 is granted lease 1 for 600 ms",
             "c1 trusts its clock: 828 ms of lease 1 left",
-            "c1's lease 1 expires: on the service's clock",
-            "c2 is granted lease 2: for 600 ms",
+            "c1's lease 1 expires on the service's clock",
+            "c2 is granted lease 2 for 600 ms",
             "“at most one holder” is broken: c1 writes on old lease 1"
         ]
     );

@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
 use super::{BadView, Picture, PictureLayout, Size, fit, views};
-use crate::{slides, stops};
+use crate::slides;
 
 /// The size of a view other than the diagram, if none is asked for.
 const VIEW_PX: (f64, f64) = (960.0, 540.0);
@@ -183,7 +183,7 @@ fn fitting_span(session: &dyn Session, now: Key) -> Focus {
         .iter()
         .filter(|entry| !matches!(entry.action, Action::Op { .. } | Action::Note { .. }));
     let fault = faults.map(|entry| entry.at).filter(|&at| at > Ns::ZERO).min();
-    let mut times: Vec<Ns> = stops::among_all_messages(trace).iter().map(|stop| stop.at).collect();
+    let mut times: Vec<Ns> = trace.notable().iter().map(|stop| stop.at).collect();
     let is_over = trace.step(now).is_none();
     let end = if is_over {
         trace.last_event(now).and_then(|id| trace.event(id)).map_or(now.at, |last| last.at())

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::story::Story;
 use lightcone_diagram::text::brief;
 use lightcone_diagram::{AUTO_STATE, Anchor, Flow, Fold, Layer, Layout, Scene, Telling};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
 use super::screen::Extras;

@@ -1,12 +1,12 @@
 //! The figures of a story. Each page is laid out once, and its slides reveal it an episode at a time.
 
-use lightcone_diagram::story::Story;
 use lightcone_diagram::{Fold, Telling, Theme};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 
 use super::draft::Draft;
 use super::fit::{for_slide, overfull};

@@ -5,7 +5,6 @@ use lightcone_diagram::{Focus, lane_order};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_formats::stops;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
@@ -44,7 +43,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
 
     let steps = std::iter::successors(trace.step(Key::START), |&now| trace.step(now));
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
-    let mut moments: Vec<Key> = stops::among_all_messages(trace).into_iter().filter(is_wanted).collect();
+    let mut moments: Vec<Key> = trace.notable().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
         moments = steps.iter().map(|now| Key::end_of(now.at)).collect();
         moments.dedup();

@@ -1,6 +1,5 @@
 //! Sentences about a run's events and script entries, without the ids that mean nothing to an audience.
 
-use lightcone_diagram::story::Story;
 use lightcone_diagram::table;
 use lightcone_diagram::text::brief;
 use lightcone_formats::slides::Slide;
@@ -8,6 +7,7 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Words};
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 

@@ -74,6 +74,8 @@ impl Trace {
     /// corrections, answers to clients and the events that decided them, requests to a stale leader, and changes of
     /// role or epoch according to [`status`](crate::protocol::Protocol::status).
     /// Routine events such as heartbeats are left out.
+    ///
+    /// These serve runs that have no [story](crate::story). Saved links into lectures count them, so the rule is fixed.
     pub fn notable(&self) -> Vec<Key> {
         let mut events: Vec<EventId> = self.violations().iter().map(|broken| broken.event).collect();
         for (node, lane) in self.lanes() {

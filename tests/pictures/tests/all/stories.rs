@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_diagram::story::Story;
 use lightcone_diagram::{Fold, Frame, Layout, Scene, Space, Target, Telling, View, shapes};
 use lightcone_pictures::moments;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 use lightcone_tests::run::begin;

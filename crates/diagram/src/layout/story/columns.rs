@@ -8,12 +8,12 @@ use lightcone_sim::protocol::Rank;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::FateKind;
 
 use crate::base::text::width;
 use crate::base::view::Flow;
 use crate::content::cast::Cast;
-use crate::content::story::{Episode, Story};
 use crate::layout::story::headings::Head;
 use crate::layout::story::{Fold, Telling};
 

@@ -2,11 +2,11 @@
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Heading;
 use lightcone_sim::trace::EventKind;
 
 use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
 use crate::base::view::Flow;
-use crate::content::story::Heading;
 use crate::layout::story::Fold;
 
 /// The number of lines above horizontal lanes.

@@ -39,12 +39,24 @@ pub(super) fn folds(session: &dyn Session, view: &View, plan: &Plan<'_>) -> Fold
         }
     }
 
-    // Messages in flight are drawn from every dot. Those that wait for the user would clutter a duel by hand.
+    // Messages in flight are drawn from every dot. Routine ones, and those that wait for the user, only from the last.
     let now = plan.now();
     let is_under_way = |id: &MsgId| trace.message(*id).is_some_and(|it| it.is_under_way(now.instant()));
     drawn.extend(focus.events.iter().flat_map(|&id| sent(trace, id)).filter(is_under_way));
-    if holds_all(trace, now) {
-        drawn.retain(|id| !is_under_way(id) || trace.sender(*id) == trace.last_event(now));
+    let is_clutter = |id: &MsgId| {
+        is_under_way(id) && (holds_all(trace, now) || session.message(*id).is_some_and(|it| it.routine))
+    };
+    drawn.retain(|id| {
+        !is_clutter(id) || focus.messages.contains(id) || trace.sender(*id) == trace.last_event(now)
+    });
+
+    // A call that still waits has its bar, even if its request is folded.
+    for (node, lane) in trace.lanes() {
+        let count = trace.node_count_until(node, now);
+        let latest = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].last();
+        focus.ops.extend(
+            latest.filter(|call| call.returned.is_none_or(|index| index > count)).map(|call| call.id),
+        );
     }
     focus.timers = focus.events.clone();
 

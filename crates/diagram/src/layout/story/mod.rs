@@ -12,6 +12,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::{Heading, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
@@ -21,7 +22,6 @@ use crate::base::view::{Flow, Space, TimeScale, View};
 use crate::content::sides::{lane_order_for, partitions_until};
 use crate::content::stale::stales;
 use crate::content::state::decisions::decisions_at;
-use crate::content::story::{Heading, Story};
 use crate::layout::bands::{bands, stop_at_bands};
 use crate::layout::bars::bars;
 use crate::layout::event_layout::EventLayout;

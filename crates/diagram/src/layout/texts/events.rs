@@ -409,7 +409,8 @@ impl Collector<'_> {
                 continue;
             }
 
-            let reading = format!("its clock: {}", seconds_text(event.local as f64 / 1e9, 2));
+            let reading =
+                format!("its clock: {}", seconds_text(event.local as f64 / 1e9, 2)).replace('-', "−");
             let text = self.at_event(id, "clock-reading", Topic::Stamp, &reading);
             self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }

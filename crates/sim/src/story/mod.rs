@@ -13,13 +13,12 @@ mod waves;
 
 use std::cell::OnceCell;
 
-use lightcone_sim::ids::{EventId, MsgId, OpId};
-use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Rank;
-use lightcone_sim::trace::Trace;
-
 pub use self::headings::Heading;
 use self::waves::{WaveId, Waves};
+use crate::ids::{EventId, MsgId, OpId};
+use crate::order::Key;
+use crate::protocol::Rank;
+use crate::trace::Trace;
 
 /// The outcomes of a run, as far as it was computed when the story was cut.
 #[derive(Debug)]
@@ -176,9 +175,14 @@ impl<'a> Episode<'a> {
         self.outcomes.iter().filter_map(Outcome::call)
     }
 
-    /// The first outcome of the highest rank. An answer only repeats what led to it.
+    /// The first outcome of the highest rank, preferably at an event that declares several. An answer only repeats
+    /// what led to it.
     fn lead(self) -> &'a Outcome {
-        let weight = |outcome: &&Outcome| (!matches!(outcome.kind, Kind::Answer(_)), outcome.rank);
-        self.outcomes.iter().rev().max_by_key(weight).unwrap_or(&self.outcomes[0])
+        let by_event = self.outcomes.chunk_by(|one, next| one.event == next.event);
+        let weighed = by_event.flat_map(|all| {
+            let declared = all.iter().filter(|it| matches!(it.kind, Kind::Declared(_))).count();
+            all.iter().map(move |it| (it, (!matches!(it.kind, Kind::Answer(_)), it.rank, declared)))
+        });
+        weighed.rev().max_by_key(|&(_, weight)| weight).map_or(&self.outcomes[0], |(lead, _)| lead)
     }
 }

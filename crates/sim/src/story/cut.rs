@@ -2,14 +2,13 @@
 
 use std::cell::OnceCell;
 
-use lightcone_sim::ids::{EventId, MsgId, OpId, OpSource};
-use lightcone_sim::order::Key;
-use lightcone_sim::protocol::headline::Headline;
-use lightcone_sim::protocol::{Rank, Status, Weight};
-use lightcone_sim::trace::{Cause, EventKind, EventRecord, Lane, Trace};
-
 use super::waves::{WaveId, Waves};
 use super::{Declaration, Kind, Outcome, Story};
+use crate::ids::{EventId, MsgId, OpId, OpSource};
+use crate::order::Key;
+use crate::protocol::headline::Headline;
+use crate::protocol::{Rank, Status, Weight};
+use crate::trace::{Cause, EventKind, EventRecord, Lane, Trace};
 
 /// The number of earlier outcomes, or of a node's headlines, that a search looks at.
 const RECENT: usize = 64;
@@ -84,8 +83,11 @@ impl Cutter<'_> {
             self.violations += 1;
         }
 
+        // An event's outcomes stay together, so one of them takes all into the column of its topic.
+        let joins =
+            found.iter().any(|&(kind, _)| self.last_episode().any(|earlier| earlier.kind.has_topic_of(kind)));
         for (kind, rank) in found {
-            self.tell(Outcome::new(event.key, id, kind, rank, trigger));
+            self.tell(Outcome { joins, ..Outcome::new(event.key, id, kind, rank, trigger) });
         }
         if let Some([trigger, own]) = waves {
             self.settle(trigger, event.key);
@@ -97,8 +99,7 @@ impl Cutter<'_> {
 
     /// A partition has an event at each node, and is one fault.
     fn fault(&mut self, id: EventId, event: &EventRecord) {
-        let stop =
-            self.trace.step_back(event.key).and_then(|before| self.trace.step(before)).unwrap_or(event.key);
+        let stop = self.trace.stop_of(id).unwrap_or(event.key);
         if self.story.faults.last().is_none_or(|&(last, _)| last != stop) {
             self.story.faults.push((stop, id));
         }
@@ -179,7 +180,7 @@ impl Cutter<'_> {
         };
 
         outcome.messages = self.claim(&outcome);
-        outcome.joins = self.last_episode().any(|earlier| self.follows(earlier, &outcome));
+        outcome.joins |= self.last_episode().any(|earlier| self.follows(earlier, &outcome));
         if !outcome.joins && self.is_echo(&outcome) {
             outcome.rank = outcome.rank.min(Rank::Background);
         }
@@ -208,7 +209,11 @@ impl Cutter<'_> {
 
     /// Whether another node has declared the same since the last fault, as when one more learns the chosen value.
     fn is_echo(&self, outcome: &Outcome) -> bool {
-        self.story.outcomes[self.since_fault..].iter().rev().take(RECENT).any(|earlier| matches!((earlier.kind, outcome.kind), (Kind::Declared(one), Kind::Declared(other)) if one.topic == other.topic))
+        self.story.outcomes[self.since_fault..]
+            .iter()
+            .rev()
+            .take(RECENT)
+            .any(|earlier| earlier.kind.has_topic_of(outcome.kind))
     }
 
     fn repeats(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
@@ -232,12 +237,12 @@ impl Cutter<'_> {
         }
     }
 
-    /// Whether `outcome` belongs in the column of `earlier`: it has the same event or topic, or is the resulting answer.
+    /// Whether `outcome` belongs in the column of `earlier`: it has the same event, or is the resulting answer.
     fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         match (earlier.kind, outcome.kind) {
             (_, Kind::Stall { call: Some(_), .. }) => earlier.at.instant() == outcome.at.instant(),
             _ if earlier.event == outcome.event => true,
-            (Kind::Declared(one), Kind::Declared(other)) => one.topic == other.topic,
+
             // The candidates of a split vote stand at the same time.
             (Kind::Stall { call: None, .. }, Kind::Stall { call: None, .. }) => {
                 outcome.wave.is_some_and(|wave| self.began(wave) < earlier.at)
@@ -300,6 +305,12 @@ impl Cutter<'_> {
         let earlier =
             |&wave: &WaveId| waves[wave].earlier.filter(|&it| !waves[it].has_lost && self.began(it) > since);
         std::iter::successors(last, earlier).take(ATTEMPTS).collect()
+    }
+}
+
+impl Kind {
+    fn has_topic_of(self, other: Kind) -> bool {
+        matches!((self, other), (Kind::Declared(one), Kind::Declared(other)) if one.topic == other.topic)
     }
 }
 

@@ -1,12 +1,11 @@
 //! Tells routine from news, so that a reader who goes message by message is spared heartbeats and futile repeats.
 
-use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::trace::{Cause, FateKind};
-
 use super::Story;
 use super::cut::change_at;
+use crate::ids::{EventId, MsgId};
+use crate::order::Key;
+use crate::session::Session;
+use crate::trace::{Cause, FateKind};
 
 /// The number of a node's earlier messages in which to look for a repeat.
 const EARLIER: u32 = 32;

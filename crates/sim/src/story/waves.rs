@@ -3,11 +3,10 @@
 use std::collections::VecDeque;
 use std::ops::{Index, IndexMut};
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes};
-use lightcone_sim::order::Key;
-use lightcone_sim::trace::{Cause, EventRecord, FateKind, OpRecord, Trace};
-
 use super::Declaration;
+use crate::ids::{EventId, MsgId, NodeId, Nodes};
+use crate::order::Key;
+use crate::trace::{Cause, EventRecord, FateKind, OpRecord, Trace};
 
 /// A wave remembers at least this many of its latest messages. Some waves never end.
 const REMEMBERED: usize = 200;

@@ -2,12 +2,11 @@
 
 use std::fmt;
 
-use lightcone_sim::ids::OpId;
-use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::trace::FateKind;
-
 use super::{Declaration, Episode, Kind, Outcome, Story};
+use crate::ids::OpId;
+use crate::order::Key;
+use crate::session::Session;
+use crate::trace::FateKind;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -20,8 +19,12 @@ pub struct Heading {
 
 impl fmt::Display for Heading {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let colon = if self.detail.is_empty() { "" } else { ": " };
-        write!(f, "{}{colon}{}", self.title, self.detail)
+        let joint = match self.detail.split(' ').next() {
+            Some("") | None => "",
+            Some("and" | "with" | "for" | "to" | "on") => " ",
+            Some(_) => ": ",
+        };
+        write!(f, "{}{joint}{}", self.title, self.detail)
     }
 }
 
