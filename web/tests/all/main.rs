@@ -3,6 +3,7 @@
 mod challenges;
 mod pitfalls;
 mod player;
+mod stage;
 mod work;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

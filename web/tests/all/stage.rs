@@ -1,0 +1,145 @@
+//! The quiet stage: calls, traffic, and the reasons why a delivery or a skew has no effect.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::time::Ns;
+use lightcone_web::state::calls::verbs;
+use lightcone_web::state::work::{Intervention, Work, WorkAction};
+use lightcone_web::state::{gesture, link};
+use wasm_bindgen_test::wasm_bindgen_test;
+use yew::Reducible;
+
+const A: NodeId = NodeId::server(0);
+const B: NodeId = NodeId::server(1);
+const C: NodeId = NodeId::server(2);
+
+fn open(link: &str, ms: u64) -> Rc<Work> {
+    let scenario = link::from_link(link).expect("a link").scenario;
+    Rc::new(Work::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false).expect("it runs"))
+}
+
+fn act(work: &Rc<Work>, action: Action) -> Rc<Work> {
+    work.clone().reduce(WorkAction::Do(Intervention::Now(action)))
+}
+
+/// Presses the call button at `place`, and clicks `server`.
+fn call(work: &Rc<Work>, place: usize, server: NodeId) -> Rc<Work> {
+    let op = verbs(&work.scenario)[place].fresh_op(&*work.run.session());
+    let after = work.clone().reduce(WorkAction::Call { op, server, is_still: true });
+    assert_eq!(after.trouble, None, "{}", work.scenario.protocol);
+    assert_same_past(work, &after);
+    after
+}
+
+fn assert_same_past(before: &Work, after: &Work) {
+    let past = |work: &Work| {
+        let session = work.run.session();
+        let events = before
+            .run
+            .nodes()
+            .iter()
+            .flat_map(|node| session.trace().lane(node).expect("a lane").events.clone());
+        events.filter(|event| event.at() < before.now.at && event.kind.is_activation()).collect::<Vec<_>>()
+    };
+    assert_eq!(past(before), past(after), "{}", before.scenario.protocol);
+}
+
+fn calls(work: &Work) -> Vec<(String, Option<String>)> {
+    let session = work.run.session();
+    session.trace().ops().filter_map(|op| session.op(op.id)).collect()
+}
+
+fn part(work: &Rc<Work>) -> Rc<Work> {
+    let groups = vec![vec![A, C], vec![B, NodeId::server(3), NodeId::server(4)]];
+    act(work, Action::Partition { groups, until: None, one_way: false })
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
+    for entry in lightcone_protocols::all() {
+        let address = format!("{}?quiet", entry.name);
+        assert_eq!(link::fragment(&link::from_link(&address).expect("a link")), address);
+        let quiet = open(&address, 200);
+        assert!(calls(&quiet).is_empty() && quiet.scenario.script.is_empty(), "{address}");
+
+        let buttons = verbs(&quiet.scenario).len();
+        assert_eq!(buttons == 0, entry.ops.is_empty() || quiet.scenario.workload.clients == 0, "{address}");
+        for place in 0..buttons {
+            let twice = call(&call(&quiet, place, A), place, A);
+            assert_eq!(calls(&twice).len(), 2, "{address}");
+        }
+
+        if buttons > 0 {
+            let busy = quiet.clone().reduce(WorkAction::ToggleTraffic);
+            assert!(busy.has_traffic() && !calls(&busy).is_empty(), "{address}");
+            assert_same_past(&quiet, &busy);
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_write_to_each_side_takes_a_client_on_that_side_in_one_edit() {
+    let minority = call(&part(&open("raft?quiet", 500)), 0, C);
+    let both = call(&minority, 0, B);
+    assert_eq!(calls(&both), [("put x 1".to_owned(), None), ("put x 2".to_owned(), Some("ok".to_owned()))]);
+    assert_eq!(both.scenario.script.len(), 3);
+    assert_eq!(both.reduce(WorkAction::Undo).scenario, minority.scenario);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn under_traffic_the_only_client_changes_sides() {
+    let mut work = part(&open("raft", 900)).reduce(WorkAction::Go(Key::end_of(Ns::s(2))));
+    for (server, out_of_reach) in [(C, 3), (B, 2), (C, 3)] {
+        work = call(&work, 0, server);
+        let session = work.run.session();
+        let is_cut = |node| {
+            gesture::cuts(session.trace(), work.now).any(|cut| cut.sender.is_client() && cut.receiver == node)
+        };
+        assert!(!is_cut(server));
+        assert_eq!(work.run.nodes().iter().filter(|&node| is_cut(node)).count(), out_of_reach);
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn traffic_stops_and_resumes_at_the_playhead() {
+    let busy = open("raft", 2_000);
+    let calm = busy.clone().reduce(WorkAction::ToggleTraffic);
+    assert_same_past(&busy, &calm);
+    assert!(!calm.has_traffic() && calls(&calm).len() * 3 < calls(&busy).len());
+    assert_eq!(calls(&calm.reduce(WorkAction::ToggleTraffic)), calls(&busy));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn only_the_promise_beyond_the_quorum_is_futile() {
+    let waiting = |work: &Work, kind: &str| -> Vec<MsgId> {
+        let pending = work.run.session().pending(work.now).into_iter();
+        let ids = pending.filter_map(|pending| match pending.what {
+            PendingItem::Message { id, .. } if pending.label.starts_with(kind) => Some(id),
+            _ => None,
+        });
+        ids.collect()
+    };
+
+    let mut work = call(&act(&open("paxos?quiet", 0), Action::HoldAll { on: true }), 0, A);
+    for kind in ["propose", "prepare", "prepare", "promise"] {
+        assert_eq!(work.futile(waiting(&work, "").into_iter()), []);
+        let next = waiting(&work, kind)[0];
+        work = work.reduce(WorkAction::Do(Intervention::Deliver(next)));
+    }
+    assert_eq!(work.futile(waiting(&work, "").into_iter()), [waiting(&work, "promise")[0]]);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_skew_without_effect_is_explained() {
+    let why = |link, node, offset, drift| {
+        act(&open(link, 500), Action::clock(node, offset, drift)).why_skew_is_idle(node)
+    };
+    assert!(why("raft?quiet", C, Some(1_000_000_000), None).is_some_and(|why| why.contains("monotonic")));
+    assert!(why("raft?quiet", B, None, Some(100_000)).is_some_and(|why| why.contains("no timer of B")));
+    assert_eq!(why("raft?quiet", C, None, Some(100_000)), None);
+    assert_eq!(why("lww", A, Some(1_000_000_000), None), None);
+}
