@@ -87,7 +87,7 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
 
 /// Describes an outcome: its heading, and then the note of its event that shares most words with that heading.
 pub fn outcome(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
-    let heading = heading.to_string().replacen(": and ", " and ", 1);
+    let heading = heading.to_string();
     let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;
     let words: Vec<&str> = heading.split([' ', ':', ',']).filter(|word| word.len() > 3).collect();
     let shared = |note: &&String| words.iter().filter(|&&word| note.contains(word)).count();

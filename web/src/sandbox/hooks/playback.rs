@@ -40,7 +40,7 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // Cached, because finding notable events in a million-event run takes longer than a frame.
     let cache = use_memo(work.run.clone(), |_| OnceCell::new());
-    let find = || Rc::new(work.run.story().stops());
+    let find = || Rc::new(work.stops_in(&work.run));
     let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
     let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.store();

@@ -47,6 +47,16 @@ impl Work {
         if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) }
     }
 
+    /// The clicker's stops in this run or a longer copy of it. Labs, and runs without outcomes, stop at changes of role
+    /// and clock too.
+    pub fn stops_in(&self, run: &Run) -> Vec<Key> {
+        if self.is_lesson || run.story().is_empty() {
+            run.session().trace().notable()
+        } else {
+            run.story().stops()
+        }
+    }
+
     /// The steps after the playhead, as far as the run is computed.
     pub fn steps_ahead(&self) -> impl Iterator<Item = Key> {
         successors(self.step_in(&self.run, self.now), |&now| self.step_in(&self.run, now))

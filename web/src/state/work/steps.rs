@@ -87,7 +87,7 @@ impl Work {
         }
 
         self.playing = false;
-        let later = || self.beyond(|run| first_after(run.story().stops(), self.now));
+        let later = || self.beyond(|run| first_after(self.stops_in(run), self.now));
         let next = first_after(highlights, self.now).or_else(|| {
             if self.is_story() {
                 later().or_else(|| self.steps_ahead().last())

@@ -58,7 +58,7 @@ impl Work {
 
     /// The moments that the clicker goes to: those of the lesson, and the run's own stops before and after it.
     pub fn highlights(&self) -> Vec<Key> {
-        let mut moments = self.run.story().stops();
+        let mut moments = self.stops_in(&self.run);
         if let Some(Story { stops, .. }) = self.story()
             && let (Some(first), Some(last)) = (stops.first(), stops.last())
         {

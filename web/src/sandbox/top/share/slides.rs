@@ -78,7 +78,7 @@ pub fn Slides(props: &ShareProps) -> Html {
     let pace = use_state_eq(|| Pace::Highlights);
     // An improvised run ends at the playhead. A prepared one still has script entries ahead.
     let is_whole = use_state_eq(|| {
-        let has_begun = work.run.story().stops().first().is_some_and(|&first| first <= work.now);
+        let has_begun = work.stops_in(&work.run).first().is_some_and(|&first| first <= work.now);
         trace.is_sketch() || !has_begun || work.scenario.script.iter().any(|entry| entry.at > work.now.at)
     });
     let has_rule = use_state_eq(|| crate::sandbox::rule::is_shown() && !work.is_story());
