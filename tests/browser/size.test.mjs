@@ -8,7 +8,7 @@ import { firstView, LIMIT, total } from "./size.mjs";
 
 after(stop);
 
-test("the first view transfers at most 790 kB", async () => {
+test("the first view transfers at most 820 kB", async () => {
   const { files } = await firstView();
   const list = files.map(({ name, compressed }) => `${name}: ${compressed}`).join(", ");
   assert.ok(files.some(({ name }) => name.endsWith(".wasm")), `no WebAssembly among ${list}`);
