@@ -142,7 +142,7 @@ fn move_columns(pane: &Element, old: &Layout, new: &Layout) -> Option<()> {
     };
     let (was, is) = new.columns().iter().rev().find_map(pair)?;
     if (was - is).abs() > new.view().text_px && was.min(is) > 0.0 {
-        stretch_from(pane, new.view().flow, ((was / is).clamp(0.5, 2.0), 0.0), MOTION_MS);
+        stretch_from(pane, new.view().flow, ((was / is).clamp(0.5, 2.0), 0.0), 1.0, MOTION_MS);
     }
     Some(())
 }

@@ -144,7 +144,7 @@ pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
         let is_other_scene = old.view().focus != layout.view().focus && layout.view().focus.is_some();
         if is_other_scene && old_seed == seed && old.view().flow == flow && !matches(STILL) {
             let sight = (scrolled, room(&element, flow, layout.pinned()));
-            stretch_from(&element, flow, first_place((&old, old_scrolled), layout, sight), MOTION_MS);
+            stretch_from(&element, flow, first_place((&old, old_scrolled), layout, sight), 0.4, MOTION_MS);
         }
     });
 }
@@ -163,11 +163,12 @@ fn first_place(
     (factor, scrolled + start - scrolled * factor)
 }
 
-/// Animates the diagram's body from a stretch and a shift along the time axis.
+/// Animates the diagram's body from a stretch and a shift along the time axis, and from an opacity.
 pub(super) fn stretch_from(
     element: &Element,
     flow: Flow,
     (factor, shift): (f64, f64),
+    opacity: f64,
     ms: f64,
 ) -> Option<()> {
     let matrix = match flow {
@@ -175,7 +176,7 @@ pub(super) fn stretch_from(
         Flow::TopToBottom => format!("matrix(1,0,0,{factor},0,{shift})"),
     };
     let frames = format!(
-        r#"{{"transform":["{matrix}","none"],"transformOrigin":["0 0","0 0"],"opacity":[0.4,1],"easing":"ease-out"}}"#
+        r#"{{"transform":["{matrix}","none"],"transformOrigin":["0 0","0 0"],"opacity":[{opacity},1],"easing":"ease-out"}}"#
     );
     animate(&element.query_selector("svg.body").ok()??, &frames, ms)
 }
