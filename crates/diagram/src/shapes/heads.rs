@@ -42,10 +42,9 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
     };
     let em = layout.view.text_px;
     let top = match (pen.flow, &layout.told) {
-        (Flow::LeftToRight, None) => em,
+        (Flow::LeftToRight, _) => em,
         (Flow::TopToBottom, None) => layout.gutter - em * 1.8,
         // A story counts its folded messages in the upper corner.
-        (Flow::LeftToRight, Some(_)) => layout.lanes.size - em * 1.4,
         (Flow::TopToBottom, Some(_)) => layout.gutter - em * 1.3,
     };
     for (row, line) in [count.as_str(), "left out"].into_iter().enumerate() {

@@ -102,11 +102,14 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let count = layout.folded_messages(moment.trace, moment.now);
     let em = layout.view.text_px;
     let messages = format!("{} message{}", grouped(count), if count == 1 { "" } else { "s" });
-    let room = if pen.flow == Flow::LeftToRight { layout.gutter } else { layout.lanes.from - em };
+    let (top, room) = match pen.flow {
+        Flow::LeftToRight => (layout.lanes.size - 2.7 * em, layout.gutter),
+        Flow::TopToBottom => (0.0, layout.lanes.from - em),
+    };
 
     let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
     for (place, line) in [first.as_str(), "folded"].into_iter().enumerate().filter(|_| count > 0) {
-        let y = (1.2 + 1.1 * place as f64) * em;
+        let y = top + (1.2 + 1.1 * place as f64) * em;
         pen.words(
             format!("folded~{place}"),
             "folded-count",

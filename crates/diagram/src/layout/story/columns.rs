@@ -18,7 +18,7 @@ use crate::layout::story::headings::Head;
 use crate::layout::story::{Fold, Telling};
 
 /// The length of an arrow: where there is room, and then in two steps before an episode folds for want of it.
-const SLANTS: [f64; 3] = [5.8, 4.2, TIGHT];
+const SLANTS: [f64; 3] = [5.4, 3.9, TIGHT];
 const TIGHT: f64 = 3.1;
 /// One step more while the reader chooses each message, and wants to see them all.
 const BY_HAND: f64 = 2.0;

@@ -7,6 +7,7 @@ use crate::base::palette::hue;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::text::{width, wordings};
+use crate::base::view::Flow;
 use crate::layout::bands::Band;
 use crate::layout::bars::{AGAIN, Bar, words};
 use crate::layout::room::LONGEST_LINE;
@@ -42,7 +43,8 @@ impl Collector<'_> {
             let Some(strip) = band.strips.first() else { continue };
             let [near, far] = band.span(strip, &layout.event_layout);
             let begin = near.0.max(far.0);
-            if layout.told.is_some() && !band.is_load && layout.is_known(band.to) {
+            let names_end = layout.told.is_some() && layout.view.flow == Flow::LeftToRight;
+            if names_end && !band.is_load && layout.is_known(band.to) {
                 let after = corners((near.1, near.1 + 4.5 * layout.view.text_px), (strip.near, strip.far));
                 let key = format!("healed-{}", band.entry);
                 let text =
