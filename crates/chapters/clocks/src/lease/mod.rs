@@ -359,9 +359,12 @@ impl Lease {
                 });
                 ctx.set_timer_after(Timer::End, self.params.lease);
             }
-            Event::Message { msg: &Msg::Release(token), .. } if token == *ctx.stable() => {
+            Event::Message { from, msg: &Msg::Release(token) } if token == *ctx.stable() => {
                 *holder = None;
                 ctx.cancel(Timer::End);
+                ctx.headline(Rank::Step, ("release", token), || {
+                    format!("{from} releases lease {token}: the lock is free")
+                });
             }
             Event::Timer(Timer::End) => {
                 ctx.note(|| "The lease expires: the lock is free, whatever its holder believes.".to_owned());
