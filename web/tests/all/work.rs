@@ -310,3 +310,10 @@ fn a_story_plays_to_its_next_outcome_and_a_second_press_jumps_there() {
         assert_eq!((there.now, there.playing), (outcome, false));
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn back_from_a_storys_first_messages_keeps_the_nodes_started() {
+    let start = after(&raft(Ns::ZERO), [WorkAction::WantStory(true)]);
+    let back = after(&start, [WorkAction::Step, WorkAction::Step, WorkAction::Highlight(false)]);
+    assert_eq!(back.now, Key::end_of(Ns::ZERO));
+}

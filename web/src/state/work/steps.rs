@@ -18,6 +18,9 @@ const MORE: Ns = Ns::s(5);
 /// The maximum time that a step looks ahead for the next event.
 const FAR: Ns = Ns::s(60);
 
+/// The time that a press plays on after a story's last outcome. Futile retries may go on for ever.
+const AFTERMATH: Ns = Ns::ms(500);
+
 fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
     moments.into_iter().find(|&moment| moment > now)
 }
@@ -90,7 +93,9 @@ impl Work {
         let later = || self.beyond(|run| first_after(self.stops_in(run), self.now));
         let next = first_after(highlights, self.now).or_else(|| {
             if self.is_story() {
-                later().or_else(|| self.steps_ahead().last())
+                later().or_else(|| {
+                    self.steps_ahead().take_while(|step| step.at <= self.now.at + AFTERMATH).last()
+                })
             } else {
                 self.last_moment().map(Key::end_of).filter(|last| last.at > self.now.at).or_else(later)
             }
@@ -128,6 +133,7 @@ impl Work {
         let is_earlier = |&stop: &Key| if is_on_highlight { stop < self.now } else { Some(stop) <= before };
         match highlights.into_iter().rfind(is_earlier) {
             Some(now) => self.arrive(now),
+            None if self.is_story() => self.now = self.now.min(Key::end_of(Ns::ZERO)),
             None => self.now = Key::START,
         }
     }
