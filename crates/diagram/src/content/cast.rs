@@ -82,7 +82,8 @@ impl Cast {
                 || story.is_unfinished(trace, id, now)
                 || trace.received_at(id).any(|id| trace.message(id).is_some_and(|message| message.by_hand))
         };
-        let is_stepped = |id: EventId| id == last && trace.event(id).is_some_and(|event| event.key == now);
+        let is_stepped =
+            |id: EventId| id == last && trace.event(id).is_some_and(|event| event.at() == now.at);
         let shown = latest_first(trace, after, now)
             .filter(is_step)
             .filter(|&id| is_stepped(id) || goes_on(id) && !story.is_routine(session, id));
@@ -106,7 +107,7 @@ impl Cast {
     /// Adds the message that the event at exactly `now` handles, even if its episode has left it out.
     pub fn add_stepped(&mut self, trace: &Trace, now: Key) {
         let stepped =
-            trace.last_event(now).filter(|&id| trace.event(id).is_some_and(|event| event.key == now));
+            trace.last_event(now).filter(|&id| trace.event(id).is_some_and(|event| event.at() == now.at));
         stepped.into_iter().flat_map(|id| trace.received_at(id)).for_each(|id| self.add(trace, id, now));
     }
 

@@ -183,7 +183,7 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, String) {
     let text = layout.view.text_px;
     let now = moment.now.at;
-    let mut content = if moment.trace.is_timed() { pill_time(now) } else { moment.trace.when(now) };
+    let mut content = if moment.trace.is_timed() { time_beside(now, now) } else { moment.trace.when(now) };
     // Beside vertical lanes, the label must stay out of the lanes' texts. Its tooltip has the whole time.
     if layout.view.flow == Flow::TopToBottom && bold_width(&content, text) > layout.lanes.from - text * 0.6 {
         content = match content.split_once(' ') {
@@ -247,9 +247,9 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     pen.words("time", "now-time", &words).target(Target::Now);
 }
 
-/// Formats the playhead's time: in seconds with three decimals, or more precisely below 100 ms.
-pub(crate) fn pill_time(at: Ns) -> String {
-    if at >= Ns::ms(100) || at == Ns::ZERO {
+/// Formats a time in the unit of the playhead `now`: in seconds with three decimals, or more precisely below 100 ms.
+pub(crate) fn time_beside(at: Ns, now: Ns) -> String {
+    if now >= Ns::ms(100) || at == Ns::ZERO {
         let ms = at.0 / 1_000_000;
         format!("{}.{:03} s", ms / 1_000, ms % 1_000)
     } else {

@@ -88,7 +88,11 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             x,
             y,
             anchor: Anchor::End,
-            ..PlacedText::unplaced(axis::pill_time(column.end.at), em, false)
+            ..PlacedText::unplaced(
+                axis::time_beside(column.end.at, layout.hidden_after().unwrap_or_default()),
+                em,
+                false,
+            )
         };
         let fits = pen.flow == Flow::LeftToRight && x - time.width() > column.from;
         if fits && !Area::of(&time).overlaps(&pill) {

@@ -9,6 +9,7 @@ use lightcone_sim::trace::EventKind;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
+use crate::content::cast::holds_all;
 use crate::layout::Layout;
 use crate::layout::event_layout::{Arrow, events_between};
 use crate::layout::geometry::{Area, Line};
@@ -175,6 +176,15 @@ impl Survey<'_> {
             }
         }
         rules.extend(layout.told.as_ref().map(|_| (layout.event_layout.end, 1.0)));
+        // The page offers the waiting messages after the playhead.
+        if layout.told.as_ref().is_some_and(|told| holds_all(self.session.trace(), told.now)) {
+            self.rectangle(
+                Kind::Mark,
+                at(layout.event_layout.end + 2.0, 0.0),
+                at(self.span.1, layout.lanes.size),
+                None,
+            );
+        }
         for band in layout.bands.iter().filter(|_| layout.told.is_some()) {
             for strip in &band.strips {
                 let [(from, to), _] = band.span(strip, &layout.event_layout);

@@ -13,7 +13,7 @@ use lightcone_sim::trace::FateKind;
 
 use crate::base::text::width;
 use crate::base::view::Flow;
-use crate::content::cast::Cast;
+use crate::content::cast::{Cast, holds_all};
 use crate::layout::story::headings::Head;
 use crate::layout::story::{Fold, Telling};
 
@@ -101,7 +101,10 @@ impl<'a> Plan<'a> {
             parts.push(part);
             after = episode.end();
         }
-        if after < telling.now || parts.is_empty() {
+
+        let has_moved_on =
+            after.at < telling.now.at || session.trace().step(after).is_some_and(|next| next <= telling.now);
+        if has_moved_on || parts.is_empty() {
             let cast = Cast::open(session, story, after, telling.now);
             let fault = story.faults(telling.now).last().filter(|&&(at, _)| at > after);
             let head = fault.map(|&(_, event)| Head::of_fault(session, event, flow)).unwrap_or_default();
@@ -111,6 +114,7 @@ impl<'a> Plan<'a> {
                 ..Part::new(episodes.len()..episodes.len(), telling.now, Fold::Open)
             });
         } else if let Some(last) = parts.last_mut() {
+            last.end = telling.now;
             last.cast.add_stepped(session.trace(), telling.now);
         }
 
@@ -152,8 +156,7 @@ impl<'a> Plan<'a> {
     /// Folds episodes until the story fits `room`, or only the newest and the unfolded one are left. Folds or
     /// tightens at `least` so many times, and returns how often it did.
     pub fn fit(&mut self, room: f64, telling: &Telling, least: usize) -> usize {
-        let now = telling.now.instant();
-        let is_held = self.session.trace().held_spans().iter().any(|&(from, to)| from <= now && now < to);
+        let is_held = holds_all(self.session.trace(), telling.now);
         let is_by_hand = is_held && self.flow == Flow::LeftToRight && !telling.fills;
 
         let mut squeezes = 0;
