@@ -74,7 +74,7 @@ test("the list of protocols has a search, which finds what they teach", async (t
   await choose(page, "Protocol", "Search by topic…");
   const sheet = page.locator('[data-sheet="topics"]');
   await sheet.locator("input:focus").waitFor();
-  await page.keyboard.type("no such topic");
+  await page.keyboard.type("marzipan giraffe");
   await sheet.getByText("Nothing found").waitFor();
   await sheet.getByRole("textbox", { name: "Topic" }).fill("fencing");
   await sheet.getByRole("region", { name: "Labs" }).getByRole("link").first().waitFor();
