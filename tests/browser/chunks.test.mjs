@@ -24,7 +24,7 @@ async function watched(t, expect = []) {
 }
 
 // Firefox writes no more of what was lost than that it is an error of the page's script.
-const LOST = [/-(run_paxos|help)\.wasm/, /Failed to fetch/, /ERR_FAILED/, ...(inFirefox ? [/^console: Error \(\S+\.js\)$/] : [])];
+const LOST = [/-(run_paxos|help|story)\.wasm/, /Failed to fetch/, /ERR_FAILED/, ...(inFirefox ? [/^console: Error \(\S+\.js\)$/] : [])];
 
 const protocol = (page) => page.getByRole("combobox", { name: "Protocol", exact: true });
 
@@ -131,4 +131,15 @@ test("a part of the page that cannot be fetched says so where it would stand, an
   await sheet.waitFor({ state: "hidden" });
   await page.keyboard.press("?");
   await sheet.getByRole("heading", { name: "Keys" }).waitFor();
+});
+
+test("a story that cannot be fetched gives way to all messages, and its button tries again", async (t) => {
+  const { page, lose, find, go } = await watched(t, LOST);
+  await lose("story");
+  await go("#raft?t=1s&view.story=true");
+  await page.getByText("The story could not be loaded").first().waitFor();
+  await firstScreen(page);
+  find("story");
+  await page.getByRole("button", { name: "Story", exact: true }).click();
+  await page.locator(".episode-title").first().waitFor();
 });

@@ -16,14 +16,14 @@ export const LIMIT = 820_000;
  * the way to those that the worker then fetches besides: [{ name, plain, compressed }], largest first. To compress them takes
  * a minute.
  */
-export async function firstView() {
+export async function firstView(fragment = "") {
   const base = await address();
   const context = await newContext();
   try {
     const fetched = new Set();
     const page = await context.newPage();
     page.on("request", (request) => fetched.add(request.url().split(/[?#]/)[0]));
-    await page.goto(base, { waitUntil: "networkidle" });
+    await page.goto(base + fragment, { waitUntil: "networkidle" });
     const first = [...fetched];
     const [worker, kept] = await page.evaluate(async () => {
       const { active } = await navigator.serviceWorker.ready;

@@ -17,7 +17,7 @@ const LARGE: usize = 60_000;
 /// This chunk uses the code of most others. It fetches their files, and is ignored when shared pieces are grouped.
 const GREEDY: &str = "explore";
 /// A first view needs these chunks. The pieces that they share get small files, so that it need not fetch `SHARED`.
-const EARLY: [&str; 2] = ["welcome", "rule_card"];
+const EARLY: [&str; 3] = ["welcome", "story", "rule_card"];
 
 /// Writes the chunks into `folder` and returns the path of the main module.
 pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
