@@ -101,7 +101,7 @@ fn multi_paxos_loses_the_write_of_a_minority() {
             "B leads with 2.B: A, B and D promise",
             "x=2 is chosen: A, B and D accept",
             "C steps down: it follows B",
-            "C drops x=1 for x=2 in slot 1"
+            "C drops x=1 for x=2 in slot 1; E too"
         ]
     );
 }
