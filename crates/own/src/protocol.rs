@@ -35,11 +35,21 @@ pub struct Params {
     pub(crate) source: String,
     pub(crate) values: Map<String, Json>,
     pub(crate) rules: String,
-    pub(crate) exercise: String,
+    pub(crate) exercise: Exercise,
     pub(crate) title: String,
     pub(crate) usual: Map<String, Json>,
     #[serde(default)]
     pub(crate) watch: Watch,
+}
+
+/// The name of one of the course's exercises, or the texts of another. A run does not depend on it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Exercise(Json);
+
+impl Default for Exercise {
+    fn default() -> Exercise {
+        Exercise("".into())
+    }
 }
 
 /// The program's own properties that are watched beside an exercise's rules.
@@ -217,7 +227,7 @@ impl Protocol for Own {
         ("source", "the program"),
         ("values", "the values of the program's parameters, by name"),
         ("rules", "an exercise's program, whose settings and judges replace the program's own"),
-        ("exercise", "the name of the exercise that the program is written for"),
+        ("exercise", "the exercise that the program is written for: its name, or a lecturer's texts"),
         ("title", "the title that the program gives itself"),
         ("usual", "the settings that the program had when the scenario last followed them"),
         ("watch", "the program's own properties that are watched beside the rules: all, applied or none"),

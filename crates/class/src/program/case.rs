@@ -1,7 +1,7 @@
 //! An exercise's named scenarios.
 
 use lightcone_hunt::Move;
-use lightcone_sim::ids::{EventId, OpSource};
+use lightcone_sim::ids::{EventId, NodeId, OpSource};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
@@ -19,6 +19,10 @@ type Failure = (String, (Scenario, Ns));
 #[serde(deny_unknown_fields)]
 pub(super) struct Case {
     pub name: String,
+    #[serde(default = "super::parts::usual_part")]
+    pub part: String,
+    #[serde(default, rename = "hidden")]
+    pub is_hidden: bool,
     /// Changes of the exercise's scenario, as in a lab.
     #[serde(default)]
     scenario: toml::Table,
@@ -28,6 +32,9 @@ pub(super) struct Case {
     /// For each call of the script, in its order: the allowed answers with `|` between them, `*` for any, or nothing.
     #[serde(default)]
     answers: Vec<String>,
+    /// One of these servers must report the role "leader".
+    #[serde(default)]
+    pub leader: Vec<NodeId>,
     /// The time after which servers must send nothing more.
     quiet: Option<String>,
     /// A sentence that follows a wrong answer.
@@ -42,11 +49,12 @@ impl Case {
         }
 
         let is_timed = !self.answers.is_empty()
+            || !self.leader.is_empty()
             || self.quiet.is_some()
             || ["script", "network", "faults", "until"].iter().any(|&key| self.scenario.contains_key(key));
         if !self.moves()?.is_empty() && is_timed {
             return Err(format!(
-                "“{}” has `moves`, so it cannot have `answers`, `quiet`, or a scenario's `script`, `network`, `faults` or `until`",
+                "“{}” has `moves`, so it cannot have `answers`, `leader`, `quiet`, or a scenario's `script`, `network`, `faults` or `until`",
                 self.name
             ));
         }
@@ -64,13 +72,30 @@ impl Case {
         lightcone_labs::changed_scenario(&base, &self.scenario, entry)
     }
 
-    /// Runs and judges a timed scenario. If it answers calls, a server must report `role`.
-    pub fn run(
-        &self,
-        scenario: Scenario,
-        entry: &ProtocolEntry,
-        role: Option<&str>,
-    ) -> Result<Option<Failure>, String> {
+    /// Says so if the case has an answer that nothing is compared with, in a run of the program in `base`.
+    pub fn unused_answer(&self, base: &Scenario, entry: &ProtocolEntry) -> Option<String> {
+        let scenario = self.scenario(base, entry).ok().filter(|_| !self.answers.is_empty())?;
+        let calls: Vec<_> =
+            scenario.script.iter().filter(|it| matches!(it.action, Action::Op { .. })).collect();
+        if calls.len() != self.answers.len() {
+            return Some(format!(
+                "“{}” has {} calls, but {} answers.",
+                self.name,
+                calls.len(),
+                self.answers.len()
+            ));
+        }
+
+        let mut session = (entry.start)(scenario.clone()).ok()?;
+        session.run_until(scenario.until, CASE_WORK);
+        let is_made = |id| session.trace().ops().any(|call| call.id.source == OpSource::Entry(id));
+        let (call, _) =
+            calls.iter().zip(&self.answers).find(|(call, wanted)| !wanted.is_empty() && !is_made(call.id))?;
+        Some(format!("“{}” ends before its call of {} is made. Raise `scenario.until`.", self.name, call.at))
+    }
+
+    /// Runs and judges a timed scenario.
+    pub fn run(&self, scenario: Scenario, entry: &ProtocolEntry) -> Result<Option<Failure>, String> {
         let mut session = (entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?;
         let is_endless = session.run_until(scenario.until, CASE_WORK) == Progress::More;
         let session = &*session;
@@ -94,7 +119,7 @@ impl Case {
         let found = broken
             .map(|failure| (failure.at, failure.text))
             .or(endless)
-            .or_else(|| missing_role(session, role?))
+            .or_else(|| missing_leader(session, self))
             .or_else(|| wrong_answer(session, self))
             .or_else(|| late_message(session, self));
         Ok(found.map(|(at, sentence)| {
@@ -104,24 +129,18 @@ impl Case {
     }
 }
 
-fn missing_role(session: &dyn Session, role: &str) -> Option<(Ns, String)> {
-    let trace = session.trace();
-    let mut statuses = trace.lanes().flat_map(|(_, lane)| &lane.statuses).filter_map(|&(_, status)| status);
-    if statuses.any(|status| status.role.eq_ignore_ascii_case(role)) {
+fn missing_leader(session: &dyn Session, case: &Case) -> Option<(Ns, String)> {
+    let lanes = session.trace().lanes().filter(|(node, _)| case.leader.contains(node));
+    let mut statuses = lanes.flat_map(|(_, lane)| &lane.statuses).filter_map(|&(_, status)| status);
+    if case.leader.is_empty() || statuses.any(|status| status.role.eq_ignore_ascii_case("leader")) {
         return None;
     }
 
-    trace.ops().find_map(|call| {
-        let (op, answer) = session.op(call.id)?;
-        answer.filter(|answer| answer != "no answer" && answer != "refused")?;
-        let ended = trace.event(EventId { node: call.id.client, index: call.returned? })?;
-        let sentence = format!(
-            "{}'s “{op}” is answered, but no server ever reports the role “{role}”. Without it, Check cannot see who has that \
-             role. Add `role(() => ({{ name: state, epoch: term }}))`, with your own variables.",
-            call.id.client
-        );
-        Some((ended.at(), sentence))
-    })
+    let until = session.scenario().until;
+    let names: Vec<String> = case.leader.iter().map(NodeId::to_string).collect();
+    let sentence =
+        format!("None of {} reports the role “leader” within {until}. {}", names.join(", "), case.why);
+    Some((until, sentence.trim_end().to_owned()))
 }
 
 /// An answer with the items of a list in sorted order. Judges look at their order where it matters.

@@ -5,15 +5,16 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-use super::parts::{self, Parts};
-use super::{Case, Cause, Problem, find_cause};
+use super::rounds::{self, Rounds};
+use super::{Case, Cause, Problem, Report, Verdict, find_cause};
 
 /// The work of a hunt, in events and their equivalent in fuel. `docs/performance.md` has its time.
 pub const CHECK_WORK: u64 = 1_200_000;
-/// The least work in which each strategy meets two sizes.
-pub const GRADING_WORK: u64 = 400_000;
+pub const GRADING_WORK: u64 = CHECK_WORK;
 
 const SHRINKING_WORK: u64 = 400_000;
+
+const IN_THE_HUNT: &str = "With random faults";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
@@ -34,18 +35,26 @@ pub struct Failed {
     pub cause: Option<Cause>,
 }
 
+impl Failed {
+    pub(super) fn new(place: String, sentence: String, run: Option<(Scenario, Ns)>) -> Failed {
+        Failed { place, sentence, run, cause: None }
+    }
+}
+
 /// A check under way. It works one run at a time, so that a page stays responsive.
 pub struct Check {
     entry: ProtocolEntry,
     base: Scenario,
     cases: Vec<Case>,
-    next_case: usize,
-    /// A role that a program must report if it answers calls.
-    role: Option<String>,
+    /// The index of the case that is being tried. The hunt follows the last.
+    present: usize,
+    report: Report,
+    tries_all: bool,
+    is_for_mark: bool,
     /// The numbers of servers in the hunt.
     sizes: Vec<u16>,
-    /// `None` until the named scenarios have passed.
-    parts: Option<Parts>,
+    /// `None` until the named scenarios are done.
+    rounds: Option<Rounds>,
     budget: u64,
     shrinking: Option<Shrinking>,
 }
@@ -55,8 +64,8 @@ struct Shrinking {
     shrinker: Shrinker,
 }
 
-fn failed(place: String, sentence: String, run: Option<(Scenario, Ns)>) -> Outcome {
-    Outcome::Failed(Box::new(Failed { place, sentence, run, cause: None }))
+fn failed(place: String, sentence: String, run: Option<(Scenario, Ns)>) -> Verdict {
+    Verdict::Failed(Box::new(Failed::new(place, sentence, run)))
 }
 
 impl Check {
@@ -68,37 +77,52 @@ impl Check {
             sizes: if problem.sizes.is_empty() { vec![base.nodes] } else { problem.sizes.clone() },
             base,
             cases: problem.cases.clone(),
-            next_case: 0,
-            role: problem.role.clone(),
-            parts: None,
+            present: 0,
+            report: problem.blank_report(),
+            tries_all: false,
+            is_for_mark: false,
+            rounds: None,
             budget,
             shrinking: None,
         }
     }
 
-    /// A check for a mark. It demands no role, and ignores the entries that the program reports as applied.
+    /// A check for a mark. It ignores the entries that the program reports as applied, and passes an undecided program.
     pub(crate) fn for_grading(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64) -> Check {
         let base = Scenario { seed, ..problem.graded_scenario(entry, source) };
-        Check { base, role: None, ..Check::new(problem, source, entry, seed, GRADING_WORK) }
+        Check { base, is_for_mark: true, ..Check::new(problem, source, entry, seed, GRADING_WORK) }
+    }
+
+    /// Goes on after a failure, so that each scenario gets a result. The outcome is the first failure.
+    #[must_use]
+    pub fn through_all(self) -> Check {
+        Check { tries_all: true, ..self }
+    }
+
+    pub fn report(&self) -> &Report {
+        &self.report
     }
 
     /// Lets a check that has passed go on.
     pub fn extend(&mut self, work: u64) {
         self.budget = self.budget.saturating_add(work);
+        if let Some(hunt) = self.report.cases_mut().last().filter(|hunt| hunt.verdict.failure().is_none()) {
+            hunt.verdict = Verdict::Waiting;
+        }
     }
 
     fn tally(&self) -> Tally {
-        self.parts.as_ref().map(Parts::tally).unwrap_or_default()
+        self.rounds.as_ref().map(Rounds::tally).unwrap_or_default()
     }
 
     /// The share of the budget that is spent, from 0 to 1, and a few words on what is going on.
     pub fn progress(&self) -> (f64, String) {
-        let words = match (&self.shrinking, self.cases.get(self.next_case)) {
+        let words = match (&self.shrinking, self.cases.get(self.present)) {
             (Some(_), _) => "Found a failure. Making it shorter…".to_owned(),
             (_, Some(case)) => format!("Trying “{}”…", case.name),
             _ => format!("Tried {} runs with random faults…", self.tally().runs),
         };
-        ((parts::work(&self.tally()) as f64 / self.budget.max(1) as f64).min(1.0), words)
+        ((rounds::work(&self.tally()) as f64 / self.budget.max(1) as f64).min(1.0), words)
     }
 
     pub fn finish(&mut self) -> Outcome {
@@ -112,8 +136,8 @@ impl Check {
     /// Gives the outcome of [`Check::finish`], with the help of several threads.
     pub fn finish_on(&mut self, threads: usize) -> Outcome {
         loop {
-            if let Some(parts) = self.parts.as_mut().filter(|_| threads > 1 && self.shrinking.is_none()) {
-                parts.run_ahead(self.budget, threads);
+            if let Some(rounds) = self.rounds.as_mut().filter(|_| threads > 1 && self.shrinking.is_none()) {
+                rounds.run_ahead(self.budget, threads);
                 return self.finish();
             }
             if let Some(outcome) = self.step() {
@@ -124,67 +148,94 @@ impl Check {
 
     /// Tries one run. Returns the outcome once it is known.
     pub fn step(&mut self) -> Option<Outcome> {
+        if let Some(outcome) = self.outcome() {
+            return Some(outcome);
+        }
+
         let result = if self.shrinking.is_some() {
             Ok(self.shrink())
-        } else if self.next_case < self.cases.len() {
+        } else if self.present < self.cases.len() {
             self.try_case()
         } else {
             self.hunt()
         };
-        let outcome =
-            result.unwrap_or_else(|why| Some(failed("The program cannot start".to_owned(), why, None)));
-        outcome.map(|outcome| self.with_cause(outcome))
-    }
+        let cannot_start = |why| Some(failed("The program cannot start".to_owned(), why, None));
+        let mut verdict = result.unwrap_or_else(cannot_start)?;
 
-    fn with_cause(&self, mut outcome: Outcome) -> Outcome {
-        if let Outcome::Failed(failed) = &mut outcome
+        if let Verdict::Failed(failed) = &mut verdict
             && let Some((scenario, at)) = &mut failed.run
         {
             (*scenario, failed.cause) = find_cause(&self.entry, scenario.clone(), *at);
         }
-        outcome
+        self.report.cases_mut().nth(self.present)?.verdict = verdict;
+        self.present = (self.present + 1).min(self.cases.len());
+        self.outcome()
     }
 
-    fn try_case(&mut self) -> Result<Option<Outcome>, String> {
-        let case = &self.cases[self.next_case];
+    fn outcome(&self) -> Option<Outcome> {
+        let of_hunt = &self.report.cases().last()?.verdict;
+        if let Some(failed) = self.report.first_failure() {
+            let is_over = !self.tries_all || *of_hunt != Verdict::Waiting;
+            return is_over.then(|| Outcome::Failed(Box::new(failed.clone())));
+        }
+
+        match of_hunt {
+            Verdict::Waiting | Verdict::Failed(_) => None,
+            Verdict::Passed(_) => Some(Outcome::Passed(
+                self.nothing_failed(&format!("{} named scenarios and ", self.cases.len())),
+            )),
+            Verdict::Undecided(why) if self.is_for_mark => Some(Outcome::Passed(why.clone())),
+            Verdict::Undecided(why) => {
+                Some(Outcome::Failed(Box::new(Failed::new(IN_THE_HUNT.to_owned(), why.clone(), None))))
+            }
+        }
+    }
+
+    fn try_case(&mut self) -> Result<Option<Verdict>, String> {
+        let case = &self.cases[self.present];
+        let passed = Verdict::Passed(String::new());
+        // One mark for a whole program rests on what clients saw. Only points for an election need its roles.
+        if self.is_for_mark && !self.tries_all && !case.leader.is_empty() {
+            return Ok(Some(passed));
+        }
+
         let place = format!("In the scenario “{}”", case.name);
         let scenario = case.scenario(&self.base, &self.entry)?;
-        self.next_case += 1;
-
         if case.moves.is_empty() {
-            let found = case.run(scenario, &self.entry, self.role.as_deref())?;
-            return Ok(found.map(|(sentence, run)| failed(place, sentence, Some(run))));
+            let found = case.run(scenario, &self.entry)?;
+            return Ok(Some(found.map_or(passed, |(sentence, run)| failed(place, sentence, Some(run)))));
         }
+
         let hunt = self.hunt_of(scenario)?;
         let finding = hunt.try_moves(&case.moves()?).map_err(|bad| format!("“{}”: {bad}", case.name))?;
         self.shrinking = finding.map(|finding| Shrinking { place, shrinker: hunt.shrinker(finding) });
-        Ok(None)
+        Ok(self.shrinking.is_none().then_some(passed))
     }
 
     fn hunt_of(&self, scenario: Scenario) -> Result<Hunt, String> {
         Hunt::new(&self.entry, scenario, FixedParts::default()).map_err(|bad| bad.to_string())
     }
 
-    fn hunt(&mut self) -> Result<Option<Outcome>, String> {
-        let Some(parts) = &mut self.parts else {
+    fn hunt(&mut self) -> Result<Option<Verdict>, String> {
+        let Some(rounds) = &mut self.rounds else {
             let hunts = self.sizes.iter().map(|&nodes| self.hunt_of(Scenario { nodes, ..self.base.clone() }));
-            self.parts = Some(Parts::new(hunts.collect::<Result<_, _>>()?));
+            self.rounds = Some(Rounds::new(hunts.collect::<Result<_, _>>()?));
             return Ok(None);
         };
-        if parts.is_over(self.budget) {
-            return Ok(Some(self.verdict()));
+        if rounds.is_over(self.budget) {
+            return Ok(Some(self.verdict_of_hunt()));
         }
 
-        if let Some(finding) = parts.step() {
+        if let Some(finding) = rounds.step() {
             self.shrinking = Some(Shrinking {
                 place: "In a random run".to_owned(),
-                shrinker: parts.hunt().shrinker(finding),
+                shrinker: rounds.hunt().shrinker(finding),
             });
         }
         Ok(None)
     }
 
-    fn shrink(&mut self) -> Option<Outcome> {
+    fn shrink(&mut self) -> Option<Verdict> {
         let shrinking = self.shrinking.as_mut()?;
         if shrinking.shrinker.work() < SHRINKING_WORK && shrinking.shrinker.step() {
             return None;
@@ -195,30 +246,32 @@ impl Check {
         Some(failed(place, finding.failure.text, Some((finding.scenario, finding.failure.at))))
     }
 
-    fn verdict(&self) -> Outcome {
+    fn verdict_of_hunt(&self) -> Verdict {
         let tally = self.tally();
-        let unjudged: u64 = tally.unjudged.values().sum();
-        if let Some((reason, _)) = tally
-            .unjudged
-            .iter()
-            .max_by_key(|(_, count)| **count)
-            .filter(|_| tally.is_given_up || unjudged * 2 > tally.runs)
-        {
-            return failed(
-                "With random faults".to_owned(),
-                format!("Most runs could not be judged: {reason}."),
-                None,
-            );
-        }
-        let others = if unjudged > 0 {
-            format!(" ({unjudged} of them too long to judge fully)")
-        } else {
-            String::new()
+        let is_unjudged = tally.is_given_up || tally.unjudged.values().sum::<u64>() * 2 > tally.runs;
+        let commonest = tally.unjudged.iter().max_by_key(|(_, count)| **count);
+        let Some((reason, _)) = commonest.filter(|_| is_unjudged) else {
+            return Verdict::Passed(self.nothing_failed(""));
         };
-        Outcome::Passed(format!(
-            "Nothing failed in {} named scenarios and {} runs with random faults{others}. That is no proof: a rarer run may still fail.",
-            self.cases.len(),
+
+        let sentence = format!("Most runs could not be judged: {reason}.");
+        // A program that is proved wrong elsewhere must not earn points by running away.
+        match self.report.first_failure() {
+            Some(_) => failed(IN_THE_HUNT.to_owned(), sentence, None),
+            None => Verdict::Undecided(sentence),
+        }
+    }
+
+    /// `scenarios` stands before the number of runs.
+    fn nothing_failed(&self, scenarios: &str) -> String {
+        let tally = self.tally();
+        let others = match tally.unjudged.values().sum::<u64>() {
+            0 => String::new(),
+            unjudged => format!(" ({unjudged} of them too long to judge fully)"),
+        };
+        format!(
+            "Nothing failed in {scenarios}{} runs with random faults{others}. That is no proof: a rarer run may still fail.",
             tally.runs
-        ))
+        )
     }
 }

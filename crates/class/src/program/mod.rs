@@ -4,6 +4,11 @@ mod case;
 mod cause;
 mod check;
 mod parts;
+mod report;
+mod rounds;
+mod students;
+
+use std::collections::BTreeSet;
 
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::program::{self, EXERCISE, RULES};
@@ -14,6 +19,8 @@ use serde::Deserialize;
 use self::case::Case;
 pub use self::cause::{Cause, find_cause};
 pub use self::check::{CHECK_WORK, Check, Failed, GRADING_WORK, Outcome};
+use self::parts::Part;
+pub use self::report::{CaseReport, PartReport, Report, Verdict};
 
 /// The files of an exercise's folder.
 pub const FILES: [&str; 4] = ["task.toml", "rules.js", "start.js", "solution.js"];
@@ -48,20 +55,27 @@ pub struct Problem {
     #[serde(skip)]
     pub name: String,
     pub title: String,
-    /// The id of the lab that teaches it.
+    /// The id of the lab that teaches it, or empty.
+    #[serde(default)]
     pub lab: String,
     /// Paragraphs of plain text, with code between backticks.
     pub task: Vec<String>,
+    #[serde(default)]
     pub hints: Vec<String>,
     /// The numbers of servers that the task promises. If empty, that of the rules.
     #[serde(default)]
     sizes: Vec<u16>,
-    /// A role that a program must report if it answers calls.
-    role: Option<String>,
+    #[serde(default, rename = "part")]
+    parts: Vec<Part>,
     #[serde(rename = "case")]
     cases: Vec<Case>,
+    /// In a students' copy: the part of each hidden case.
+    #[serde(default)]
+    withheld: Vec<String>,
     #[serde(default, rename = "mistake")]
     pub mistakes: Vec<Mistake>,
+    #[serde(skip)]
+    task_file: String,
     #[serde(skip)]
     rules: String,
     #[serde(skip)]
@@ -82,6 +96,11 @@ pub struct Mistake {
     pub found: String,
 }
 
+fn toml_error(text: &str, error: &toml::de::Error) -> String {
+    let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+    format!("task.toml: line {}: {}", before.matches('\n').count() + 1, error.message())
+}
+
 impl Problem {
     /// One of the course's exercises.
     pub fn named(name: &str) -> Option<Problem> {
@@ -90,7 +109,9 @@ impl Problem {
 
     /// Reads the texts of [`FILES`].
     pub fn read(name: &str, [task, rules, start, solution]: [&str; 4]) -> Result<Problem, String> {
-        let read: Problem = toml::from_str(task).map_err(|error| format!("task.toml: {error}"))?;
+        let mut read: Problem = toml::from_str(task).map_err(|error| toml_error(task, &error))?;
+        read.arrange_parts();
+        read.validate_parts().map_err(|why| format!("task.toml: {why}"))?;
         for case in &read.cases {
             case.validate().map_err(|why| format!("task.toml: {why}"))?;
         }
@@ -98,16 +119,16 @@ impl Problem {
             return Err("task.toml: `sizes` must be numbers of servers from 1 to 25".to_owned());
         }
 
-        let [name, rules, start, solution] =
-            [name, rules, start, solution].map(|text| text.replace("\r\n", "\n"));
-        Ok(Problem { name, rules, start, solution, ..read })
+        let [name, task_file, rules, start, solution] =
+            [name, task, rules, start, solution].map(|text| text.replace("\r\n", "\n"));
+        Ok(Problem { name, task_file, rules, start, solution, ..read })
     }
 
     /// The scenario in which a program is written for this exercise. `entry` is the protocol `own`.
     pub fn scenario(&self, entry: &ProtocolEntry, source: &str) -> Scenario {
         let mut scenario = program::scenario(entry, source);
         scenario.params.insert(RULES.to_owned(), self.rules.as_str().into());
-        scenario.params.insert(EXERCISE.to_owned(), self.name.as_str().into());
+        scenario.params.insert(EXERCISE.to_owned(), self.as_param());
         (entry.fit)(&mut scenario);
         scenario
     }
@@ -129,6 +150,29 @@ impl Problem {
         Ok(())
     }
 
+    /// Sentences about likely slips of the author, which do not keep a check from running.
+    pub fn warnings(&self, entry: &ProtocolEntry) -> Vec<String> {
+        let base = self.scenario(entry, &self.solution);
+        let mut warnings: Vec<String> =
+            self.cases.iter().filter_map(|case| case.unused_answer(&base, entry)).collect();
+        if !self.lab.is_empty() && lightcone_labs::course().iter().all(|lab| lab.id != self.lab) {
+            warnings.push(format!("The course has no lab `{}`.", self.lab));
+        }
+
+        let mut check = Check::new(self, &self.silent_program(entry), entry, 1, CHECK_WORK).through_all();
+        check.finish();
+        for part in check.report().parts.iter().filter(|part| part.points > 0 && !part.has_failed()) {
+            warnings.push(format!("A program that ignores every call earns the points of “{}”.", part.name));
+        }
+        warnings
+    }
+
+    fn silent_program(&self, entry: &ProtocolEntry) -> String {
+        let calls = self.scenario(entry, &self.start).workload.ops;
+        let verbs: BTreeSet<&str> = calls.iter().filter_map(|call| call.op.split(' ').next()).collect();
+        verbs.iter().map(|verb| format!("onCall({verb:?}, () => {{}});\n")).collect()
+    }
+
     /// The scenario of *Check*: the entries that the program applies are judged, but not its own invariants.
     pub(crate) fn checked_scenario(&self, entry: &ProtocolEntry, source: &str) -> Scenario {
         let mut scenario = self.scenario(entry, source);
@@ -145,13 +189,18 @@ impl Problem {
 
     /// A program as a file that names this exercise. The name comes last, so that the lines keep their numbers.
     pub fn file(&self, source: &str) -> String {
-        let is_named = Problem::of_file(source).is_some_and(|(problem, _)| problem.name == self.name);
+        let is_named = Problem::name_in_file(source) == Some(&self.name);
         if is_named { source.to_owned() } else { format!("{source}\n{MARK}{}\n", self.name) }
+    }
+
+    /// The name of the exercise in a [file](Problem::file).
+    pub fn name_in_file(text: &str) -> Option<&str> {
+        text.lines().rev().find_map(|line| line.trim().strip_prefix(MARK))
     }
 
     /// The course's exercise that a [file](Problem::file) names, and its program.
     pub fn of_file(text: &str) -> Option<(Problem, &str)> {
-        let name = text.lines().rev().find_map(|line| line.trim().strip_prefix(MARK))?;
+        let name = Problem::name_in_file(text)?;
         let source = text.strip_suffix(&format!("\n{MARK}{name}\n")).unwrap_or(text);
         Some((Problem::named(name)?, source))
     }

@@ -1,112 +1,105 @@
-//! Splits the hunt of a check into parts that share nothing. Each has its own strategy and number of servers. The first
-//! part that fails decides, so the result does not depend on the number of threads.
+//! An exercise's parts: groups of scenarios that earn their points together.
 
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::thread;
+use serde::Deserialize;
 
-use lightcone_hunt::{Block, Finding, Hunt, Strategy, Tally};
+use super::{CaseReport, PartReport, Problem, Report, Verdict};
 
-const PART_WORK: u64 = 100_000;
+/// The part of all named scenarios, in an exercise that declares none.
+const SCENARIOS: &str = "Named scenarios";
+/// The part of the hunt.
+const RANDOM: &str = "Random faults";
 
-/// The work of starting and judging a run, beside its events.
-const RUN_WORK: u64 = 100;
+const MOST_POINTS: u32 = 1000;
 
-/// Only timed runs judge service and convergence. Runs without time find the deeper mistakes.
-const STRATEGIES: [Strategy; 3] = [Strategy::Timed, Strategy::Untimed, Strategy::Untimed];
-
-pub(super) fn work(tally: &Tally) -> u64 {
-    tally.events + tally.effort + tally.runs * RUN_WORK
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Part {
+    name: String,
+    #[serde(default = "usual_points")]
+    points: u32,
 }
 
-pub(super) struct Parts {
-    /// A hunt for each number of servers.
-    hunts: Vec<Hunt>,
-    /// The number of the present part, and its runs.
-    number: u64,
-    block: Block,
-    /// The totals of the finished parts.
-    earlier: Tally,
+fn usual_points() -> u32 {
+    1
 }
 
-fn hunt_of(hunts: &[Hunt], number: u64) -> Hunt {
-    let round = number as usize / STRATEGIES.len();
-    let place = number as usize % STRATEGIES.len();
-    hunts[(round + place) % hunts.len()].clone().strategy(STRATEGIES[place])
+pub(super) fn usual_part() -> String {
+    SCENARIOS.to_owned()
 }
 
-fn is_finished(block: &Block) -> bool {
-    work(block.tally()) >= PART_WORK || block.tally().is_given_up
+impl Part {
+    fn new(name: &str) -> Part {
+        Part { name: name.to_owned(), points: usual_points() }
+    }
 }
 
-impl Parts {
-    /// `hunts` must not be empty.
-    pub fn new(hunts: Vec<Hunt>) -> Parts {
-        Parts { block: hunt_of(&hunts, 0).block(0), hunts, number: 0, earlier: Tally::default() }
-    }
-
-    /// The hunt of the present part.
-    pub fn hunt(&self) -> Hunt {
-        hunt_of(&self.hunts, self.number)
-    }
-
-    pub fn tally(&self) -> Tally {
-        let mut tally = self.earlier.clone();
-        tally.add(self.block.tally());
-        tally
-    }
-
-    pub fn is_over(&self, budget: u64) -> bool {
-        let tally = self.tally();
-        work(&tally) >= budget || tally.is_given_up
-    }
-
-    /// Tries one run.
-    pub fn step(&mut self) -> Option<Finding> {
-        if is_finished(&self.block) {
-            self.pass(&self.block.tally().clone());
+impl Problem {
+    /// Adds the parts that need no declaration, and sorts the cases by their parts.
+    pub(super) fn arrange_parts(&mut self) {
+        let has_cases = !self.cases.is_empty() || !self.withheld.is_empty();
+        if has_cases && self.parts.iter().all(|part| part.name == RANDOM) {
+            self.parts.push(Part::new(SCENARIOS));
         }
-        self.block.step()
+        if self.parts.iter().all(|part| part.name != RANDOM) {
+            self.parts.push(Part::new(RANDOM));
+        }
+
+        self.parts.sort_by_key(|part| part.name == RANDOM);
+        self.cases.sort_by_key(|case| self.parts.iter().position(|part| part.name == case.part));
     }
 
-    fn pass(&mut self, tally: &Tally) {
-        self.earlier.add(tally);
-        self.number += 1;
-        self.block = self.hunt().block(self.number);
-    }
+    pub(super) fn validate_parts(&self) -> Result<(), String> {
+        let names: Vec<&str> =
+            self.parts.iter().map(|part| part.name.as_str()).filter(|&name| name != RANDOM).collect();
+        if let Some(case) = self.cases.iter().find(|case| !names.contains(&case.part.as_str())) {
+            return Err(format!(
+                "“{}” needs a `part` with the name of a `[[part]]`. The parts are “{}”",
+                case.name,
+                names.join("”, “")
+            ));
+        }
 
-    /// Runs parts on several threads, and passes those that find nothing within the budget. `step` then repeats the
-    /// first of the others.
-    pub fn run_ahead(&mut self, budget: u64, threads: usize) {
-        let hunts = &self.hunts;
-        let next = AtomicU64::new(self.number);
-        let end = AtomicU64::new(budget.saturating_sub(1) / PART_WORK);
-        let run_parts = || {
-            let mut passed = Vec::new();
-            loop {
-                let number = next.fetch_add(1, Relaxed);
-                let mut block = hunt_of(hunts, number).block(number);
-                while !is_finished(&block) {
-                    if number >= end.load(Relaxed) || block.step().is_some() {
-                        end.fetch_min(number, Relaxed);
-                        return passed;
-                    }
-                }
-                passed.push((number, block.tally().clone()));
+        for part in self.blank_report().parts {
+            let name = &part.name;
+            if self.parts.iter().filter(|other| other.name == *name).count() > 1 {
+                return Err(format!("two parts have the name “{name}”"));
             }
+            if part.cases.is_empty() && part.withheld == 0 {
+                return Err(format!("the part “{name}” has no case"));
+            }
+            if part.points > MOST_POINTS {
+                return Err(format!("the part “{name}” has more than {MOST_POINTS} points"));
+            }
+        }
+        if self.points() == 0 {
+            return Err("at least one part must have points".to_owned());
+        }
+        Ok(())
+    }
+
+    pub fn points(&self) -> u32 {
+        self.parts.iter().map(|part| part.points).sum()
+    }
+
+    /// Lists the cases in the order in which a check tries them, and then the hunt.
+    pub(super) fn blank_report(&self) -> Report {
+        Report { parts: self.parts.iter().map(|part| self.blank_part(part)).collect() }
+    }
+
+    fn blank_part(&self, part: &Part) -> PartReport {
+        let waiting = |name: &str, is_hidden| CaseReport {
+            name: name.to_owned(),
+            is_hidden,
+            verdict: Verdict::Waiting,
+        };
+        let cases = if part.name == RANDOM {
+            vec![waiting("Random runs", false)]
+        } else {
+            let cases = self.cases.iter().filter(|case| case.part == part.name);
+            cases.map(|case| waiting(&case.name, case.is_hidden)).collect()
         };
 
-        let mut passed = BTreeMap::new();
-        thread::scope(|scope| {
-            for worker in (0..threads).map(|_| scope.spawn(run_parts)).collect::<Vec<_>>() {
-                passed.extend(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
-            }
-        });
-        while let Some(tally) = passed.get(&self.number)
-            && work(&self.earlier) + work(tally) < budget
-            && !self.earlier.is_given_up
-        {
-            self.pass(tally);
-        }
+        let withheld = self.withheld.iter().filter(|name| **name == part.name).count();
+        PartReport { name: part.name.clone(), points: part.points, cases, withheld }
     }
 }

@@ -121,7 +121,7 @@ fn a_raft_without_a_role_fails_the_check_but_keeps_its_point() {
     let problem = Problem::named("raft").unwrap();
     let source = problem.solution.replace("\nrole(", "\n// role(");
     let found = failure(&problem, &source, 0).unwrap();
-    assert!(found.contains("no server ever reports the role “leader”"), "{found}");
+    assert!(found.contains("None of A, B, C reports the role “leader”"), "{found}");
 
     let assignment = Assignment::read("assignment 1\ntitle Week 9\nprogram raft\n").unwrap();
     let grader = Grader::new(assignment, BTreeMap::new(), all()).unwrap();
