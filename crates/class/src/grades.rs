@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::hand_in::sort_key;
-use crate::{Cell, HandIn, Item, Mark};
+use crate::{Cell, HandIn, Item, Mark, Points};
 
 /// The maximum number of common mistakes listed per item.
 const COMMON: usize = 3;
@@ -90,15 +90,23 @@ impl Grades {
 
     /// The table as CSV (RFC 4180): 1 is right, 0 is wrong, and empty is not tried. The byte order mark tells Excel the encoding.
     pub fn csv(&self, items: &[Item]) -> String {
+        self.csv_with(items, |row, column| Points::from(u32::from(row.cells[column].mark == Mark::Right)))
+    }
+
+    pub(crate) fn csv_with(&self, items: &[Item], earned: impl Fn(&Row, usize) -> Points) -> String {
         let head = ["name", "file", "points"].into_iter().chain(items.iter().map(|item| item.id.as_str()));
         let mut csv = format!("\u{feff}{}\r\n", head.map(quoted).collect::<Vec<_>>().join(","));
         for row in &self.rows {
-            csv += &format!("{},{},{}", quoted(&row.work.name), quoted(&row.file), row.points());
-            csv.extend(row.cells.iter().map(|cell| match cell.mark {
-                Mark::Right => ",1",
-                Mark::Wrong(_) => ",0",
-                Mark::Missing => ",",
-            }));
+            let points: Vec<Points> = (0..row.cells.len()).map(|column| earned(row, column)).collect();
+            let sum: Points = points.iter().copied().sum();
+
+            csv += &format!("{},{},{sum}", quoted(&row.work.name), quoted(&row.file));
+            for (cell, points) in row.cells.iter().zip(points) {
+                csv.push(',');
+                if cell.mark != Mark::Missing {
+                    csv += &points.to_string();
+                }
+            }
             csv += "\r\n";
         }
         csv

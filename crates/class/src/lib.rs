@@ -3,7 +3,8 @@
 //!
 //! - An [`Exercise`] is a random sketch with questions. Its run decides the answers. [`sheet`] lays it out for paper.
 //! - A [`program::Problem`] asks for a protocol in JavaScript, and a [`program::Check`] tests one.
-//! - An [`Assignment`] names labs and exercises. A student's [`HandIn`] holds answers and edits, and no verdicts.
+//! - An [`Assignment`] names labs and exercises. [`Homework`] adds points and a lecturer's own exercises.
+//! - A student's [`HandIn`] holds answers and edits, and no verdicts.
 //! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`]. An [`Upload`] unpacks a zip archive of
 //!   them.
 
@@ -14,18 +15,23 @@ mod grade;
 mod grades;
 mod hand_in;
 mod history;
+mod homework;
+mod points;
 pub mod program;
 pub mod sheet;
 mod upload;
 
 pub use assignment::{Assignment, BadLine, Part};
 pub use exercise::{Blank, Exercise, Form};
-pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, Subject};
+pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, Marking, PartScore, Score, Subject};
 pub use grades::{Grades, Row};
 pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
+pub use homework::Homework;
 pub use lightcone_labs::{ExerciseKind, Practice};
+pub use points::Points;
 pub use upload::Upload;
 
+/// The version of hand-ins. An assignment has its own: [`Homework::version`].
 pub const VERSION: u32 = 1;
 
 pub const CAVEAT: &str = "A student can look up the answers to a lab's questions and the solutions of its tasks: the lab shows \

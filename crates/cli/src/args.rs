@@ -323,6 +323,14 @@ pub(crate) enum LabCommand {
         #[arg(long)]
         single_faults: bool,
     },
+    /// Write an assignment's file for students, without hidden cases and solutions, and print their link.
+    Assign {
+        /// Your assignment. The folders of your own exercises are beside it.
+        assignment: PathBuf,
+        /// The file for students; by default, week3.txt gives week3.students.txt. `-` prints it instead of the link.
+        #[arg(short, long, value_name = "FILE")]
+        output: Option<PathBuf>,
+    },
     /// Replay students' hand-ins, and print who solved what. Exit code 1: a file was not graded.
     Grade {
         /// The assignment.

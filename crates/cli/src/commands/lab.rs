@@ -1,6 +1,7 @@
 //! `lightcone lab`
 
 pub(super) mod assets;
+mod assign;
 mod cards;
 mod figures;
 mod grade;
@@ -30,6 +31,9 @@ pub(super) fn run(
         LabCommand::New => {
             streams.out.write_all(labs::TEMPLATE.as_bytes())?;
             Ok(Code::Fine)
+        }
+        LabCommand::Assign { assignment, output } => {
+            assign::run(registry, assignment, output.as_deref(), streams)
         }
         LabCommand::Check { labs, quiet, strict, audit, single_faults } => {
             let mut code = Code::Fine;

@@ -1,23 +1,32 @@
 //! Marks a hand-in by replaying it.
 
+mod files;
+mod programs;
+mod score;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::sync::Mutex;
 
 use lightcone_labs::{AnswerKind, Judge, Lab, Practice, Prediction, Task, end, right};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
 
+use self::programs::Checked;
+pub use self::programs::Marking;
+pub use self::score::{PartScore, Score};
 use crate::assignment::PROGRAM;
-use crate::program::{Check, Outcome, Problem};
-use crate::{Assignment, Edits, Exercise, Grades, HandIn, Part, Row, Upload, tidy};
+use crate::program::Problem;
+use crate::{Assignment, CAVEAT, Edits, Exercise, Grades, HandIn, Homework, Part, Points, Row, Upload, tidy};
 
 /// The event limit for replaying a student's run.
 pub const MAX_EVENTS: u64 = 200_000;
 
-/// One question, task or exercise of an assignment. It is worth one point.
+const OWN_CAVEAT: &str = "Students get neither the hidden cases nor the solutions of your own exercises. They can look up \
+    the answers to everything from the course. Nothing proves who made a file.";
+
+/// One question, task or exercise of an assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
     /// The item's key in hand-ins and tables: `clocks/vector/2 question`, `clocks/vector/5 task`, `exercise vector 1`,
@@ -67,12 +76,19 @@ impl From<Mark> for Cell {
 pub struct Grader {
     pub assignment: Assignment,
     pub items: Vec<Item>,
+    version: u32,
+    /// By item id.
+    points: BTreeMap<String, Points>,
+    /// The assigned programming exercises, by name.
+    problems: BTreeMap<String, Problem>,
     labs: BTreeMap<String, Rc<Lab>>,
     registry: Vec<ProtocolEntry>,
     /// By item id: the question, and whether each of its choices is correct.
     choices: BTreeMap<String, (Prediction, Vec<bool>)>,
     /// Caches replays by item id and edits, since many students find the same solution.
     replayed: RefCell<BTreeMap<(String, String), Cell>>,
+    /// Caches checks by the exercise's name and the program.
+    checked: RefCell<BTreeMap<(String, String), Rc<Checked>>>,
     /// The seed of the hunts that test programs.
     seed: u64,
 }
@@ -90,87 +106,117 @@ impl Grader {
         labs: BTreeMap<String, Rc<Lab>>,
         registry: &[ProtocolEntry],
     ) -> Result<Grader, String> {
-        let (mut items, mut choices) = (Vec::<Item>::new(), BTreeMap::new());
-        for part in &assignment.parts {
-            let name = match part {
-                Part::Lab(name) => name,
-                &Part::Exercise(practice) => {
-                    let kind = practice.kind();
-                    let is_same =
-                        |item: &&Item| matches!(item.subject, Subject::Exercise(it) if it.kind() == kind);
-                    let id = format!("exercise {kind} {}", items.iter().filter(is_same).count() + 1);
-                    items.push(Item {
-                        id,
-                        title: kind.title().to_owned(),
-                        subject: Subject::Exercise(practice),
-                    });
-                    continue;
-                }
-            };
-            if let Some(problem) = name.strip_prefix(PROGRAM).and_then(Problem::named) {
-                items.push(Item {
-                    id: format!("program {}", problem.name),
-                    title: problem.title,
-                    subject: Subject::Task(name.clone(), 0),
-                });
-                continue;
-            }
-            let lab = labs.get(name).ok_or_else(|| format!("the lab `{name}` is missing"))?;
-            for (place, step) in lab.steps.iter().enumerate() {
-                let item = |what: &str, subject| Item {
-                    id: format!("{name}/{} {what}", place + 1),
-                    title: step.title.clone(),
-                    subject,
-                };
-                if let Some(prediction) = &step.prediction {
-                    let (item, scenario) =
-                        (item("question", Subject::Question(name.clone(), place)), lab.scenario_of(place));
-                    let right = right(prediction, protocol(registry, scenario)?, scenario)?;
-                    choices.insert(item.id.clone(), (prediction.clone(), right));
-                    items.push(item);
-                }
-                items.extend(step.task.as_ref().map(|_| item("task", Subject::Task(name.clone(), place))));
-            }
-        }
-        Ok(Grader {
-            assignment,
-            items,
+        Grader::for_homework(Homework::of_version_1(assignment), labs, registry)
+    }
+
+    /// Like [`Grader::new`], for an assignment of any version.
+    pub fn for_homework(
+        homework: Homework,
+        labs: BTreeMap<String, Rc<Lab>>,
+        registry: &[ProtocolEntry],
+    ) -> Result<Grader, String> {
+        homework.validate(registry)?;
+        let mut grader = Grader {
+            assignment: homework.assignment.clone(),
+            items: Vec::new(),
+            version: homework.version,
+            points: BTreeMap::new(),
+            problems: BTreeMap::new(),
             labs,
             registry: registry.to_vec(),
-            choices,
+            choices: BTreeMap::new(),
             replayed: RefCell::default(),
+            checked: RefCell::default(),
             seed: 1,
-        })
+        };
+
+        let problem_of = |id: &str| {
+            let name = id.strip_prefix(PROGRAM)?;
+            homework.own.iter().find(|own| own.name == name).cloned().or_else(|| Problem::named(name))
+        };
+        for (part, points) in homework.assignment.parts.iter().zip(homework.points) {
+            match part {
+                Part::Exercise(practice) => grader.add_exercise(*practice, points),
+                Part::Lab(id) => match problem_of(id) {
+                    Some(problem) => grader.add_program(problem, points),
+                    None => grader.add_lab(id, points)?,
+                },
+            }
+        }
+        Ok(grader)
+    }
+
+    fn add(&mut self, item: Item, points: Option<Points>) {
+        self.points.insert(item.id.clone(), points.unwrap_or(Points::from(1)));
+        self.items.push(item);
+    }
+
+    fn add_exercise(&mut self, practice: Practice, points: Option<Points>) {
+        let kind = practice.kind();
+        let is_same = |item: &&Item| matches!(item.subject, Subject::Exercise(it) if it.kind() == kind);
+        let id = format!("exercise {kind} {}", self.items.iter().filter(is_same).count() + 1);
+        self.add(Item { id, title: kind.title().to_owned(), subject: Subject::Exercise(practice) }, points);
+    }
+
+    fn add_program(&mut self, problem: Problem, points: Option<Points>) {
+        let item = Item {
+            id: format!("program {}", problem.name),
+            title: problem.title.clone(),
+            subject: Subject::Task(format!("{PROGRAM}{}", problem.name), 0),
+        };
+        let of_parts = (self.version > 1).then(|| Points::from(problem.points()));
+        self.add(item, points.or(of_parts));
+        self.problems.insert(problem.name.clone(), problem);
+    }
+
+    fn add_lab(&mut self, id: &str, points: Option<Points>) -> Result<(), String> {
+        let lab = self.labs.get(id).cloned().ok_or_else(|| format!("the lab `{id}` is missing"))?;
+        for (place, step) in lab.steps.iter().enumerate() {
+            let item = |what: &str, subject| Item {
+                id: format!("{id}/{} {what}", place + 1),
+                title: step.title.clone(),
+                subject,
+            };
+            if let Some(prediction) = &step.prediction {
+                let question = item("question", Subject::Question(id.to_owned(), place));
+                let scenario = lab.scenario_of(place);
+                let right = right(prediction, protocol(&self.registry, scenario)?, scenario)?;
+                self.choices.insert(question.id.clone(), (prediction.clone(), right));
+                self.add(question, points);
+            }
+            if step.task.is_some() {
+                self.add(item("task", Subject::Task(id.to_owned(), place)), points);
+            }
+        }
+        Ok(())
     }
 
     /// Tests programs with other random runs than the students' *Check*, which has the seed 1.
     #[must_use]
     pub fn with_seed(self, seed: u64) -> Grader {
-        Grader { seed, replayed: RefCell::default(), ..self }
+        Grader { seed, checked: RefCell::default(), ..self }
     }
 
-    /// Tests the programs of these hand-ins on several threads, so that marking them later takes no time.
-    pub fn check_programs(&self, works: &[HandIn], threads: usize) {
-        let mut waiting = BTreeMap::new();
-        for item in &self.items {
-            let sources = works.iter().filter_map(|work| work.answers.get(&item.id)?.first());
-            waiting.extend(
-                sources.filter_map(|source| Some(((item.id.clone(), source.clone()), item.program()?))),
-            );
-        }
-        let (waiting, registry, seed) = (Mutex::new(waiting), &self.registry, self.seed);
-        let next = || waiting.lock().ok()?.pop_first();
-        let check = |((id, source), name): ((String, String), &str)| {
-            (check_program(name, &source, registry, seed), (id, source))
-        };
-        std::thread::scope(|scope| {
-            let workers: Vec<_> = (0..threads.max(1))
-                .map(|_| scope.spawn(|| std::iter::from_fn(next).map(check).collect::<Vec<_>>()))
-                .collect();
-            for ((mark, run), key) in workers.into_iter().filter_map(|worker| worker.join().ok()).flatten() {
-                self.replayed.borrow_mut().insert(key, Cell { mark, run: run.map(Rc::new) });
-            }
-        });
+    /// The version of the assignment.
+    pub fn version(&self) -> u32 {
+        self.version
+    }
+
+    /// The number of hidden cases that this copy of the assignment lacks.
+    pub fn withheld(&self) -> usize {
+        self.problems.values().map(Problem::withheld).sum()
+    }
+
+    /// The reason why this copy of the assignment cannot grade, with advice.
+    pub fn refusal(&self) -> Option<&'static str> {
+        (self.withheld() > 0).then_some(
+            "This is the students' copy of the assignment, which lacks the hidden cases. Grade with your own file",
+        )
+    }
+
+    /// Tells the lecturer how far the marks can be trusted.
+    pub fn caveat(&self) -> &'static str {
+        if self.problems.values().all(Problem::is_of_course) { CAVEAT } else { OWN_CAVEAT }
     }
 
     pub fn exercise(&self, item: &Item, student: &str) -> Option<Exercise> {
@@ -179,14 +225,15 @@ impl Grader {
     }
 
     pub fn grade(&self, grades: &mut Grades, file: &str, bytes: &[u8]) {
-        let (file, title) = (file.replace(char::is_control, " "), &self.assignment.title);
-        match HandIn::read(bytes) {
-            Ok(work) if work.assignment.to_lowercase() == title.to_lowercase() => {
+        let file = file.replace(char::is_control, " ");
+        if let Some(why) = self.refusal() {
+            return grades.refused.push(format!("{file}: {why}"));
+        }
+
+        match self.read_work(&file, bytes) {
+            Ok(work) => {
                 let cells = self.items.iter().map(|item| self.mark(item, &work)).collect();
                 grades.add(Row { file, work, cells });
-            }
-            Ok(work) => {
-                grades.refused.push(format!("{file} is for “{}”, not for “{title}”", work.assignment))
             }
             Err(why) => grades.refused.push(format!("{file} {why}")),
         }
@@ -201,19 +248,12 @@ impl Grader {
     }
 
     pub fn mark(&self, item: &Item, work: &HandIn) -> Cell {
+        if item.program().is_some() {
+            return self.checked(item, work).map_or(Mark::Missing.into(), |checked| checked.cell.clone());
+        }
+
         let answers =
             work.answers.get(&item.id).filter(|answers| answers.iter().any(|answer| !answer.is_empty()));
-        if let Some(name) = item.program() {
-            let Some(source) = answers.and_then(|answers| answers.first()) else {
-                return Mark::Missing.into();
-            };
-            let mut checked = self.replayed.borrow_mut();
-            let cell = checked.entry((item.id.clone(), source.clone())).or_insert_with(|| {
-                let (mark, run) = check_program(name, source, &self.registry, self.seed);
-                Cell { mark, run: run.map(Rc::new) }
-            });
-            return cell.clone();
-        }
         match (&item.subject, answers, work.edits.get(&item.id)) {
             (Subject::Question(..), Some(answers), _) => {
                 let Some((question, right)) = self.choices.get(&item.id) else { return Mark::Missing.into() };
@@ -270,24 +310,6 @@ impl Grader {
         }
         let why = judge.feedback(task, &self.registry).into_iter().next();
         Ok(why.map_or(Mark::Right, |why| Mark::Wrong(why.replace(char::is_control, " "))))
-    }
-}
-
-/// Returns the mark, and the failing run up to its failure, or else the program's usual run.
-fn check_program(
-    name: &str,
-    source: &str,
-    registry: &[ProtocolEntry],
-    seed: u64,
-) -> (Mark, Option<Scenario>) {
-    let entry = registry.iter().find(|entry| entry.is_program());
-    let Some((problem, entry)) = Problem::named(name).zip(entry) else { return (Mark::Missing, None) };
-    match Check::for_grading(&problem, source, entry, seed).finish() {
-        Outcome::Passed(_) => (Mark::Right, Some(problem.scenario(entry, source))),
-        Outcome::Failed(failed) => {
-            let why = format!("{}: {}", failed.place, failed.sentence).replace(char::is_control, " ");
-            (Mark::Wrong(why), failed.run.map(|(scenario, until)| Scenario { until, ..scenario }))
-        }
     }
 }
 

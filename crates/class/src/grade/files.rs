@@ -1,0 +1,81 @@
+//! Reads a student's file: a hand-in, or a plain `.js` file.
+
+use std::collections::BTreeMap;
+
+use super::Grader;
+use crate::hand_in::TOO_LARGE;
+use crate::program::Problem;
+use crate::{HandIn, MAX_BYTES, tidy};
+
+impl Grader {
+    /// Reads a hand-in for this assignment. A `.js` file becomes a hand-in of one program. Errors are worded to follow
+    /// the file's name.
+    pub fn read_work(&self, path: &str, bytes: &[u8]) -> Result<HandIn, String> {
+        let title = &self.assignment.title;
+        match HandIn::read(bytes) {
+            Ok(work) if work.assignment.to_lowercase() == title.to_lowercase() => Ok(work),
+            Ok(work) => Err(format!("is for “{}”, not for “{title}”", work.assignment)),
+            Err(why) => match path.rsplit_once('.') {
+                Some((path, ending)) if ending.eq_ignore_ascii_case("js") && !self.problems.is_empty() => {
+                    self.read_program(path, bytes)
+                }
+                _ => Err(why),
+            },
+        }
+    }
+
+    /// `path` lacks its ending.
+    fn read_program(&self, path: &str, bytes: &[u8]) -> Result<HandIn, String> {
+        if bytes.len() > MAX_BYTES {
+            return Err(TOO_LARGE.to_owned());
+        }
+        let source = lightcone_decode::text(bytes).map_err(|why| format!("cannot be read: {why}"))?.text;
+
+        let stem = path.rsplit(['/', '\\']).next().unwrap_or(path);
+        let exercise = self.exercise_of(stem, &source)?;
+        Ok(HandIn {
+            assignment: self.assignment.title.clone(),
+            name: student(path, exercise),
+            answers: BTreeMap::from([(format!("program {exercise}"), vec![source.into_owned()])]),
+            edits: BTreeMap::new(),
+        })
+    }
+
+    /// The exercise that a program's mark names, or else its file's name, or else the only one.
+    fn exercise_of(&self, stem: &str, source: &str) -> Result<&str, String> {
+        let assigned: Vec<&str> = self.problems.keys().map(String::as_str).collect();
+        if let Some(marked) = Problem::name_in_file(source) {
+            let found = assigned.into_iter().find(|name| name.eq_ignore_ascii_case(marked));
+            return found
+                .ok_or_else(|| format!("is for the exercise `{}`, which is not assigned", tidy(marked)));
+        }
+        if let Some(exact) = assigned.iter().find(|name| name.eq_ignore_ascii_case(stem)) {
+            return Ok(exact);
+        }
+
+        // Canvas puts the student's name and ids before the file's name.
+        let named: Vec<&str> =
+            assigned.iter().copied().filter(|name| words(stem).contains(&words(name))).collect();
+        match (named.as_slice(), assigned.as_slice()) {
+            ([name], _) | (_, [name]) => Ok(name),
+            _ => {
+                Err(format!("does not say which exercise it solves. Name it {}.js", assigned.join(".js or ")))
+            }
+        }
+    }
+}
+
+/// The words of a name, each between spaces.
+fn words(name: &str) -> String {
+    format!(" {} ", name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), " "))
+}
+
+/// Names a row: after Moodle's folder, or else after the last piece of the path that is not the exercise's name.
+fn student(path: &str, exercise: &str) -> String {
+    let mut pieces = path.rsplit(['/', '\\']);
+    let of_moodle =
+        pieces.clone().find_map(|piece| Some(piece.split_once("_assignsubmission_")?.0.rsplit_once('_')?.0));
+    let is_telling =
+        |piece: &&str| piece.contains(char::is_alphanumeric) && !piece.eq_ignore_ascii_case(exercise);
+    tidy(of_moodle.or_else(|| pieces.find(is_telling)).unwrap_or(exercise))
+}

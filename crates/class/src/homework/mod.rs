@@ -1,0 +1,118 @@
+//! An assignment of any version, with its points and the lecturer's own exercises.
+
+mod blocks;
+mod reader;
+
+use lightcone_sim::registry::ProtocolEntry;
+
+use crate::assignment::{PROGRAM, bare, lines};
+use crate::program::Problem;
+use crate::{Assignment, BadLine, Part, Points};
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Homework {
+    pub assignment: Assignment,
+    pub version: u32,
+    /// The points that each part's line names.
+    pub(crate) points: Vec<Option<Points>>,
+    /// The lecturer's own exercises.
+    pub(crate) own: Vec<Problem>,
+    /// The lines that students may read, without the files.
+    public_text: String,
+}
+
+impl Homework {
+    /// Reads a text that `lightcone_decode` has decoded. It must carry the files of its own exercises.
+    pub fn read(text: &str) -> Result<Homework, BadLine> {
+        Homework::read_with(text, |_| Ok(None))
+    }
+
+    /// Also looks for exercises beside the text. `folder` gives the [`FILES`](crate::program::FILES) of the exercise
+    /// with a name, or `None` if there is no such folder.
+    pub fn read_with(
+        text: &str,
+        mut folder: impl FnMut(&str) -> Result<Option<[String; 4]>, String>,
+    ) -> Result<Homework, BadLine> {
+        reader::read(text, &mut folder)
+    }
+
+    pub(crate) fn of_version_1(assignment: Assignment) -> Homework {
+        let points = vec![None; assignment.parts.len()];
+        Homework { assignment, version: 1, points, own: Vec::new(), public_text: String::new() }
+    }
+
+    /// Finds errors in the rules and scenarios of the own exercises.
+    pub fn validate(&self, registry: &[ProtocolEntry]) -> Result<(), String> {
+        for problem in &self.own {
+            let entry =
+                registry.iter().find(|entry| entry.is_program()).ok_or("there is no protocol `own`")?;
+            problem.validate(entry).map_err(|why| format!("{}/{why}", problem.name))?;
+        }
+        Ok(())
+    }
+
+    pub fn has_programs(&self) -> bool {
+        self.assignment.parts.iter().any(|part| matches!(part, Part::Lab(id) if id.starts_with(PROGRAM)))
+    }
+
+    /// The number of hidden cases that this copy lacks.
+    pub fn withheld(&self) -> usize {
+        self.own.iter().map(Problem::withheld).sum()
+    }
+
+    /// The text without hidden cases, mistakes and solutions. Version 2 also loses its comments.
+    pub fn for_students(&self) -> String {
+        let mut text = self.public_text.clone();
+        for problem in &self.own {
+            text += &blocks::write(&problem.name, &problem.files_for_students());
+        }
+        text
+    }
+
+    /// The students' link, from the `#` that follows the address of the labs.
+    pub fn fragment(&self) -> String {
+        // End with an encoded newline, because mail programs cut a trailing full stop off a link.
+        let text = format!("{}\n", self.for_students().trim());
+
+        let mut fragment = "#homework?".to_owned();
+        for byte in text.bytes() {
+            if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
+                fragment.push(char::from(byte));
+            } else {
+                fragment += &format!("%{byte:02X}");
+            }
+        }
+        fragment
+    }
+
+    /// Edits a text, which may be unfinished, so that it assigns an exercise and carries these files of it.
+    pub fn with_exercise(text: &str, name: &str, files: &[String; 4]) -> String {
+        let is_assigned = lines(text)
+            .any(|(_, keyword, rest)| keyword == "program" && bare(rest).split(' ').next() == Some(name));
+
+        let mut head = String::new();
+        let mut other_files = String::new();
+        let mut is_replaced = false;
+        for line in text.lines() {
+            let (_, keyword, rest) = lines(line).next().unwrap_or_default();
+            if keyword == "file" {
+                is_replaced = bare(rest).starts_with(&format!("{name}/"));
+            }
+            match keyword.as_str() {
+                "assignment" if rest == "1" => head += "assignment 2\n",
+                _ if !blocks::owns(&keyword) => head += &format!("{line}\n"),
+                _ if is_replaced => {}
+                "file" => other_files += &format!("\n{line}\n"),
+                _ => other_files += &format!("{line}\n"),
+            }
+        }
+
+        let program = if is_assigned { String::new() } else { format!("program {name}\n") };
+        format!("{}\n{program}{other_files}{}", head.trim_end(), blocks::write(name, files))
+    }
+
+    /// Whether a text, which may be unfinished, carries files.
+    pub fn carries_files(text: &str) -> bool {
+        lines(text).any(|(_, keyword, _)| blocks::owns(&keyword))
+    }
+}

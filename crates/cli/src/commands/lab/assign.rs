@@ -1,0 +1,81 @@
+//! `lightcone lab assign`
+
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+use lightcone_class::program::FILES;
+use lightcone_class::{Homework, MAX_BYTES};
+use lightcone_sim::registry::ProtocolEntry;
+
+use super::put;
+use crate::Streams;
+use crate::failure::{Code, Failure};
+
+pub(super) fn run(
+    registry: &[ProtocolEntry],
+    path: &Path,
+    output: Option<&Path>,
+    streams: &mut Streams<'_>,
+) -> Result<Code, Failure> {
+    let homework = read_homework(registry, path)?;
+    let text = homework.for_students();
+    if text.len() > MAX_BYTES {
+        return Failure::bad(format!(
+            "{}: with its exercises, this exceeds the limit of 1 MiB",
+            path.display()
+        ));
+    }
+
+    let beside = path.with_extension("students.txt");
+    let output = output.unwrap_or(&beside);
+    if output.as_os_str() == "-" {
+        streams.out.write_all(text.as_bytes())?;
+        return Ok(Code::Fine);
+    }
+    if output.canonicalize().is_ok_and(|output| path.canonicalize().is_ok_and(|path| path == output)) {
+        return Failure::bad(format!(
+            "{} is your own file, which grading needs. Choose another for -o",
+            path.display()
+        ));
+    }
+    put(output, text)?;
+
+    writeln!(streams.err, "Wrote {} for students. Keep {} to grade with.", output.display(), path.display())?;
+    writeln!(streams.err, "For their link, put this after the page's address:")?;
+    writeln!(streams.out, "labs/{}", homework.fragment())?;
+    Ok(Code::Fine)
+}
+
+/// Reads an assignment, and the folders of its own exercises beside it.
+pub(super) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<Homework, Failure> {
+    let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
+    let text = read_text(path).map_err(Failure::BadInput)?;
+    let homework = Homework::read_with(&text, |name| read_folder(&path.with_file_name(name)))
+        .map_err(|error| bad(error.to_string()))?;
+    homework.validate(registry).map_err(bad)?;
+    Ok(homework)
+}
+
+/// A folder without a task is no exercise: it may hold the hand-ins for one.
+fn read_folder(folder: &Path) -> Result<Option<[String; 4]>, String> {
+    let [task, rules, start, solution] = FILES.map(|file| folder.join(file));
+    if !task.exists() {
+        return Ok(None);
+    }
+
+    let solution = if solution.exists() { read_text(&solution)? } else { String::new() };
+    Ok(Some([read_text(&task)?, read_text(&rules)?, read_text(&start)?, solution]))
+}
+
+fn read_text(path: &Path) -> Result<String, String> {
+    let bad = |why: String| format!("{}: {why}", path.display());
+    let mut bytes = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
+    if read.map_err(|error| bad(error.to_string()))? > MAX_BYTES {
+        return Err(bad("this is too large for an assignment: the limit is 1 MiB".to_owned()));
+    }
+
+    let text = lightcone_decode::text(&bytes).map_err(|error| bad(error.to_string()))?;
+    Ok(text.text.into_owned())
+}
