@@ -11,6 +11,7 @@
 //! | evaluation | `machine`, `calls`, `statements`, `operators`, `properties`, `builtins` |
 //! | classes; `async` and `await` | `classes`; `promises`, `waiting` |
 //! | built-in functions in JavaScript | `library` |
+//! | likely slips in a text | `warnings` |
 
 mod builtins;
 mod calls;
@@ -35,6 +36,7 @@ mod tables;
 mod text;
 mod value;
 mod waiting;
+mod warnings;
 
 pub(crate) use self::graph::Graph;
 pub(crate) use self::heap::Heap;
@@ -45,3 +47,4 @@ pub(crate) use self::stop::{Problem, Result, refuse, refuse_in};
 pub(crate) use self::syntax::Program;
 pub(crate) use self::text::shorten;
 pub(crate) use self::value::{Kind, Value};
+pub use self::warnings::{Warning, syntax_error, warnings};

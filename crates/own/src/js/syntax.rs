@@ -1,6 +1,6 @@
 //! The syntax tree. Expressions refer to each other by index, so a long chain of them is dropped without recursion.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ecow::EcoString;
@@ -31,6 +31,10 @@ pub(crate) struct Program {
     pub(super) global_count: usize,
     /// The library's functions, by name.
     pub(super) library: BTreeMap<EcoString, usize>,
+    /// The keys of the members that are assigned to, for warnings.
+    pub(super) assigned_keys: BTreeSet<ExprId>,
+    /// The keys of object patterns that have no default value, for warnings.
+    pub(super) unpacked_keys: Vec<ExprId>,
 }
 
 pub(super) struct Expr {

@@ -292,7 +292,9 @@ impl<'a> Parser<'a> {
     fn target(&mut self, id: ExprId) -> Parsed<ExprId> {
         match &mut self.program.expressions[id].kind {
             ExprKind::Variable(variable) if variable.name != "this" => variable.is_assigned = true,
-            ExprKind::Member { .. } => {}
+            ExprKind::Member { key, .. } => {
+                self.program.assigned_keys.insert(*key);
+            }
             _ => return self.error("only a variable or a field can be assigned to. To compare, write `===`"),
         }
         Ok(id)
@@ -352,6 +354,10 @@ impl<'a> Parser<'a> {
                 parser.expect(":")?;
             }
             let pattern = parser.pattern(declaration)?;
+            // A default value says that the field may be missing.
+            if parser.peek() != "=" {
+                parser.program.unpacked_keys.push(key);
+            }
             fields.push((key, parser.with_default(pattern)?));
             Ok(())
         })?;
