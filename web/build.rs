@@ -24,6 +24,7 @@ const SHEETS: &[&str] = &[
     "sandbox/panels/setup/setup",
     "sandbox/panels/start/start",
     "sandbox/parts/kept_list",
+    "sandbox/program/code/code",
     "sandbox/program/program",
     "sandbox/rule/rule",
     "sandbox/sketch/sketch",

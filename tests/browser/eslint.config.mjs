@@ -12,6 +12,7 @@ export default [
   // The page's own scripts.
   { files: ["web/**"], languageOptions: { sourceType: "script", globals: globals.browser } },
   { files: ["web/sw.js"], languageOptions: { globals: globals.serviceworker } },
+  { files: ["web/editor/**"], languageOptions: { sourceType: "module" } },
   // Parts of scripts: what one defines, another uses.
   { files: ["crates/xtask/**"], languageOptions: { globals: globals.browser }, rules: { "no-unused-vars": "off" } },
   // Protocols in JavaScript. The type checker knows their API, and an exercise's start names what its solution will use.

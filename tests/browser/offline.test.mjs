@@ -7,6 +7,7 @@ import { pause, playing, ready, stepUntil, until } from "./hands.mjs";
 import { open, sweep } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
 import { names, sandboxOf } from "./in-labs.mjs";
+import { typeWithHelp } from "./program-hands.mjs";
 
 /** Here service workers are at work. */
 const WORKERS = { serviceWorkers: "allow" };
@@ -173,4 +174,14 @@ test("where nothing can be kept, the page is at work all the same", async (t) =>
   await ready(page);
   await page.waitForLoadState("networkidle");
   assert.ok(!site.asked.some(({ path }) => path === "sw.js"));
+});
+
+test("the editor of programs opens for the first time without a network", async (t) => {
+  const site = await host(t);
+  const { page, context } = await open(t, { url: `${site.url}#raft`, expect: OFFLINE, context: WORKERS });
+  await kept(page, site.url);
+  await cut(context, site);
+  await page.goto("about:blank");
+  await page.goto(`${site.url}#own`);
+  await typeWithHelp(page);
 });

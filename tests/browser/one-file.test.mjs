@@ -12,6 +12,7 @@ import { cleanUp } from "./clean-up.mjs";
 import { loosened } from "./firefox.mjs";
 import { openProtocol, pause, playhead, press, ready, script, sharing, telling, toNode, until } from "./hands.mjs";
 import { open, sweep } from "./harness.mjs";
+import { typeWithHelp } from "./program-hands.mjs";
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -119,4 +120,11 @@ sweep("such a file has every protocol, view and part in it, and saves itself", a
   assert.ok(inner(again.text) === inner(text), "it is the same page");
   const { page: third } = await fromDisk(t, again.text);
   assert.equal(await third.locator("select[name=protocol]").inputValue(), "gossip");
+});
+
+test("a saved program has its editor", async (t) => {
+  const { page: before } = await open(t, { url: "#own", viewport: SIZE });
+  await ready(before);
+  const { page } = await fromDisk(t, (await saved(before)).text);
+  await typeWithHelp(page);
 });

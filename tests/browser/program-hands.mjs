@@ -21,3 +21,11 @@ export async function setProgram(page, text) {
 export const litLine = (page, hasText) => page.locator(".code-lit", { hasText });
 export const markedLine = (page, hasText) => page.locator(".code-marked", { hasText });
 export const wrongLine = (page, hasText) => page.locator(".code-wrong", { hasText });
+
+/** Types over the whole text, and waits for the help that only CodeMirror gives. */
+export async function typeWithHelp(page) {
+  await field(page).press("ControlOrMeta+a");
+  await field(page).pressSequentially("quor");
+  await page.locator(".code-help", { hasText: "a majority by default" }).waitFor();
+  await hasProgram(page, "quor");
+}

@@ -10,6 +10,7 @@ use std::path::Path;
 
 use flate2::Compression;
 
+use crate::editor;
 use crate::failure::Failure;
 use crate::one;
 use crate::page;
@@ -30,7 +31,10 @@ pub fn write(project: &Project, program: &Program, compression: Compression) -> 
     for tag in sandbox.lines().filter(|line| is_marked(line, "css")) {
         sheet += &text(&project.root().join(attribute(tag, "href")?))?;
     }
-    let (module, one) = (program.module(), one::script(project, program, &sheet, compression)?);
+
+    let editor = editor::bundle(project)?;
+    let module = program.module();
+    let one = one::script(project, program, &sheet, &editor, compression)?;
     let files: Vec<_> = program.files().collect();
     let name = format!("{}-{}", page::NAME, hash(&(&module, &one, &files)));
     for (part, bytes) in files {
@@ -38,6 +42,7 @@ pub fn write(project: &Project, program: &Program, compression: Compression) -> 
     }
     write_file(dist, &format!("{name}.js"), module.as_bytes())?;
     write_file(dist, &format!("{name}{}", one::ENDING), one.as_bytes())?;
+    write_file(dist, &format!("{name}{}", editor::ENDING), editor.as_bytes())?;
 
     let chunks = program.chunks();
     write_page(project.root(), dist, |trunk| links(trunk, &format!("./{name}"), &chunks))?;

@@ -10,6 +10,7 @@ mod bench_web;
 mod command;
 mod course;
 mod disk;
+mod editor;
 mod failure;
 mod hosts;
 mod html;
@@ -81,6 +82,7 @@ fn run() -> Result<ExitCode, Failure> {
             if build {
                 page::build(&project, FigureTool::Quick)?;
             }
+            editor::require(&project.built_page()?)?;
             let program = package::program(&project)?;
             package::write(&project, &program)?;
         }

@@ -24,6 +24,7 @@ pub fn script(
     project: &Project,
     program: &Program,
     sheet: &str,
+    editor: &str,
     compression: Compression,
 ) -> Result<String, Failure> {
     let packed =
@@ -34,6 +35,7 @@ pub fn script(
         &format!("const PACKED = {};", literal(&packed.collect())),
         &format!("const SHEET = {};", literal(&sheet.into())),
         &format!("globalThis.LIGHTCONE_LABS = {};", literal(&labs.collect())),
+        editor,
         HEAD,
         "globalThis.LIGHTCONE_PAGE = async () => {\nawait ended();",
         &program.classic(),

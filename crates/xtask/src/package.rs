@@ -11,6 +11,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::command;
+use crate::editor;
 use crate::failure::Failure;
 use crate::pack;
 use crate::page;
@@ -52,6 +53,7 @@ pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
         vec![(program.file_name().unwrap_or_default().to_string_lossy().into_owned(), program.to_owned())];
     let licences = LICENCES.map(|name| (name.to_owned(), project.root().join(name)));
     files.extend_from_slice(&licences);
+    files.push((editor::LICENCES.to_owned(), project.dist().join(editor::LICENCES)));
     archive(&folder, &format!("lightcone-{version}-{}", machine()?), &files)?;
     for (name, source) in
         [("page", project.built_page()?), ("quarto", project.root().join("packages/quarto"))]

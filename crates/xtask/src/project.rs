@@ -59,6 +59,10 @@ impl Project {
         self.root.join("web").join("labs")
     }
 
+    pub fn editor(&self) -> PathBuf {
+        self.root.join("web").join("editor")
+    }
+
     pub fn course(&self) -> PathBuf {
         self.root.join("crates").join("labs").join("labs")
     }

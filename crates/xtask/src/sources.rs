@@ -43,7 +43,7 @@ fn collect(path: PathBuf, files: &mut Vec<(PathBuf, u64, Option<SystemTime>)>) {
     for entry in fs::read_dir(&path).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let is_of_editor = name.starts_with(['.', '#']) || name.ends_with('~');
-        let is_unused = is_package && UNUSED.contains(&name.as_str());
+        let is_unused = name == "node_modules" || (is_package && UNUSED.contains(&name.as_str()));
         if !is_of_editor && !is_unused {
             collect(entry.path(), files);
         }
@@ -109,9 +109,14 @@ mod tests {
         ] {
             assert!(changes(name, "added") && changes(name, "and edited"), "{name}");
         }
-        for name in
-            ["crates/sim/tests/all.rs", "web/.main.css.swp", "web/main.css~", "README.md", "dist/a.js"]
-        {
+        for name in [
+            "crates/sim/tests/all.rs",
+            "web/.main.css.swp",
+            "web/main.css~",
+            "web/editor/node_modules/a.js",
+            "README.md",
+            "dist/a.js",
+        ] {
             assert!(!changes(name, "added"), "{name}");
         }
         let before = version(&project);

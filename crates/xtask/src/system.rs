@@ -172,7 +172,7 @@ pub struct BrowserTools {
 impl BrowserTools {
     pub fn get(project: &Project) -> Result<BrowserTools, Failure> {
         let [chromium, node, npm] = get([Program::Chromium, Program::Node, Program::Npm])?;
-        install_library(project, &npm)?;
+        install_libraries(&project.browser_tests(), &npm)?;
         // The headless shell is optional: fall back to full Chromium.
         let shell = get([Program::HeadlessShell]).ok().map(|[shell]| shell);
         let environment =
@@ -182,7 +182,7 @@ impl BrowserTools {
 
     pub fn with_firefox(project: &Project) -> Result<BrowserTools, Failure> {
         let [firefox, node, npm] = get([Program::Firefox, Program::Node, Program::Npm])?;
-        install_library(project, &npm)?;
+        install_libraries(&project.browser_tests(), &npm)?;
         let environment = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
         Ok(BrowserTools { node, environment })
     }
@@ -212,15 +212,14 @@ pub fn tsc(project: &Project) -> Result<Command, Failure> {
 /// Returns a command that runs `script` from tests/browser/node_modules, in the checkout's root.
 fn node_tool(project: &Project, script: &str) -> Result<Command, Failure> {
     let [node, npm] = get([Program::Node, Program::Npm])?;
-    install_library(project, &npm)?;
+    install_libraries(&project.browser_tests(), &npm)?;
     let mut tool = Command::new(node);
     tool.arg(project.browser_tests().join("node_modules").join(script)).current_dir(project.root());
     Ok(tool)
 }
 
-/// Runs `npm ci` in tests/browser, unless the current lock file is already installed.
-fn install_library(project: &Project, npm: &Path) -> Result<(), Failure> {
-    let folder = project.browser_tests();
+/// Runs `npm ci` in a folder, unless the current lock file is already installed.
+pub fn install_libraries(folder: &Path, npm: &Path) -> Result<(), Failure> {
     let lock = folder.join("package-lock.json");
     let wanted = fs::read(&lock).map_err(|source| Failure::File { doing: "read", path: lock, source })?;
     // A copy of the lock file marks a completed install. Comparing contents is more reliable than timestamps.
@@ -229,11 +228,13 @@ fn install_library(project: &Project, npm: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     println!(
-        "Installing the browser tests' libraries into tests/browser/node_modules (once, half a minute)."
+        "Installing libraries into {} (once, up to half a minute).",
+        folder.join("node_modules").display()
     );
-    command::run(
-        Command::new(npm).args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(&folder),
-    )?;
+    let mut install = Command::new(npm);
+    install.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(folder);
+    // An npm that builds our package hands its own options down.
+    command::run(install.args(["--global=false", "--dry-run=false"]))?;
     fs::write(&installed, wanted).map_err(|source| Failure::File { doing: "write", path: installed, source })
 }
 

@@ -19,6 +19,7 @@ use self::native::{
 };
 use crate::command;
 use crate::disk;
+use crate::editor;
 use crate::failure::Failure;
 use crate::hosts::FigureTool;
 use crate::installed;
@@ -397,7 +398,9 @@ fn eslint_stage(project: &Project, files: &[PathBuf]) -> StageResult {
 fn types_stage(project: &Project) -> StageResult {
     let check =
         |folder| system::tsc(project).and_then(|mut tsc| command::run(tsc.args(["--project", folder])));
-    StageResult::of_step(check(".").and_then(|()| check("crates/own/programs")))
+    StageResult::of_step(
+        editor::install(project).and_then(|()| check(".")).and_then(|()| check("crates/own/programs")),
+    )
 }
 
 /// Lints the code that compiles only for WebAssembly, or only for a page in chunks.

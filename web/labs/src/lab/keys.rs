@@ -82,6 +82,7 @@ fn is_typed(event: &KeyboardEvent, target: &Element) -> bool {
         return event.key().starts_with("Arrow") || matches!(event.key().as_str(), "Home" | "End");
     }
     matches!(target.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT")
+        || target.has_attribute("data-writes")
 }
 
 /// Whether the browser needs the key to scroll the lab's text or to activate a control in it.

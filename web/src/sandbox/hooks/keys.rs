@@ -179,7 +179,8 @@ fn writes(element: &Element) -> bool {
             Some("checkbox" | "radio" | "range" | "button")
         ),
         "TEXTAREA" | "SELECT" => true,
-        _ => element.get_attribute("contenteditable").is_some(),
+        // The editor of programs has its fields in a shadow root, and marks the host.
+        _ => element.has_attribute("contenteditable") || element.has_attribute("data-writes"),
     }
 }
 

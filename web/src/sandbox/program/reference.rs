@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::exercise::with_code;
 use crate::base::dom;
 
-const ENTRIES: [(&str, &str); 20] = [
+pub(super) const ENTRIES: [(&str, &str); 20] = [
     (
         "let x = 0",
         "Top-level variables are the server's memory. A crash loses them, and a restart runs the program from the top.",

@@ -1,4 +1,4 @@
-//! The field for a program: a transparent text area over coloured, numbered lines. The browser keeps its undo.
+//! The plain field: a transparent text area over coloured, numbered lines. The browser keeps its undo.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -10,64 +10,66 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::{CodeProps, Review};
 use crate::base::dom;
-use crate::base::hooks::reveal::reveal;
 
 const INDENT: &str = "  ";
 
 #[derive(Properties, PartialEq)]
-pub struct CodeProps {
-    pub text: Rc<str>,
-    pub ontext: Callback<String>,
-    /// The lines that the event ran, in their order, from 1.
-    pub lit: Rc<[usize]>,
-    /// The line that changed the variable which the reader has asked about.
-    pub marked: Option<usize>,
-    pub wrong: Option<usize>,
+pub(super) struct PlainProps {
+    pub code: CodeProps,
+    pub review: Rc<Review>,
 }
 
 #[component]
-pub fn Code(props: &CodeProps) -> Html {
-    let (lines, field) = (use_node_ref(), use_node_ref());
-    let coloured = use_memo(props.text.clone(), |text| coloured(text));
-    use_effect_with((props.wrong, props.marked, props.lit.clone()), {
-        let (lines, field) = (lines.clone(), field.clone());
-        move |(wrong, marked, lit)| {
+pub(super) fn Plain(props: &PlainProps) -> Html {
+    let PlainProps { code, review } = props;
+    let lines = use_node_ref();
+    let field = use_node_ref();
+    let coloured = use_memo(code.text.clone(), |text| coloured(text));
+
+    use_effect_with(code.wanted_lines(), {
+        let lines = lines.clone();
+        let field = field.clone();
+        move |wanted| {
             // Scrolling would take the caret out of sight.
             let is_typing = field.cast::<web_sys::HtmlElement>().is_some_and(|field| dom::has_focus(&field));
-            let line = |number| {
-                lines.cast::<Element>()?.query_selector(&format!(":scope > :nth-child({number})")).ok()?
-            };
-            // Another event's exception must not take this event's lines out of sight.
-            let wrong = wrong.filter(|wrong| lit.is_empty() || lit.contains(wrong));
-            let wanted = [lit.last(), lit.first(), wrong.as_ref(), marked.as_ref()]
-                .into_iter()
-                .flatten()
-                .filter(|_| !is_typing);
-
-            // On a phone the whole editor scrolls. It stays at a failure's report, unless the reader asks for a line.
-            let editor =
-                lines.cast::<Element>().and_then(|lines| lines.closest("[data-failing] .program").ok()?);
-            let kept = editor.filter(|_| marked.is_none()).map(|editor| (editor.scroll_top(), editor));
-            wanted.filter_map(line).for_each(|line| reveal(&line));
-            if let Some((top, editor)) = kept {
-                editor.set_scroll_top(top);
+            if let Some(lines) = lines.cast::<Element>().filter(|_| !is_typing) {
+                for &number in wanted {
+                    reveal(&lines, number);
+                }
             }
         }
     });
+
     let line = |(number, pieces): (usize, &Pieces)| {
-        html! { <Line pieces={pieces.clone()} is_lit={props.lit.contains(&number)} is_marked={props.marked == Some(number)} is_wrong={props.wrong == Some(number)} /> }
+        let class = classes!(
+            code.lit.contains(&number).then_some("code-lit"),
+            (code.marked == Some(number)).then_some("code-marked"),
+            (code.wrong == Some(number)).then_some("code-wrong"),
+            review.warnings.iter().any(|warning| warning.line == number).then_some("code-warned"),
+        );
+        html! { <Line pieces={pieces.clone()} {class} /> }
     };
-    let oninput = props.ontext.reform(|event: InputEvent| dom::written(&event));
+    let oninput = code.ontext.reform(|event: InputEvent| dom::written(&event));
     html! {
-        <div class="code">
-            <div class="code-sheet">
-                <div class="code-lines" ref={lines} aria-hidden="true">{ for (1..).zip(coloured.iter()).map(line) }</div>
-                <textarea ref={field} aria-label="Program" aria-description="Tab indents. Escape leaves the field." value={AttrValue::from(props.text.clone())}
-                    aria-invalid={props.wrong.map(|_| "true")} spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off" {oninput} onkeydown={indent} />
-            </div>
+        <div class="code-sheet">
+            <div class="code-lines" ref={lines} aria-hidden="true">{ for (1..).zip(coloured.iter()).map(line) }</div>
+            <textarea ref={field} aria-label="Program" aria-description="Tab indents. Escape leaves the field." value={AttrValue::from(code.text.clone())}
+                aria-invalid={code.wrong.map(|_| "true")} spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off" {oninput} onkeydown={indent} />
         </div>
     }
+}
+
+/// Scrolls the field to a line. The page around it stays where it is, for example at a failure's report.
+fn reveal(lines: &Element, number: usize) {
+    let Ok(Some(line)) = lines.query_selector(&format!(":scope > :nth-child({number})")) else { return };
+    let Ok(Some(scroller)) = lines.closest(".code-plain") else { return };
+
+    let line = line.get_bounding_client_rect();
+    let sight = scroller.get_bounding_client_rect();
+    let distance = (line.bottom() - sight.bottom()).max(0.0).min(line.top() - sight.top());
+    scroller.set_scroll_top(scroller.scroll_top() + distance.round() as i32);
 }
 
 /// The texts of a line, each with the class of its colour.
@@ -76,15 +78,13 @@ type Pieces = Rc<[(String, &'static str)]>;
 #[derive(Properties, PartialEq)]
 struct LineProps {
     pieces: Pieces,
-    is_lit: bool,
-    is_marked: bool,
-    is_wrong: bool,
+    class: Classes,
 }
 
 #[component]
 fn Line(props: &LineProps) -> Html {
     html! {
-        <div class={classes!(props.is_lit.then_some("code-lit"), props.is_marked.then_some("code-marked"), props.is_wrong.then_some("code-wrong"))}>
+        <div class={props.class.clone()}>
             { for props.pieces.iter().map(|(text, class)| html! { <span class={*class}>{ text }</span> }) }
         </div>
     }

@@ -1,0 +1,53 @@
+// The editor's look. Colours are the page's variables, which reach into the shadow root, so light and dark follow the page.
+
+import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
+import { EditorView } from "@codemirror/view";
+import { tags } from "@lezer/highlight";
+
+const BORDER = "1px solid var(--edge-strong)";
+const CONTROL = { minHeight: "24px", border: BORDER, borderRadius: "5px", background: "var(--surface)", color: "var(--ink)", font: "inherit" };
+
+const colours = HighlightStyle.define([
+  { tag: [tags.keyword, tags.bool], color: "var(--keyword)" },
+  { tag: tags.string, color: "var(--good)" },
+  { tag: tags.number, color: "var(--bad)" },
+  { tag: tags.comment, color: "var(--muted)" },
+]);
+
+const parts = EditorView.theme({
+  "&": { height: "100%", color: "var(--ink)" },
+  "&.cm-focused": { outline: "none" },
+  ".cm-scroller": { font: "inherit", fontVariantLigatures: "none", outlineOffset: "-2px" },
+  ".cm-content": { caretColor: "var(--ink)" },
+  ".cm-content ::selection": { background: "color-mix(in srgb, var(--accent) 28%, transparent)" },
+  ".cm-gutters": { border: "none", background: "none", color: "var(--muted)" },
+  ".cm-lineNumbers .cm-gutterElement": { minWidth: "4ch" },
+  "&.cm-focused .cm-matchingBracket": { background: "var(--accent-wash)", outline: BORDER },
+
+  ".code-api": { color: "var(--accent)" },
+  ".code-lit": { background: "var(--gold-wash)" },
+  ".code-marked": { background: "var(--accent-wash)", outline: "2px solid var(--accent)", outlineOffset: "-2px" },
+  ".code-wrong": { background: "var(--bad-wash)", boxShadow: "inset 3px 0 var(--bad)" },
+  ".cm-lintRange-error": { background: "none", textDecoration: "underline wavy var(--bad)", textDecorationSkipInk: "none" },
+  ".cm-lintRange-warning": { background: "none", textDecoration: "underline wavy var(--warning)", textDecorationSkipInk: "none" },
+
+  ".cm-tooltip": { border: BORDER, borderRadius: "5px", background: "var(--surface)" },
+  ".cm-tooltip.cm-tooltip-autocomplete > ul": { minWidth: "11em", font: "inherit" },
+  ".cm-tooltip-autocomplete ul li[aria-selected]": { background: "var(--accent)", color: "var(--surface)" },
+  ".cm-tooltip.cm-completionInfo": { padding: "0" },
+  ".code-help, .cm-diagnostic": { maxWidth: "30em", padding: "4px 8px", fontFamily: "system-ui, sans-serif" },
+  p: { margin: "2px 0" },
+  code: { fontFamily: 'ui-monospace, "DejaVu Sans Mono", monospace', fontWeight: "600" },
+
+  ".cm-panels": { zIndex: "1", borderColor: "var(--edge-strong)", background: "var(--raised)", color: "var(--ink)", fontFamily: "system-ui, sans-serif" },
+  ".cm-textfield, .cm-button, .cm-button:active": CONTROL,
+  ".cm-panel.cm-search": { paddingRight: "28px" },
+  ".cm-panel.cm-search label": { display: "inline-block", fontSize: "inherit", lineHeight: "24px" },
+  ".cm-panel.cm-search [name=close]": { width: "24px", height: "24px", color: "inherit" },
+  // The editor has one selection, so it cannot select all matches.
+  ".cm-panel.cm-search [name=select]": { display: "none" },
+  ".cm-searchMatch": { background: "var(--gold-wash)", outline: "1px solid var(--warning)" },
+  ".cm-searchMatch-selected": { outlineWidth: "2px" },
+});
+
+export const theme = [syntaxHighlighting(colours), parts];
