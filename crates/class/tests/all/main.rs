@@ -5,5 +5,6 @@ mod checks;
 mod exercises;
 mod homework;
 mod lab_programs;
+mod parts;
 mod programs;
 mod released;

@@ -1,13 +1,13 @@
 //! `lightcone program`
 
+mod author;
+mod report;
+
 use std::fs::File;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use lightcone_class::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
-use lightcone_formats::link::{self, Document};
-use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -34,7 +34,12 @@ pub(crate) enum ProgramCommand {
         /// Hunt this many times as long as the page's Check.
         #[arg(long, value_name = "N", default_value_t = 1)]
         times: u32,
+        /// Print the result of each part and scenario as JSON. A hidden case has only its name and result.
+        #[arg(long)]
+        json: bool,
     },
+    /// Write a folder with a small exercise, as a start for one of your own.
+    New { folder: PathBuf },
     /// For an exercise's author: check that its solution passes, and that its start and each mistake fail. Exit code 1: not so.
     Verify {
         /// The exercise's name, or the folder of one of your own.
@@ -83,8 +88,9 @@ pub(super) fn run(
         }
         ProgramCommand::Start { exercise } => {
             let problem = problem(exercise, entry)?;
-            let is_of_course = Problem::named(&problem.name).as_ref() == Some(&problem);
-            let start = if is_of_course { problem.file(&problem.start) } else { problem.start.clone() };
+            // A changed copy of one of the course's exercises must not pass for the original.
+            let is_namesake = NAMES.contains(&problem.name.as_str()) && !problem.is_of_course();
+            let start = if is_namesake { problem.start.clone() } else { problem.file(&problem.start) };
             let Problem { title, task, hints, .. } = problem;
             let paragraphs =
                 [title].into_iter().chain(task).chain(hints.iter().map(|hint| format!("Hint: {hint}")));
@@ -92,17 +98,25 @@ pub(super) fn run(
                 paragraphs.map(|text| format!("// {}\n", text.replace('\n', "\n// "))).collect();
             write!(out, "{}\n{start}", comments.join("//\n"))?;
         }
-        ProgramCommand::Check { exercise, file, seed, times } => {
-            let mut check = Check::new(
-                &problem(exercise, entry)?,
-                &read(file)?,
-                entry,
-                *seed,
-                CHECK_WORK * u64::from(*times),
-            );
-            return report(registry, check.finish_on(cores()), out);
+        ProgramCommand::Check { exercise, file, seed, times, json } => {
+            let problem = problem(exercise, entry)?;
+            let budget = CHECK_WORK * u64::from(*times);
+            let mut check = Check::new(&problem, &read(file)?, entry, *seed, budget).through_all();
+            let outcome = check.finish_on(cores());
+            let has_passed = matches!(outcome, Outcome::Passed(_));
+
+            if *json {
+                writeln!(out, "{:#}", report::json(registry, &problem, check.report(), has_passed))?;
+            } else {
+                writeln!(streams.err, "{}", check.report())?;
+                report::print(registry, &outcome, out)?;
+            }
+            return Ok(if has_passed { Code::Fine } else { Code::Violated });
         }
-        ProgramCommand::Verify { exercise } => return verify(&problem(exercise, entry)?, entry, out),
+        ProgramCommand::New { folder } => author::new(folder, out)?,
+        ProgramCommand::Verify { exercise } => {
+            return author::verify(&problem(exercise, entry)?, entry, streams);
+        }
         ProgramCommand::Maelstrom { file } => {
             let source = read(file)?;
             (entry.start)(program::scenario(entry, &source))
@@ -115,60 +129,4 @@ pub(super) fn run(
 
 fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
-}
-
-fn report(registry: &[ProtocolEntry], outcome: Outcome, out: &mut dyn Write) -> Result<Code, Failure> {
-    let failed = match outcome {
-        Outcome::Passed(sentence) => return Ok(writeln!(out, "{sentence}").map(|()| Code::Fine)?),
-        Outcome::Failed(failed) => failed,
-    };
-    writeln!(out, "{}: {}", failed.place, failed.sentence)?;
-    if let Some(cause) = failed.cause.as_ref().filter(|cause| cause.key < cause.symptom) {
-        writeln!(out, "First sign, at {}: {}", cause.key.at, cause.sentence)?;
-    }
-    if let Some((scenario, at)) = failed.run {
-        let playhead = failed.cause.map_or(Key::end_of(at), |cause| cause.key);
-        let mut document = Document { playhead: Some(playhead), ..Document::from(scenario) };
-        document.view.insert("story".to_owned(), true.into());
-        writeln!(
-            out,
-            "\nTo see it, put this after the page's address:\n#{}",
-            link::to_fragment(&document, registry)
-        )?;
-    }
-    Ok(Code::Violated)
-}
-
-fn verify(problem: &Problem, entry: &ProtocolEntry, out: &mut dyn Write) -> Result<Code, Failure> {
-    // Each program, and the words of its failure; `None` if it must pass.
-    let mut programs = vec![
-        ("the solution", problem.solution.clone(), None),
-        ("the start", problem.start.clone(), Some("In ")),
-    ];
-    for mistake in &problem.mistakes {
-        let source =
-            problem.with_mistake(mistake).or_else(|why| Failure::bad(format!("{}: {why}", mistake.name)))?;
-        programs.push((&mistake.name, source, Some(&mistake.found)));
-    }
-    let mut code = Code::Fine;
-    for (name, source, words) in programs {
-        let mut check = Check::new(problem, &source, entry, 1, CHECK_WORK);
-        let (text, has_failed) = match check.finish_on(cores()) {
-            Outcome::Passed(sentence) => (sentence, false),
-            Outcome::Failed(failed) => (format!("{}: {}", failed.place, failed.sentence), true),
-        };
-        let is_right = words.map_or(!has_failed, |words| has_failed && text.contains(words));
-        code = if is_right { code } else { Code::Violated };
-        let missing = words
-            .filter(|_| has_failed && !is_right)
-            .map(|words| format!(" That lacks the words “{words}”."));
-        let text = text + &missing.unwrap_or_default();
-        writeln!(
-            out,
-            "{} {name}, after {:.0} % of the hunt. {text}",
-            if is_right { "ok   " } else { "WRONG" },
-            check.progress().0 * 100.0
-        )?;
-    }
-    Ok(code)
 }

@@ -59,6 +59,28 @@ fn a_program_is_known_by_its_ending_or_its_first_line() {
 }
 
 #[test]
+fn a_lecturers_new_exercise_is_checked_in_parts() {
+    let beside = TempFile::new("author", "");
+    let folder = format!("{}-tickets", beside.path());
+    printed(&["program", "new", &folder]);
+    assert!(lightcone(&["program", "new", &folder]).err.contains("nothing was written"));
+
+    let solution = std::fs::read_to_string(format!("{folder}/solution.js")).unwrap();
+    let file = TempFile::new("forgets.js", &solution.replace("durable", ""));
+    let checked = lightcone(&["program", "check", &folder, file.path(), "--json"]);
+    std::fs::remove_dir_all(folder).unwrap();
+
+    let result: serde_json::Value = serde_json::from_str(&checked.out).unwrap();
+    assert_eq!((checked.code, &result["points"], &result["possible"]), (1, &4.into(), &10.into()));
+    let hidden = serde_json::json!({
+        "name": "A restart between two tickets", "hidden": true, "result": "failed", "sentence": "", "link": null,
+    });
+    assert_eq!(result["parts"][1]["cases"][0], hidden);
+    let link = result["parts"][2]["cases"][0]["link"].as_str().unwrap();
+    assert!(lightcone(&["run", link]).out.contains("no number is given twice"));
+}
+
+#[test]
 fn an_exercise_starts_with_a_program_that_fails() {
     assert_eq!(printed(&["program", "list"]).lines().count(), 10);
     let file = TempFile::new("counter.js", &printed(&["program", "start", "counter"]));

@@ -1,0 +1,82 @@
+//! `lightcone program new` and `verify`, for the author of an exercise.
+
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use lightcone_class::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
+use lightcone_sim::registry::ProtocolEntry;
+
+use super::cores;
+use crate::Streams;
+use crate::failure::{Code, Failure};
+
+const TEMPLATE: [&str; 4] = [
+    include_str!("../../../../class/programs/template/task.toml"),
+    include_str!("../../../../class/programs/template/rules.js"),
+    include_str!("../../../../class/programs/template/start.js"),
+    include_str!("../../../../class/programs/template/solution.js"),
+];
+
+pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
+    let name = folder.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    if NAMES.contains(&name.as_str()) {
+        return Failure::bad(format!("the course has an exercise `{name}`. Choose another name"));
+    }
+    let paths = FILES.map(|file| folder.join(file));
+    if let Some(path) = paths.iter().find(|path| path.exists()) {
+        return Failure::bad(format!(
+            "{} exists, so nothing was written. Choose another folder",
+            path.display()
+        ));
+    }
+
+    for (path, text) in paths.iter().zip(TEMPLATE) {
+        let written = fs::create_dir_all(folder).and_then(|()| fs::write(path, text));
+        written.or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))?;
+        writeln!(out, "wrote {}", path.display())?;
+    }
+    Ok(writeln!(out, "Change these files, then run: lightcone program verify {}", folder.display())?)
+}
+
+pub(super) fn verify(
+    problem: &Problem,
+    entry: &ProtocolEntry,
+    streams: &mut Streams<'_>,
+) -> Result<Code, Failure> {
+    for warning in problem.warnings(entry) {
+        writeln!(streams.err, "Warning: {warning}")?;
+    }
+
+    // Each program, and the words of its failure; `None` if it must pass.
+    let mut programs = vec![
+        ("the solution", problem.solution.clone(), None),
+        ("the start", problem.start.clone(), Some("In ")),
+    ];
+    for mistake in &problem.mistakes {
+        let source =
+            problem.with_mistake(mistake).or_else(|why| Failure::bad(format!("{}: {why}", mistake.name)))?;
+        programs.push((&mistake.name, source, Some(&mistake.found)));
+    }
+    let mut code = Code::Fine;
+    for (name, source, words) in programs {
+        let mut check = Check::new(problem, &source, entry, 1, CHECK_WORK);
+        let (text, has_failed) = match check.finish_on(cores()) {
+            Outcome::Passed(sentence) => (sentence, false),
+            Outcome::Failed(failed) => (format!("{}: {}", failed.place, failed.sentence), true),
+        };
+        let is_right = words.map_or(!has_failed, |words| has_failed && text.contains(words));
+        code = if is_right { code } else { Code::Violated };
+        let missing = words
+            .filter(|_| has_failed && !is_right)
+            .map(|words| format!(" That lacks the words “{words}”."));
+        let text = text + &missing.unwrap_or_default();
+        writeln!(
+            streams.out,
+            "{} {name}, after {:.0} % of the hunt. {text}",
+            if is_right { "ok   " } else { "WRONG" },
+            check.progress().0 * 100.0
+        )?;
+    }
+    Ok(code)
+}

@@ -1,0 +1,65 @@
+//! What `lightcone program check` prints.
+
+use std::io::{self, Write};
+
+use lightcone_class::program::{CaseReport, Failed, Outcome, PartReport, Problem, Report};
+use lightcone_formats::link::{self, Document};
+use lightcone_sim::order::Key;
+use lightcone_sim::registry::ProtocolEntry;
+use serde_json::{Value as Json, json};
+
+/// The end of the address that opens a failure's run at its first sign, from `#` on.
+fn link_to(registry: &[ProtocolEntry], failed: &Failed) -> Option<String> {
+    let (scenario, at) = failed.run.clone()?;
+    let playhead = failed.cause.as_ref().map_or(Key::end_of(at), |cause| cause.key);
+
+    let mut document = Document { playhead: Some(playhead), ..Document::from(scenario) };
+    document.view.insert("story".to_owned(), true.into());
+    Some(format!("#{}", link::to_fragment(&document, registry)))
+}
+
+pub(super) fn print(registry: &[ProtocolEntry], outcome: &Outcome, out: &mut dyn Write) -> io::Result<()> {
+    let failed = match outcome {
+        Outcome::Passed(sentence) => return writeln!(out, "{sentence}"),
+        Outcome::Failed(failed) => failed,
+    };
+
+    writeln!(out, "{}: {}", failed.place, failed.sentence)?;
+    if let Some(cause) = failed.cause.as_ref().filter(|cause| cause.key < cause.symptom) {
+        writeln!(out, "First sign, at {}: {}", cause.key.at, cause.sentence)?;
+    }
+    if let Some(link) = link_to(registry, failed) {
+        writeln!(out, "\nTo see it, put this after the page's address:\n{link}")?;
+    }
+    Ok(())
+}
+
+pub(super) fn json(registry: &[ProtocolEntry], problem: &Problem, report: &Report, has_passed: bool) -> Json {
+    let case = |case: &CaseReport| {
+        json!({
+            "name": case.name,
+            "hidden": case.is_hidden,
+            "result": case.verdict.word(),
+            "sentence": case.verdict.sentence(),
+            "link": case.verdict.failure().and_then(|failed| link_to(registry, failed)),
+        })
+    };
+    let part = |part: &PartReport| {
+        json!({
+            "name": part.name,
+            "points": if part.has_failed() { 0 } else { part.points },
+            "possible": part.points,
+            "withheld": part.withheld,
+            "cases": part.cases.iter().map(case).collect::<Json>(),
+        })
+    };
+
+    json!({
+        "lightcone-check": 1,
+        "exercise": problem.name,
+        "passed": has_passed,
+        "points": report.earned(),
+        "possible": problem.points(),
+        "parts": report.for_students().parts.iter().map(part).collect::<Json>(),
+    })
+}
