@@ -1,6 +1,7 @@
 //! The parts below the diagram: the caption of a presentation, the transport, menus, and the announcement for screen readers.
 
 use lightcone_labs::main_lab;
+use lightcone_sim::program::EXERCISE;
 use yew::prelude::*;
 
 use crate::base::dom;
@@ -79,6 +80,9 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport 
         return html! { <>{ transport.clone() }<Overlay /></> };
     }
 
+    // An exercise expects answers of which no invariant knows.
+    let has_claims =
+        actions.offer.arranges_views || lesson.is_some() || work.scenario.params.contains_key(EXERCISE);
     let shown = Transport {
         caption,
         lab,
@@ -93,7 +97,7 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport 
         keys,
         quiz: work.hides(),
         speeds,
-        health: Health::of(&work, &audit, actions.offer.arranges_views || lesson.is_some()),
+        health: Health::of(&work, &audit, has_claims),
         advice: if work.hides() { Html::default() } else { audit.advice },
         buttons,
     };

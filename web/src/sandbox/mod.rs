@@ -216,8 +216,8 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
                 { teach(&actions, &lesson, &work) }
                 { banners(&actions, &work) }
             }
+            <>{ program::workbench(has_editor, narrow) }</>
             <@{if actions.offer.fills_window { "main" } else { "div" }} class="main">
-                <>{ program::editor(has_editor) }</>
                 <ContextProvider<HasInboxes> context={HasInboxes(chrome.has_inboxes)}>
                     <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} steady={actions.offer.restarts_scenes} />
                 </ContextProvider<HasInboxes>>

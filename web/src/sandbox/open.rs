@@ -21,7 +21,7 @@ use crate::state::offer::Offer;
 use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
 use crate::state::preferences::Preferences;
-use crate::state::run::{fitted, is_same_run, protocol};
+use crate::state::run::{fitted, is_program, is_same_run, protocol};
 use crate::state::work::{Work, WorkAction};
 use crate::state::{link, words};
 
@@ -56,7 +56,7 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
             if let Some(kind) = work.opening_illustration().filter(|_| document.view.is_empty()) {
                 look.sight = ViewKind::Illustration(kind);
             }
-        } else if matches(STILL) {
+        } else if matches(STILL) || is_program(&work.scenario) {
             work.now = link::representative_moment(&work.run, work.scenario.until);
         } else {
             work.now = link::first_moment(&work.run);

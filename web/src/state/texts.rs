@@ -116,6 +116,11 @@ impl Keeper {
         keeper
     }
 
+    /// Whether this editor's stored text is `text`.
+    pub fn holds(&self, text: &str) -> bool {
+        self.own.as_ref().is_some_and(|own| own.text == text && own.is_current())
+    }
+
     fn find(&self, text: &str) -> Option<Kept> {
         let equal =
             all(&self.family).into_iter().filter(|kept| kept.family() == self.family && kept.text == text);

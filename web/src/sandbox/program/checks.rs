@@ -1,221 +1,292 @@
-//! The button that tests a program: *Check* in an exercise, and a hunt of the program's own promises otherwise.
+//! Tests a program: with *Check* in an exercise, and with a hunt of the program's own promises otherwise.
 
-use std::cell::RefCell;
+use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
-use lightcone_class::program::{CHECK_WORK, Cause, Check, Outcome, Problem};
+use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem, Report, Verdict};
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use super::failure::{Failure, FailureReport};
+use super::failure::Failure;
 use crate::base::dom;
-use crate::base::icons::Sign;
-use crate::base::parts::button::Button;
 use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{Job, JobToken, PROGRESS_INTERVAL_MS, SLICE_MS, use_job};
-use crate::state::actions::{Actions, use_actions};
+use crate::state::actions::Actions;
 use crate::state::run::protocol;
 use crate::state::words;
-use crate::state::work::WorkAction;
+use crate::state::work::{Work, WorkAction};
 
-#[derive(Properties, PartialEq)]
-pub struct ChecksProps {
-    pub problem: Option<Rc<Problem>>,
-    pub scenario: Rc<Scenario>,
-    pub is_runnable: bool,
-    pub oncheck: Callback<()>,
-}
-
-#[derive(Clone, PartialEq)]
-enum Report {
-    /// The share that is done, if it is known, and what is going on.
-    Running(Option<f64>, String),
+#[derive(Default, PartialEq)]
+pub enum Progress {
+    #[default]
+    NotBegun,
+    Running {
+        /// The share that is done, if it is known.
+        share: Option<f64>,
+        words: String,
+    },
+    Stopped,
     Passed(String),
-    Failed(Rc<Failure>),
+    Failed,
 }
 
-/// A test that has passed so far, and can go on.
+/// The place of a case in a report.
+#[derive(Clone, Copy, PartialEq)]
+pub struct CaseId {
+    pub part: usize,
+    pub case: usize,
+}
+
+/// The results of the latest test. They stay in sight while the reader mends the program.
+#[derive(Default)]
+pub struct Results {
+    pub progress: Progress,
+    /// `None` outside an exercise.
+    pub report: Option<Rc<Report>>,
+    /// The failure that was opened last.
+    pub failure: Option<Rc<Failure>>,
+    pub open_case: Option<CaseId>,
+    /// The tested program.
+    source: Option<String>,
+    /// A test that has passed so far, and can go on.
+    passed: Option<Test>,
+}
+
+impl Results {
+    pub fn is_stale(&self, text: &str) -> bool {
+        self.source.as_ref().is_some_and(|source| source != text)
+    }
+}
+
 enum Test {
     Check(Box<Check>),
     Hunt(Box<Search>),
 }
 
-#[component]
-pub fn Checks(props: &ChecksProps) -> Html {
-    let (actions, job) = (use_actions(), use_job());
-    let source = program::source(&props.scenario).unwrap_or_default().to_owned();
-    let (report, passed) = (use_state(|| None::<(String, Report)>), use_mut_ref(|| None::<Test>));
-    use_memo(source.clone(), |_| {
+/// Runs the tests of one document.
+#[derive(Clone)]
+pub struct Checker {
+    actions: Actions,
+    problem: Option<Rc<Problem>>,
+    job: Rc<RefCell<Job>>,
+    results: Rc<RefCell<Results>>,
+    render: UseForceUpdateHandle,
+}
+
+/// A change of the program stops the test that is under way.
+#[hook]
+pub fn use_checker(actions: &Actions, work: &Work, problem: Option<Rc<Problem>>) -> Checker {
+    let job = use_job();
+    let render = use_force_update();
+    let results = use_memo(work.number, |_| {
         job.borrow_mut().stop();
-        passed.replace(None);
+        let check = problem.as_deref().and_then(|problem| new_check(problem, &work.scenario));
+        let report = check.map(|check| Rc::new(check.report().clone()));
+        RefCell::new(Results { report, ..Results::default() })
     });
-    let is_stale = report.as_ref().is_some_and(|(tested, _)| *tested != source);
-    // A failure stays in sight while the reader mends it.
-    let shown = report
-        .as_ref()
-        .map(|(_, report)| report)
-        .filter(|report| !is_stale || matches!(report, Report::Failed(_)));
-    let set = {
-        let (set, source) = (report.setter(), source.clone());
-        Callback::from(move |report: Option<Report>| set.set(report.map(|report| (source.clone(), report))))
-    };
-    let start = |goes_on: bool| {
-        let (actions, job, passed, set) = (actions.clone(), job.clone(), passed.clone(), set.clone());
-        let (problem, scenario, oncheck) =
-            (props.problem.clone(), props.scenario.clone(), props.oncheck.clone());
-        Callback::from(move |_| {
-            oncheck.emit(());
-            match passed
-                .take()
-                .filter(|_| goes_on)
-                .map_or_else(|| new_test(problem.as_deref(), &scenario), Ok)
-            {
-                Ok(test) => {
-                    spawn_local(run(test, Job::begin(&job), actions.clone(), set.clone(), passed.clone()))
-                }
-                Err(sentence) => set.emit(Some(failed(sentence, None, None))),
-            }
-        })
-    };
-    let button = match shown {
-        Some(Report::Running(..)) => {
-            let (job, set) = (job.clone(), set.clone());
-            Button::new(
-                Sign::Cross,
-                "Cancel",
-                set.reform(move |_| {
-                    job.borrow_mut().stop();
-                    None
-                }),
-            )
+
+    let checker = Checker { actions: actions.clone(), problem, job, results, render };
+    if checker.results().is_stale(program::source(&work.scenario).unwrap_or_default()) {
+        checker.stop();
+    }
+    checker
+}
+
+impl Checker {
+    pub fn results(&self) -> Ref<'_, Results> {
+        self.results.borrow()
+    }
+
+    fn update(&self, change: impl FnOnce(&mut Results)) {
+        change(&mut self.results.borrow_mut());
+        self.render.force_update();
+    }
+
+    /// Tests the run's program from the beginning.
+    pub fn start(&self) {
+        let scenario = self.actions.work.get().scenario.clone();
+        let source = program::source(&scenario).map(str::to_owned);
+        let report = self.results().report.clone();
+        self.stop();
+        self.results.replace(Results { source, report, ..Results::default() });
+
+        match self.problem.as_deref().and_then(|problem| new_check(problem, &scenario)) {
+            Some(check) => self.spawn(Test::Check(Box::new(check))),
+            None => match new_hunt(&scenario) {
+                Ok(hunt) => self.spawn(Test::Hunt(Box::new(Search::new(hunt)))),
+                Err(sentence) => self.fail(Failure::new(sentence, None, None)),
+            },
         }
-        Some(Report::Passed(_)) => Button::new(Sign::Dice, "Try harder", start(true)),
-        _ if props.problem.is_some() => Button::new(Sign::Check, "Check", start(false)).class("strong"),
-        _ => Button::new(Sign::Bolt, "Try to break it", start(false)).class("strong"),
-    };
-    html! {
-        <div class="program-checks">
-            { button.worded().disabled(!props.is_runnable).html() }
-            <div class="program-report" role="status" tabindex="0">{ shown.map(|report| describe(report, &props.scenario, is_stale)) }</div>
-        </div>
+    }
+
+    pub fn try_harder(&self) {
+        let passed = self.results.borrow_mut().passed.take();
+        if let Some(test) = passed {
+            self.spawn(test);
+        }
+    }
+
+    pub fn cancel(&self) {
+        self.stop();
+        self.render.force_update();
+    }
+
+    fn stop(&self) {
+        self.job.borrow_mut().stop();
+        let mut results = self.results.borrow_mut();
+        if matches!(results.progress, Progress::Running { .. }) {
+            results.progress = Progress::Stopped;
+        }
+    }
+
+    /// Opens the run of a case, if it has failed.
+    pub fn open_case(&self, id: CaseId) {
+        let Some(report) = self.results().report.clone() else { return };
+        let case = report.parts.get(id.part).and_then(|part| part.cases.get(id.case));
+        if let Some(Verdict::Failed(failed)) = case.map(|case| &case.verdict) {
+            self.open(Failure::of_check(failed), Some(id));
+        }
+    }
+
+    fn open(&self, failure: Failure, case: Option<CaseId>) {
+        failure.open(&self.actions);
+        self.update(|results| {
+            results.failure = Some(Rc::new(failure));
+            results.open_case = case;
+        });
+    }
+
+    /// Ends the test. A failure that the reader is already looking at stays open.
+    fn fail(&self, failure: Failure) {
+        if self.results().failure.is_none() {
+            self.open(failure, None);
+        }
+        self.update(|results| results.progress = Progress::Failed);
+    }
+
+    fn spawn(&self, mut test: Test) {
+        self.actions.work.dispatch(WorkAction::Pause);
+        self.show_progress(None, "Starting…".to_owned());
+
+        let token = Job::begin(&self.job);
+        let checker = self.clone();
+        spawn_local(async move {
+            let outcome = match &mut test {
+                Test::Check(check) => checker.run_check(check, &token).await,
+                Test::Hunt(search) => checker.run_hunt(search, &token).await,
+            };
+            match outcome {
+                Some(Ok(sentence)) => checker.update(|results| {
+                    results.progress = Progress::Passed(sentence);
+                    results.passed = Some(test);
+                }),
+                Some(Err(failure)) => checker.fail(failure),
+                None => {}
+            }
+        });
+    }
+
+    fn show_progress(&self, share: Option<f64>, words: String) {
+        self.update(|results| results.progress = Progress::Running { share, words });
+    }
+
+    /// Shows the results so far, and opens the first failure.
+    fn show_check(&self, check: &Check) {
+        let (share, words) = check.progress();
+        self.results.borrow_mut().report = Some(Rc::new(check.report().clone()));
+        self.show_progress(Some(share), words);
+
+        let report = check.report();
+        let first = (0..report.parts.len()).find_map(|part| first_failure(report, part));
+        let has_failure = self.results().failure.is_some();
+        if !has_failure && let Some(first) = first {
+            self.open_case(first);
+        }
+    }
+
+    /// Returns `None` if the check was abandoned.
+    async fn run_check(&self, check: &mut Check, token: &JobToken) -> Option<Result<String, Failure>> {
+        check.extend(CHECK_WORK);
+        let mut reported = 0.0;
+        let outcome = 'check: loop {
+            if dom::ms() - reported > PROGRESS_INTERVAL_MS {
+                self.show_check(check);
+                reported = dom::ms();
+            }
+            token.pause().await?;
+
+            let began = dom::ms();
+            while dom::ms() - began < 3.0 * SLICE_MS {
+                if let Some(outcome) = check.step() {
+                    break 'check outcome;
+                }
+            }
+        };
+
+        self.show_check(check);
+        Some(match outcome {
+            Outcome::Passed(sentence) => Ok(format!("Passed. {sentence}")),
+            Outcome::Failed(failed) => Err(Failure::of_check(&failed)),
+        })
+    }
+
+    async fn run_hunt(&self, search: &mut Search, token: &JobToken) -> Option<Result<String, Failure>> {
+        let checker = self.clone();
+        let progress = Callback::from(move |status: Status| {
+            let words = match status.stage {
+                Stage::Shrinking(_) => "Found a failure. Making it shorter…".to_owned(),
+                _ => format!("Tried {} runs with random faults…", status.tally.runs),
+            };
+            checker.show_progress(None, words);
+        });
+
+        let stage = search.run(token, &progress).await?;
+        if let Stage::Found(found) = stage {
+            let failure = &found.failure;
+            let sentence = format!("{} {}", words::violated(&failure.guarantee.to_string()), failure.text);
+            let run = (found.scenario.clone(), failure.at);
+            return Some(Err(Failure::new(sentence, Some(run), found.cause.clone())));
+        }
+
+        let tally = search.status(stage).tally;
+        let unjudged: String = tally
+            .unjudged
+            .iter()
+            .map(|(reason, count)| format!(" {count} were not judged: {reason}."))
+            .collect();
+        if tally.is_inconclusive() {
+            let sentence = format!("No verdict after {} runs.{unjudged}", tally.runs);
+            return Some(Err(Failure::new(sentence, None, None)));
+        }
+        Some(Ok(format!(
+            "Nothing found in {} runs with random faults.{unjudged} That is no proof. Looked for: {}.",
+            tally.runs,
+            search.watched()
+        )))
     }
 }
 
-fn new_test(problem: Option<&Problem>, scenario: &Scenario) -> Result<Test, String> {
-    let (entry, source) =
-        protocol(program::NAME).zip(program::source(scenario)).ok_or("This is no program.")?;
-    if let Some(problem) = problem {
-        return Ok(Test::Check(Box::new(Check::new(problem, source, entry, 1, 0))));
-    }
-    let mut scenario = scenario.clone();
+pub fn first_failure(report: &Report, part: usize) -> Option<CaseId> {
+    let case = report.parts[part].cases.iter().position(|case| matches!(case.verdict, Verdict::Failed(_)))?;
+    Some(CaseId { part, case })
+}
+
+fn new_check(problem: &Problem, scenario: &Scenario) -> Option<Check> {
+    Some(Check::new(problem, program::source(scenario)?, protocol(program::NAME)?, 1, 0).through_all())
+}
+
+fn new_hunt(scenario: &Scenario) -> Result<Hunt, String> {
+    let entry = protocol(program::NAME).ok_or("This page runs no programs.")?;
+    let source = program::source(scenario).ok_or("This is no program.")?;
+
     // An earlier failure's run has few calls. Hunt the program's usual ones instead, on the reader's servers.
     let usual = program::scenario(entry, source);
+    let mut scenario = scenario.clone();
     if !usual.workload.ops.is_empty() {
         scenario = Scenario { params: scenario.params, nodes: scenario.nodes, ..usual };
     }
-    let hunt = Hunt::new(entry, scenario, FixedParts::default())
-        .map_err(|bad| format!("Cannot try this run: {bad}."))?;
-    Ok(Test::Hunt(Box::new(Search::new(hunt))))
-}
-
-fn failed(sentence: String, run: Option<(Scenario, Ns)>, cause: Option<Cause>) -> Report {
-    Report::Failed(Rc::new(Failure::new(sentence, run, cause)))
-}
-
-async fn run(
-    mut test: Test,
-    ticket: JobToken,
-    actions: Actions,
-    set: Callback<Option<Report>>,
-    passed: Rc<RefCell<Option<Test>>>,
-) {
-    actions.work.dispatch(WorkAction::Pause);
-    set.emit(Some(Report::Running(None, "Starting…".to_owned())));
-    let report = match &mut test {
-        Test::Check(check) => run_check(check, &ticket, &set).await,
-        Test::Hunt(search) => run_hunt(search, &ticket, &set).await,
-    };
-    match &report {
-        None => return,
-        Some(Report::Failed(failure)) => failure.open(&actions),
-        Some(_) => drop(passed.replace(Some(test))),
-    }
-    set.emit(report);
-}
-
-/// Returns `None` if the check was abandoned.
-async fn run_check(check: &mut Check, ticket: &JobToken, set: &Callback<Option<Report>>) -> Option<Report> {
-    check.extend(CHECK_WORK);
-    let mut reported = 0.0;
-    loop {
-        if dom::ms() - reported > PROGRESS_INTERVAL_MS {
-            let (share, words) = check.progress();
-            set.emit(Some(Report::Running(Some(share), words)));
-            reported = dom::ms();
-        }
-        ticket.pause().await?;
-        let began = dom::ms();
-        while dom::ms() - began < 3.0 * SLICE_MS {
-            match check.step() {
-                Some(Outcome::Passed(sentence)) => {
-                    return Some(Report::Passed(format!("Passed. {sentence}")));
-                }
-                Some(Outcome::Failed(it)) => {
-                    return Some(failed(format!("{}: {}", it.place, it.sentence), it.run, it.cause));
-                }
-                None => {}
-            }
-        }
-    }
-}
-
-async fn run_hunt(search: &mut Search, ticket: &JobToken, set: &Callback<Option<Report>>) -> Option<Report> {
-    let progress = set.reform(|status: Status| {
-        Some(Report::Running(
-            None,
-            match status.stage {
-                Stage::Shrinking(_) => "Found a failure. Making it shorter…".to_owned(),
-                _ => format!("Tried {} runs with random faults…", status.tally.runs),
-            },
-        ))
-    });
-    Some(match search.run(ticket, &progress).await? {
-        Stage::Found(found) => {
-            let failure = &found.failure;
-            let sentence = format!("{} {}", words::violated(&failure.guarantee.to_string()), failure.text);
-            failed(sentence, Some((found.scenario.clone(), failure.at)), found.cause.clone())
-        }
-        stage => {
-            let tally = search.status(stage).tally;
-            let unjudged: String = tally
-                .unjudged
-                .iter()
-                .map(|(reason, count)| format!(" {count} were not judged: {reason}."))
-                .collect();
-            if tally.is_inconclusive() {
-                return Some(failed(format!("No verdict after {} runs.{unjudged}", tally.runs), None, None));
-            }
-            Report::Passed(format!(
-                "Nothing found in {} runs with random faults.{unjudged} That is no proof. Looked for: {}.",
-                tally.runs,
-                search.watched()
-            ))
-        }
-    })
-}
-
-fn describe(report: &Report, scenario: &Rc<Scenario>, is_stale: bool) -> Html {
-    match report {
-        Report::Running(share, words) => html! {
-            <p key="running" class="small"><progress aria-label="Progress" value={share.map(|share| share.to_string())} />{ " " }{ words }</p>
-        },
-        Report::Passed(sentence) => html! { <p key="passed" class="good">{ sentence }</p> },
-        Report::Failed(failure) => html! {
-            <FailureReport key="failed" failure={failure.clone()} scenario={scenario.clone()} {is_stale} />
-        },
-    }
+    Hunt::new(entry, scenario, FixedParts::default()).map_err(|bad| format!("Cannot try this run: {bad}."))
 }

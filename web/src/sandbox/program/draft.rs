@@ -7,7 +7,7 @@ use lightcone_class::program::Problem;
 use lightcone_sim::program::{self, SOURCE};
 use yew::prelude::*;
 
-use super::stored::{family, problem_of, saved_exercise};
+use super::stored::{family, keep_problem, problem_of, saved_exercise};
 use crate::sandbox::parts::kept_list::use_storage;
 use crate::state::actions::Actions;
 use crate::state::keep;
@@ -25,7 +25,14 @@ pub struct Draft {
     pub error: Option<Rc<str>>,
     /// Shows the text that a hand-in takes, if that is another: from another tab, or because a link was opened.
     pub onother: Option<Callback<MouseEvent>>,
+    /// Whether the storage has refused the text or its exercise.
     pub is_unsaved: bool,
+    /// Whether the storage holds the text. A text that nobody has changed is not stored.
+    pub is_saved: bool,
+    /// Returns the text, with the keys that were pressed since this render.
+    pub latest: Callback<(), Rc<str>>,
+    /// Makes the latest text the run's program without a pause. Returns whether it runs.
+    pub run_now: Callback<(), bool>,
     pub ontext: Callback<String>,
     /// Makes this text the one that a hand-in takes.
     pub onkeep: Callback<MouseEvent>,
@@ -42,6 +49,8 @@ struct State {
     opening: Option<String>,
     /// `None` where the page stores nothing.
     keeper: Option<Keeper>,
+    /// Whether the storage has refused the exercise.
+    lacks_problem: bool,
 }
 
 impl State {
@@ -59,6 +68,7 @@ impl State {
                 self.opening.take().or_else(unapplied).or_else(begun).as_deref().unwrap_or(source).into();
             let is_stored = has_storage && (problem.is_some() || !actions.offer.is_hosted);
             self.keeper = is_stored.then(|| Keeper::new(family(problem), &self.text));
+            self.lacks_problem = is_stored && problem.is_some_and(|problem| keep_problem(problem).is_none());
         } else if applied.as_deref() != Some(source) {
             self.text = source.into();
             // One undo too many must not put an exercise's start into the hand-in.
@@ -118,16 +128,30 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
 
     use_memo((work.number, source.clone()), |_| state.borrow_mut().follow(actions, work, problem));
     let text = state.borrow().text.clone();
+    let latest = {
+        let state = state.clone();
+        Callback::from(move |()| state.borrow().text.clone())
+    };
+    let run_now = {
+        let actions = actions.clone();
+        let state = state.clone();
+        let error = error.setter();
+        Callback::from(move |()| {
+            let text = state.borrow().text.clone();
+            let result = apply(&actions, &text, || state.borrow_mut().applied = Some(text.clone()));
+            let runs = result.is_ok();
+            error.set(result.err().map(Rc::from));
+            runs
+        })
+    };
     use_effect_with((text.clone(), source, work.number), {
-        let (actions, state, error) = (actions.clone(), state.clone(), error.setter());
+        let run_now = run_now.clone();
         move |(text, source, number)| {
             if has_storage {
                 keep::keep_draft(*number, source, text);
             }
-            let text = text.clone();
             let timer = Timeout::new(TYPING_MS, move || {
-                let result = apply(&actions, &text, || state.borrow_mut().applied = Some(text.clone()));
-                error.set(result.err().map(Rc::from));
+                run_now.emit(());
             });
             move || drop(timer)
         }
@@ -157,7 +181,9 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
         })
     };
 
-    let is_unsaved = state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.has_failed);
+    let is_saved = state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.holds(&text));
+    let is_unsaved = state.borrow().lacks_problem
+        || state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.has_failed);
     let saved = problem.filter(|_| has_storage).and_then(|problem| saved_exercise(&problem.name));
     let onother = saved.filter(|saved| **saved != *text).map(|saved| {
         let family = family(problem);
@@ -167,5 +193,16 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
             render.force_update();
         })
     });
-    Draft { text, error: (*error).clone(), onother, is_unsaved, ontext, onkeep, onopen }
+    Draft {
+        text,
+        error: (*error).clone(),
+        onother,
+        is_unsaved,
+        is_saved,
+        latest,
+        run_now,
+        ontext,
+        onkeep,
+        onopen,
+    }
 }

@@ -22,20 +22,10 @@ pub fn with_code(text: &str) -> Html {
 #[derive(Properties, PartialEq)]
 pub struct TaskProps {
     pub problem: Rc<Problem>,
-    /// The number of checks so far. Each one folds the task.
-    pub checks: u32,
 }
 
 #[component]
-pub fn Task(TaskProps { problem, checks }: &TaskProps) -> Html {
-    let (details, at_first) = (use_node_ref(), use_memo((), |()| *checks));
-    use_effect_with(*checks, {
-        let details = details.clone();
-        move |checks| {
-            let details = details.cast::<web_sys::Element>().filter(|_| *checks != *at_first);
-            details.into_iter().for_each(|details| drop(details.remove_attribute("open")));
-        }
-    });
+pub fn Task(TaskProps { problem }: &TaskProps) -> Html {
     let shown = use_state_eq(|| 0);
     let next = {
         let shown = shown.clone();
@@ -47,18 +37,18 @@ pub fn Task(TaskProps { problem, checks }: &TaskProps) -> Html {
     } else {
         "Show the solution".to_owned()
     };
+    let has_offer = *shown < count + usize::from(!problem.solution.is_empty());
+
     html! {
-        <details ref={details} open=true>
-            <summary><h2>{ &problem.title }</h2><span class="small">{ " · task and hints" }</span></summary>
-            <div class="program-task-text" tabindex="0" role="group" aria-label="Task">
-                <div>{ for problem.task.iter().map(|paragraph| html! { <p>{ with_code(paragraph) }</p> }) }</div>
-                <ol aria-live="polite">{ for problem.hints.iter().take(*shown).map(|hint| html! { <li>{ with_code(hint) }</li> }) }</ol>
-                <pre hidden={*shown <= count}>{ (*shown > count).then_some(&problem.solution) }</pre>
-                <div class="row">
-                    <button type="button" class="button" hidden={*shown > count} onclick={next}>{ offer }</button>
-                    <a href={format!("{}#{}", dom::labs(), problem.lab)} target="_blank">{ "The lab that teaches this" }</a>
-                </div>
+        <div class="program-task">
+            <h2>{ &problem.title }</h2>
+            <div>{ for problem.task.iter().map(|paragraph| html! { <p>{ with_code(paragraph) }</p> }) }</div>
+            <ol aria-live="polite">{ for problem.hints.iter().take(*shown).map(|hint| html! { <li>{ with_code(hint) }</li> }) }</ol>
+            <pre hidden={*shown <= count}>{ (*shown > count).then_some(&problem.solution) }</pre>
+            <div class="row">
+                <button type="button" class="button" hidden={!has_offer} onclick={next}>{ offer }</button>
+                <a href={format!("{}#{}", dom::labs(), problem.lab)} target="_blank" hidden={problem.lab.is_empty()}>{ "The lab that teaches this" }</a>
             </div>
-        </details>
+        </div>
     }
 }

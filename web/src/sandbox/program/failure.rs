@@ -2,20 +2,18 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::Cause;
+use lightcone_class::program::{Cause, Failed};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use web_sys::Element;
 use yew::prelude::*;
 
-use crate::base::hooks::reveal::reveal;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::panels::hunt::search::first_sign;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::run::Run;
+use crate::state::run::{Run, is_same_run};
 use crate::state::words;
 
 #[derive(PartialEq)]
@@ -51,6 +49,20 @@ impl Failure {
         Failure { sentence, run, cause: cause.filter(|cause| cause.key < cause.symptom), faults }
     }
 
+    pub fn of_check(failed: &Failed) -> Failure {
+        let sentence = format!("{}: {}", failed.place, failed.sentence);
+        Failure::new(sentence, failed.run.clone(), failed.cause.clone())
+    }
+
+    pub fn has_run(&self) -> bool {
+        self.run.is_some()
+    }
+
+    /// Whether `scenario` is the failing run, with the failing program.
+    pub fn is_about(&self, scenario: &Scenario) -> bool {
+        self.run.as_ref().is_some_and(|(run, _)| is_same_run(run, scenario))
+    }
+
     /// Opens the failing run as a story, at the first sign of the failure.
     pub fn open(&self, actions: &Actions) {
         self.show(actions, self.cause.as_ref().map(|cause| cause.key));
@@ -75,38 +87,13 @@ impl Failure {
 #[derive(Properties, PartialEq)]
 pub struct FailureReportProps {
     pub failure: Rc<Failure>,
-    /// The scenario on the page.
-    pub scenario: Rc<Scenario>,
     /// Whether the program has changed since the test.
     pub is_stale: bool,
 }
 
 #[component]
-pub fn FailureReport(FailureReportProps { failure, scenario, is_stale }: &FailureReportProps) -> Html {
+pub fn FailureReport(FailureReportProps { failure, is_stale }: &FailureReportProps) -> Html {
     let actions = use_actions();
-
-    // The page's status knows nothing of an exercise's expected answers. `program.css` keeps it from reassuring.
-    let is_open = failure
-        .run
-        .as_ref()
-        .is_some_and(|(run, _)| **scenario == Scenario { until: scenario.until, ..run.clone() });
-    use_effect_with((actions.root.clone(), is_open), |(root, is_open)| {
-        let root = root.cast::<Element>();
-        let mark = move |is_on| {
-            drop(root.as_ref().map(|root| root.toggle_attribute_with_force("data-failing", is_on)))
-        };
-        mark(*is_open);
-        move || mark(false)
-    });
-
-    let node = use_node_ref();
-    use_effect_with((node.clone(), is_open), |(node, is_open)| {
-        node.cast::<Element>()
-            .filter(|_| *is_open)
-            .and_then(|own| own.parent_element())
-            .iter()
-            .for_each(reveal)
-    });
 
     let button = |label: &'static str, moment: Option<Key>| {
         let (actions, failure) = (actions.clone(), failure.clone());
@@ -117,7 +104,7 @@ pub fn FailureReport(FailureReportProps { failure, scenario, is_stale }: &Failur
     };
     let cause = failure.cause.as_ref().filter(|_| !is_stale);
     html! {
-        <div ref={node}>
+        <div>
             <p class={if *is_stale { "small" } else { "wrong" }}>{ is_stale.then_some("Before your last change: ") }{ &failure.sentence }</p>
             <p class="program-cause" hidden={cause.is_none()}>
                 { cause.map(first_sign) }
@@ -125,11 +112,11 @@ pub fn FailureReport(FailureReportProps { failure, scenario, is_stale }: &Failur
             <div class="program-moments" hidden={failure.run.is_none()}>
                 <span hidden={cause.is_none()}>{ cause.map(|cause| button("First sign", Some(cause.key))) }</span>
                 <span>{ button(if cause.is_some() { "Failure" } else { "Show this run" }, None) }</span>
+                <details class="small" hidden={failure.faults.is_empty()}>
+                    <summary>{ "The run's calls and faults" }</summary>
+                    <ul>{ for failure.faults.iter().map(|fault| html! { <li>{ fault }</li> }) }</ul>
+                </details>
             </div>
-            <details class="small" hidden={failure.faults.is_empty()}>
-                <summary>{ "The run's calls and faults" }</summary>
-                <ul>{ for failure.faults.iter().map(|fault| html! { <li>{ fault }</li> }) }</ul>
-            </details>
         </div>
     }
 }

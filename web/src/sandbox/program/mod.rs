@@ -1,13 +1,18 @@
-//! Protocols that are written in the page: the ways to open one, and its editor. The editor is a chunk.
+//! Protocols that are written in the page: the ways to open one, and its workbench. The workbench is a chunk.
 
+mod bench;
+mod check_list;
 mod checks;
 mod code;
 mod draft;
 mod editor;
 mod exercise;
 mod failure;
+mod files;
 mod reference;
+mod splitter;
 mod stored;
+mod tabs;
 mod variable;
 
 use yew::prelude::*;
@@ -24,7 +29,7 @@ use crate::state::run::is_program;
 use crate::state::work::Work;
 
 lazy::chunk! {
-    static EDITOR: program_editor(()) = |()| html! { <editor::Editor /> };
+    static BENCH: program_editor(bool) = |&is_narrow| html! { <bench::Bench {is_narrow} /> };
 }
 
 /// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
@@ -33,10 +38,9 @@ pub fn has_editor(offer: &Offer, work: &Work, look: &Look) -> bool {
     is_program(&work.scenario) && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
 }
 
-/// The editor's box. It has its size before the editor has loaded.
-pub fn editor(is_shown: bool) -> Html {
+pub fn workbench(is_shown: bool, is_narrow: bool) -> Html {
     match is_shown {
-        true => html! { <div key="program" class="program-place"><Lazy part={EDITOR.with(())} /></div> },
+        true => html! { <Lazy key="program" part={BENCH.with(is_narrow)} /> },
         false => html! { <span key="no program" hidden=true /> },
     }
 }

@@ -4,6 +4,7 @@ use lightcone_class::program::Problem;
 use lightcone_formats::link::Document;
 use lightcone_sim::program;
 
+use crate::state::keep;
 use crate::state::opening::Opening;
 use crate::state::run::protocol;
 use crate::state::texts::{self, Kept};
@@ -11,12 +12,38 @@ use crate::state::texts::{self, Kept};
 /// The family of the programs outside any exercise. An exercise's family adds its name.
 pub const PROGRAMS: &str = "lightcone.program.";
 
+/// Begins the key of a lecturer's own exercise. The value is the list of its files, in JSON.
+const PROBLEMS: &str = "lightcone.problem.";
+
 pub fn family(problem: Option<&Problem>) -> String {
     format!("{PROGRAMS}{}", problem.map_or("", |problem| &problem.name))
 }
 
+/// Makes this the exercise in which the texts of its name open. Returns `None` if the storage refuses.
+pub fn keep_problem(problem: &Problem) -> Option<()> {
+    let storage = keep::browser()?;
+    let key = format!("{PROBLEMS}{}", problem.name);
+    if problem.is_of_course() {
+        return storage.remove_item(&key).ok();
+    }
+    storage.set_item(&key, &serde_json::to_string(&problem.files_for_students()).ok()?).ok()
+}
+
+fn problem_named(name: &str) -> Option<Problem> {
+    let Some(json) = texts::get(&format!("{PROBLEMS}{name}")) else { return Problem::named(name) };
+    let files: [String; 4] = serde_json::from_str(&json).ok()?;
+    Problem::read(name, files.each_ref().map(String::as_str)).ok()
+}
+
 pub fn problem_of(kept: &Kept) -> Option<Problem> {
-    Problem::named(kept.family().strip_prefix(PROGRAMS)?)
+    problem_named(kept.family().strip_prefix(PROGRAMS)?)
+}
+
+/// The exercise that a file names, and the program without that line.
+fn problem_of_file(text: &str) -> Option<(Problem, &str)> {
+    let problem = problem_named(Problem::name_in_file(text)?)?;
+    let source = text.strip_suffix(&problem.file("")).unwrap_or(text);
+    Some((problem, source))
 }
 
 /// The text that this browser keeps for an exercise. A hand-in holds it.
@@ -26,6 +53,7 @@ pub fn saved_exercise(name: &str) -> Option<String> {
 
 pub fn forget_exercises() {
     texts::all(PROGRAMS).iter().filter(|kept| kept.family() != PROGRAMS).for_each(Kept::remove);
+    texts::all(PROBLEMS).iter().for_each(Kept::remove);
 }
 
 /// Names a program by its exercise, its `title` or its first line. The text need not run.
@@ -51,11 +79,11 @@ pub fn opening(file_name: &str, text: &str) -> Opening {
     };
     // Without `protocol({…})` no client calls, so a file such as `counter (1).js` makes sense only in its exercise.
     let by_name = || {
-        let problem = Problem::named(file_name.split(['.', ' ', '(']).next()?)?;
+        let problem = problem_named(file_name.split(['.', ' ', '(']).next()?)?;
         (!text.contains("protocol(")).then_some((problem, text))
     };
 
-    let scenario = match Problem::of_file(text).or_else(by_name) {
+    let scenario = match problem_of_file(text).or_else(by_name) {
         // The editor would replace the bare start by the kept text.
         Some((problem, source))
             if source == problem.start

@@ -42,7 +42,7 @@ pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
 }
 
 pub fn is_shown() -> bool {
-    document().query_selector(".rule-place, .rule-strip, .program-place").is_ok_and(|place| place.is_some())
+    document().query_selector(".rule-place, .rule-strip, .programming").is_ok_and(|place| place.is_some())
 }
 
 /// The card's box, for a `.main` in a page of class `ruled`. It has its size before the card has loaded.

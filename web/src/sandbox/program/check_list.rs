@@ -1,0 +1,169 @@
+//! The list of an exercise's parts and scenarios, with their results.
+
+use std::rc::Rc;
+
+use lightcone_class::program::{CaseReport, PartReport, Report, Verdict};
+use yew::prelude::*;
+
+use super::checks::{CaseId, first_failure};
+use crate::base::hooks::reveal::use_reveal;
+use crate::base::icons::{Sign, icon};
+use crate::base::parts::button::Button;
+
+#[derive(Properties, PartialEq)]
+pub struct CheckListProps {
+    pub report: Rc<Report>,
+    /// The case whose run stands below the list. The parts fold to make room for it.
+    pub open: Option<CaseId>,
+    pub onopen: Callback<CaseId>,
+}
+
+#[component]
+pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Html {
+    let unfolded = use_state_eq(|| None::<usize>);
+    let unfolded_item = use_reveal(*unfolded, |_, unfolded| unfolded.is_some());
+
+    let item = |(place, part): (usize, &PartReport)| {
+        let open_case = open.filter(|open| open.part == place);
+        let is_hunt = place + 1 == report.parts.len();
+        let is_chosen = *unfolded == Some(place);
+        let has_cases = !is_hunt && (open.is_none() || is_chosen);
+
+        let named_case =
+            open_case.filter(|_| !is_hunt && !has_cases).and_then(|open| part.cases.get(open.case));
+        let state = State::of_part(part);
+        let head = Row {
+            state,
+            name: named_case.map_or(part.name.clone(), |case| format!("{}: {}", part.name, case.name)),
+            result: if is_hunt { part.cases.iter().map(result).collect() } else { count(part, state) },
+            failure: open_case.or(first_failure(report, place)),
+            is_open: open_case.is_some() && !has_cases,
+        };
+
+        let unfolded = unfolded.setter();
+        let toggle = Callback::from(move |_| unfolded.set((!is_chosen).then_some(place)));
+        let sign = if is_chosen { Sign::Up } else { Sign::Down };
+        let fold = Button::new(sign, format!("Scenarios of “{}”", part.name), toggle);
+
+        let case_item = |(number, case): (usize, &CaseReport)| {
+            let id = CaseId { part: place, case: number };
+            let state = State::of(&case.verdict);
+            let row = Row {
+                state,
+                name: case.name.clone(),
+                result: if state == State::Undecided { result(case) } else { String::new() },
+                failure: (state == State::Failed).then_some(id),
+                is_open: *open == Some(id),
+            };
+            html! { <li>{ row.html(onopen) }</li> }
+        };
+        html! {
+            <li ref={if is_chosen { unfolded_item.clone() } else { NodeRef::default() }}>
+                <div class="check-part">
+                    { head.html(onopen) }
+                    <span class="check-fold" hidden={open.is_none()}>
+                        { (!is_hunt).then(|| fold.class("quiet").expanded(is_chosen).html()) }
+                    </span>
+                </div>
+                <ul class="check-cases" hidden={!has_cases}>{ for part.cases.iter().enumerate().map(case_item) }</ul>
+            </li>
+        }
+    };
+
+    let withheld: usize = report.parts.iter().map(|part| part.withheld).sum();
+    html! {
+        <>
+            <ul class="check-list">{ for report.parts.iter().enumerate().map(item) }</ul>
+            <p class="small check-note" hidden={withheld == 0}>
+                { format!("Grading adds {withheld} hidden {}.", if withheld == 1 { "case" } else { "cases" }) }
+            </p>
+        </>
+    }
+}
+
+/// A part has the greatest state of its cases.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum State {
+    Passed,
+    Undecided,
+    Unchecked,
+    Failed,
+}
+
+impl State {
+    fn of(verdict: &Verdict) -> State {
+        match verdict {
+            Verdict::Passed(_) => State::Passed,
+            Verdict::Undecided(_) => State::Undecided,
+            Verdict::Failed(_) => State::Failed,
+            _ => State::Unchecked,
+        }
+    }
+
+    fn of_part(part: &PartReport) -> State {
+        part.cases.iter().map(|case| State::of(&case.verdict)).max().unwrap_or(State::Unchecked)
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            State::Passed => "passed",
+            State::Undecided => "undecided",
+            State::Unchecked => "unchecked",
+            State::Failed => "failed",
+        }
+    }
+
+    fn sign(self) -> Sign {
+        match self {
+            State::Passed => Sign::Check,
+            State::Undecided => Sign::Help,
+            State::Unchecked => Sign::Minus,
+            State::Failed => Sign::Cross,
+        }
+    }
+}
+
+fn result(case: &CaseReport) -> String {
+    match &case.verdict {
+        Verdict::Undecided(reason) => reason.clone(),
+        Verdict::Waiting => String::new(),
+        verdict => State::of(verdict).word().to_owned(),
+    }
+}
+
+fn count(part: &PartReport, state: State) -> String {
+    let is_begun = state != State::Unchecked || part.passed() > 0;
+    let passed = is_begun.then(|| format!("{} of {}", part.passed(), part.cases.len()));
+    let hidden = (part.withheld > 0).then(|| format!("{} hidden", part.withheld));
+    passed.into_iter().chain(hidden).collect::<Vec<_>>().join(", and ")
+}
+
+struct Row {
+    state: State,
+    name: String,
+    result: String,
+    /// The case that a click opens.
+    failure: Option<CaseId>,
+    is_open: bool,
+}
+
+impl Row {
+    fn html(self, onopen: &Callback<CaseId>) -> Html {
+        let word = self.state.word();
+        let content = html! {
+            <>
+                <span class="check-sign" role="img" aria-label={word} title={word}>{ icon(self.state.sign()) }</span>
+                <span class="check-name">{ self.name }</span>
+                <span class="check-result">{ self.result }</span>
+            </>
+        };
+        let Some(id) = self.failure else {
+            return html! { <div class="check-row" data-result={word}>{ content }</div> };
+        };
+
+        html! {
+            <button type="button" class="check-row" data-result={word} title="Open the failing run"
+                aria-current={self.is_open.then_some("true")} onclick={onopen.reform(move |_| id)}>{ content }</button>
+        }
+    }
+}

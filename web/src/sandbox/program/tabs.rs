@@ -1,0 +1,124 @@
+//! The tabs of the workbench.
+
+use std::cell::Cell;
+
+use lightcone_class::program::Problem;
+use lightcone_sim::program;
+use yew::prelude::*;
+
+use crate::base::dom;
+use crate::base::hooks::store::use_store;
+use crate::state::actions::Actions;
+use crate::state::run::{is_same_run, protocol};
+use crate::state::work::Work;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Tab {
+    Task,
+    /// Only in a narrow window. A wide one always shows the program.
+    Program,
+    Checks,
+    Run,
+    Api,
+    Files,
+}
+
+impl Tab {
+    pub fn name(self) -> &'static str {
+        match self {
+            Tab::Task => "Task",
+            Tab::Program => "Program",
+            Tab::Checks => "Checks",
+            Tab::Run => "Run",
+            Tab::Api => "API",
+            Tab::Files => "Your programs",
+        }
+    }
+}
+
+pub struct Tabs {
+    offered: Vec<Tab>,
+    pub shown: Tab,
+    /// Whether the diagram and its transport are in sight.
+    pub has_run: bool,
+    pub show: Callback<Tab>,
+}
+
+/// A link to a particular run opens at that run. An exercise opens at its task.
+fn first_tab(work: &Work, problem: Option<&Problem>) -> Tab {
+    let source = program::source(&work.scenario).unwrap_or_default();
+    let usual = problem.zip(protocol(program::NAME)).map(|(problem, entry)| problem.scenario(entry, source));
+    match usual {
+        _ if work.playing => Tab::Run,
+        Some(usual) if is_same_run(&usual, &work.scenario) => Tab::Task,
+        None if work.scenario.script.is_empty() => Tab::Program,
+        _ => Tab::Run,
+    }
+}
+
+#[hook]
+pub fn use_tabs(
+    actions: &Actions,
+    work: &Work,
+    problem: Option<&Problem>,
+    is_narrow: bool,
+    has_failing_run: bool,
+) -> Tabs {
+    let render = use_force_update();
+    let chosen = use_memo(work.number, |_| Cell::new(first_tab(work, problem)));
+    let has_run = |tab| tab == Tab::Run || (tab == Tab::Checks && has_failing_run);
+
+    // Play, Panels and View act on the run, so they bring it into sight.
+    let preferences = use_store(&actions.preferences);
+    let switches = [work.playing, !preferences.aside, preferences.tools];
+    let before = use_mut_ref(|| switches).replace(switches);
+    let is_switched_on = switches.into_iter().zip(before).any(|(is_on, was_on)| is_on && !was_on);
+    if is_switched_on && (is_narrow && !work.playing || !has_run(chosen.get())) {
+        chosen.set(Tab::Run);
+    }
+
+    let mut offered = vec![Tab::Task, Tab::Program, Tab::Checks, Tab::Run, Tab::Api, Tab::Files];
+    offered.retain(|tab| match tab {
+        Tab::Task => problem.is_some(),
+        Tab::Program => is_narrow,
+        _ => true,
+    });
+    let shown = if offered.contains(&chosen.get()) { chosen.get() } else { Tab::Run };
+    let show = Callback::from(move |tab| {
+        chosen.set(tab);
+        render.force_update();
+    });
+    Tabs { offered, shown, has_run: has_run(shown), show }
+}
+
+impl Tabs {
+    pub fn html(&self) -> Html {
+        let buttons = (0..self.offered.len()).map(|place| self.button(place));
+        html! { <div class="bench-tabs" role="tablist" aria-label="Workbench">{ for buttons }</div> }
+    }
+
+    fn button(&self, place: usize) -> Html {
+        let offered = self.offered.clone();
+        let show = self.show.clone();
+        let onkeydown = move |event: KeyboardEvent| {
+            let count = offered.len();
+            let next = match event.key().as_str() {
+                "ArrowLeft" => (place + count - 1) % count,
+                "ArrowRight" => (place + 1) % count,
+                "Home" => 0,
+                "End" => count - 1,
+                _ => return,
+            };
+            event.prevent_default();
+            show.emit(offered[next]);
+            dom::focus(&format!(".bench-tabs > :nth-child({})", next + 1));
+        };
+
+        let tab = self.offered[place];
+        let is_shown = tab == self.shown;
+        html! {
+            <button type="button" role="tab" aria-selected={is_shown.to_string()} tabindex={if is_shown { "0" } else { "-1" }}
+                onclick={self.show.reform(move |_| tab)} {onkeydown}>{ tab.name() }</button>
+        }
+    }
+}
