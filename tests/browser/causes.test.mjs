@@ -8,6 +8,7 @@ import test from "node:test";
 import { root } from "./browser.mjs";
 import { painted, playhead, showPanels, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
+import { setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
 
 const DESK = { viewport: { width: 1280, height: 720 } };
@@ -16,17 +17,27 @@ const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: "dark" };
 const solution = (name) => readFileSync(join(root, "crates/class/programs", name, "solution.js"), "utf8");
 const TRUNCATING = solution("raft").replace("let index = m.prev;", "let index = m.prev;\n  disk.log.length = index;");
 
-const button = (page, name) => page.locator(".program").getByRole("button", { name, exact: true });
-const lit = (page, text) => page.locator(".code-lit", { hasText: text }).waitFor();
+const button = (page, name) => page.locator(".program, .bench").getByRole("button", { name, exact: true });
+const tab = (page, name) => page.locator(".bench").getByRole("tab", { name, exact: true });
+const isPhone = (page) => page.viewportSize().width === PHONE.viewport.width;
+const lit = (page, text) => seeLine(page, ".code-lit", text);
 const place = async (page) => (await playhead(page)).event;
+
+/** Waits for a line of the program. On a phone, that takes a look into its tab. */
+async function seeLine(page, selector, text) {
+  const before = await page.locator(".bench").getAttribute("data-tab");
+  if (isPhone(page)) await tab(page, "Program").click();
+  await page.locator(selector, { hasText: text }).waitFor();
+  if (isPhone(page)) await tab(page, before).click();
+}
 
 /** Types a program, presses the button that tests it, and waits for the story of its failure. */
 async function fail(page, source, name = "Check") {
-  await page.getByRole("textbox", { name: "Program", exact: true }).fill(`${source}// typed`);
-  await page.locator(".code-lines", { hasText: "// typed" }).waitFor();
+  if (isPhone(page)) await tab(page, "Program").click();
+  await setProgram(page, source);
   await button(page, name).click();
   await page.locator(".program-report .wrong").waitFor({ timeout: 180_000 });
-  await page.locator("[data-failing] .pane.story").waitFor();
+  await page.locator(".pane.story").waitFor();
   await painted(page);
 }
 
@@ -37,8 +48,8 @@ for (const [name, screen] of Object.entries({ desk: DESK, phone: PHONE })) {
     await page.getByText(/First sign, at .* loses its committed entry 1/).waitFor();
     await lit(page, "disk.log.length = index");
     await shot(`cause-${name}`);
-    const [cause, editor] = await Promise.all([".program-cause", ".program"].map((part) => page.locator(part).boundingBox()));
-    assert.ok(cause.y + cause.height <= editor.y + editor.height, "the sentence is in sight");
+    const [cause, report] = await Promise.all([".program-cause", ".program-report"].map((part) => page.locator(part).boundingBox()));
+    assert.ok(cause.y + cause.height <= report.y + report.height, "the sentence is in sight");
     const server = (await page.locator(".program-cause").innerText()).match(/(\w) loses/)[1];
     const first = await place(page);
 
@@ -50,13 +61,13 @@ for (const [name, screen] of Object.entries({ desk: DESK, phone: PHONE })) {
     await showPanels(page);
     const log = page.locator(`article[data-node="${server}"]`).getByRole("button", { name: "log", exact: true });
     await log.click();
-    await page.locator(".code-marked", { hasText: "disk.log.length = index" }).waitFor();
+    await seeLine(page, ".code-marked", "disk.log.length = index");
     await shot(`variable-${name}`);
     assert.deepEqual(await violations(page), []);
     assert.deepEqual(await sideways(page), []);
 
     await log.click();
-    await page.locator(".code-marked", { hasText: "disk.log.push(entry)" }).waitFor();
+    await seeLine(page, ".code-marked", "disk.log.push(entry)");
     assert.ok((await place(page)) < first);
   });
 }
@@ -65,20 +76,25 @@ test("a program that reports its entries fails at the damage itself", async (t) 
   const { page, shot } = await open(t, { url: "labs/#program/raft", story: true, ...DESK });
   await fail(page, TRUNCATING);
   await page.locator(".program-report", { hasText: "loses an entry that it has applied" }).waitFor();
+  await tab(page, "Run").click();
   await page.locator(".health.violated").waitFor();
   await lit(page, "disk.log.length = index");
   await shot("cause-applied");
 });
 
-test("no status reassures beside an unexpected answer, until the program changes", async (t) => {
+test("an unexpected answer stands beside its run until the program changes, and no status is green", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", story: true, ...DESK });
   await fail(page, 'onCall("add", (call) => reply(call, "no"));\nonCall("read", () => {});\n');
   const status = page.locator(".health", { hasText: "hold" });
   await status.waitFor({ state: "attached" });
   assert.equal(await status.isVisible(), false);
 
-  await page.getByRole("textbox", { name: "Program", exact: true }).fill(solution("counter"));
-  await status.waitFor();
+  await tab(page, "Run").click();
+  await page.locator(".program-report .wrong").waitFor();
+  assert.equal(await status.getAttribute("class"), "health small", "grey, and without a tick");
+
+  await setProgram(page, solution("counter"));
+  await page.locator(".program-report").waitFor({ state: "hidden" });
 });
 
 test("a hunt's failure opens as a story, at the server that answers", async (t) => {
@@ -87,6 +103,7 @@ test("a hunt's failure opens as a story, at the server that answers", async (t) 
   await fail(page, readFileSync(join(root, "crates/own/programs/start.js"), "utf8"), "Try to break it");
   await page.getByText(/First sign, at .* answers c\d's “get x”/).waitFor();
   await lit(page, 'onCall("get"');
+  await tab(page, "Run").click();
   await page.locator(".health.ahead").waitFor();
   await shot("cause-hunt");
 

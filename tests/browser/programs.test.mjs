@@ -9,38 +9,38 @@ import { root } from "./browser.mjs";
 import { copyLink, drop, firstScreen, playhead, until } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
 import { DESK, PHONE } from "./in-labs.mjs";
+import { field, hasProgram, program, setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
 
 const read = (path) => readFileSync(join(root, "crates", path), "utf8");
 const ABD = read("own/programs/abd.js");
 const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
 
-const field = (page) => page.getByRole("textbox", { name: "Program", exact: true });
+const tab = (page, name) => page.getByRole("tab", { name, exact: true });
 const drawn = (page, text) => page.locator("svg.body", { hasText: text }).waitFor();
-const hasText = (page, text) => until(async () => (await field(page).inputValue()) === text, "the program's text");
 
 test("ABD is typed, broken, hunted, and shared as a link", async (t) => {
   const { page, context, shot } = await open(t, { url: "#own", viewport: DESK, context: CLIPBOARD });
-  await field(page).fill(ABD);
+  await setProgram(page, ABD);
   await drawn(page, "Query");
   assert.deepEqual(await violations(page), []);
   await shot("program-abd");
   const broken = ABD.replace('if (phase === "Store") {', 'if (phase === "Store" || job.value === undefined) {');
-  await field(page).fill(broken);
+  await setProgram(page, broken);
   await page.getByRole("button", { name: "Try to break it" }).click();
   await page.locator(".program-report .wrong", { hasText: "linearizable" }).waitFor({ timeout: 180_000 });
   await page.locator(".code-lit", { hasText: "return reply(job.call" }).waitFor();
   await shot("program-broken");
   const other = await context.newPage();
   await other.goto(await copyLink(page));
-  await hasText(other, broken);
+  await hasProgram(other, broken);
   assert.deepEqual(await playhead(other), await playhead(page));
 });
 
 test("a wrong text keeps the last run, names its line, and survives a reload", async (t) => {
   const { page } = await open(t, { url: "#own", viewport: DESK });
   await drawn(page, "Copy");
-  const start = await field(page).inputValue();
+  const start = await program(page);
   await field(page).press("Control+End");
   await page.keyboard.type("if (true) {\nnote(new Date());\n}");
   const typed = `${start}if (true) {\n  note(new Date());\n}`;
@@ -48,7 +48,7 @@ test("a wrong text keeps the last run, names its line, and survives a reload", a
   assert.match(await page.locator(".code-wrong").innerText(), /new Date/);
   await drawn(page, "Copy");
   await page.reload();
-  await hasText(page, typed);
+  await hasProgram(page, typed);
 });
 
 test("a stranger's program is stopped, and its words stay text", async (t) => {
@@ -58,7 +58,7 @@ test("a stranger's program is stopped, and its words stay text", async (t) => {
   await page.locator(".program-status", { hasText: /fails in line 2: .*nested too deeply/ }).waitFor();
   assert.equal(await page.locator('img[src="x"]').count(), 0);
   assert.deepEqual(await sideways(page), []);
-  await field(page).fill("while (true) {}");
+  await setProgram(page, "while (true) {}");
   await page.getByText(/Not run: line 1: this step needs more than/).waitFor();
 });
 
@@ -71,7 +71,7 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await editor.getByRole("button", { name: "Check", exact: true }).click();
   await editor.locator(".program-report .wrong", { hasText: "In the scenario" }).waitFor();
   await screenshot(editor, "program-exercise");
-  await field(editor).fill(read("class/programs/counter/solution.js"));
+  await setProgram(editor, read("class/programs/counter/solution.js"));
   await editor.getByText("Before your last change").waitFor();
   await editor.getByRole("button", { name: "Check", exact: true }).click();
   await editor.getByText(/^Passed\. .* no proof/).waitFor({ timeout: 180_000 });
@@ -90,13 +90,13 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await editor.goto(await cell.evaluate((link) => link.href));
   await editor.bringToFront();
   await editor.getByText("This browser keeps another text for this exercise").waitFor();
-  await hasText(editor, bob.answers["program counter"][0]);
+  await hasProgram(editor, bob.answers["program counter"][0]);
 });
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const rows = (page) => page.locator(".kept-open");
 /** A program whose run shows `word`. */
-const saying = (word) => `// ${word}\nsend(peers, "${word}", {});\non("${word}", () => {});\n`;
+const saying = (word) => `// ${word}\nsend(servers, "${word}", {});\non("${word}", () => {});\n`;
 const stored = (page, name) => page.evaluate((key) => localStorage.getItem(key), `lightcone.program.${name}`);
 
 async function append(page, text) {
@@ -105,27 +105,27 @@ async function append(page, text) {
 }
 
 async function openKept(page, title, place = 0) {
-  await button(page, "Your programs").click();
+  await tab(page, "Your programs").click();
   await rows(page).filter({ hasText: title }).nth(place).click();
 }
 
 test("a fresh protocol leaves the kept programs alone, and even a wrong one opens again", async (t) => {
   const { page, context } = await open(t, { url: "#own", viewport: DESK });
   await page.evaluate((text) => localStorage.setItem("lightcone.program.", text), saying("Monday"));
-  const start = await field(page).inputValue();
+  const start = await program(page);
   await append(page, "(");
 
   const later = await context.newPage();
   await later.goto(new URL("#own", page.url()).href);
   await page.close();
   await openKept(later, "Monday");
-  await hasText(later, saying("Monday"));
+  await hasProgram(later, saying("Monday"));
   await openKept(later, "");
-  await hasText(later, `${start}(`);
+  await hasProgram(later, `${start}(`);
   await later.getByText(/^Not run/).waitFor();
 
   await append(later, "1);");
-  await button(later, "Your programs").click();
+  await tab(later, "Your programs").click();
   await rows(later).nth(1).waitFor();
   assert.equal(await rows(later).count(), 2);
   assert.deepEqual(await violations(later), []);
@@ -137,34 +137,34 @@ test("a fresh protocol leaves the kept programs alone, and even a wrong one open
 
 test("two tabs and a paste over everything lose no program", async (t) => {
   const { page, context } = await open(t, { url: "#own", viewport: DESK });
-  await field(page).fill(saying("Shared"));
+  await setProgram(page, saying("Shared"));
   const other = await context.newPage();
   await other.goto(new URL("#own", page.url()).href);
   await openKept(other, "Shared");
-  await hasText(other, saying("Shared"));
+  await hasProgram(other, saying("Shared"));
   await append(other, "// there");
 
   await page.bringToFront();
   await until(async () => (await stored(page, "")).endsWith("there"), "the other tab's change");
   await append(page, "// here");
-  await field(page).fill(saying("Pasted"));
+  await setProgram(page, saying("Pasted"));
   for (const [place, text] of [saying("Pasted"), `${saying("Shared")}// here`, `${saying("Shared")}// there`].entries()) {
     await openKept(page, "", place);
-    await hasText(page, text);
+    await hasProgram(page, text);
   }
 });
 
 test("an exercise is still saved after Undo, and a full storage is named", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", viewport: DESK });
-  const start = await field(page).inputValue();
+  const start = await program(page);
+  await tab(page, "Run").click();
   for (const word of ["First", "Second"]) {
     await append(page, saying(word));
-    // Check is enabled once the text has become the run's program, which is one step to undo.
-    await page.locator(".code-lines", { hasText: word }).waitFor();
-    await until(() => button(page, "Check").isEnabled(), "the run");
+    // Once the text has become the run's program, it is one step to undo.
+    await drawn(page, word);
   }
   await button(page, "Undo").click();
-  await hasText(page, start + saying("First"));
+  await hasProgram(page, start + saying("First"));
   await append(page, "// more");
   const typed = `${start}${saying("First")}// more`;
   assert.equal(await stored(page, "counter"), typed);
@@ -184,26 +184,26 @@ test("an exercise is still saved after Undo, and a full storage is named", async
   await append(page, "!");
   assert.equal(await stored(page, "counter"), `${typed} and more!`);
   await openKept(page, "Other attempt");
-  await hasText(page, start + saying("First") + saying("Second"));
+  await hasProgram(page, start + saying("First") + saying("Second"));
 });
 
 test("a saved exercise opens as that exercise, beside the kept attempt", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", viewport: DESK });
-  const start = await field(page).inputValue();
+  const start = await program(page);
   await append(page, "// saved");
   const [file] = await Promise.all([page.waitForEvent("download"), button(page, "Save the program").click()]);
   await append(page, ", and changed");
 
   await drop(page, "renamed.js", readFileSync(await file.path(), "utf8"));
-  await hasText(page, `${start}// saved`);
+  await hasProgram(page, `${start}// saved`);
   await button(page, "Check").click();
   await page.locator(".program-report .wrong", { hasText: "In the scenario" }).waitFor();
   await button(page, "Keep this text instead").click();
   assert.equal(await stored(page, "counter"), `${start}// saved`);
   await openKept(page, "Other attempt");
-  await hasText(page, `${start}// saved, and changed`);
+  await hasProgram(page, `${start}// saved, and changed`);
   await button(page, "Open the kept text").click();
-  await hasText(page, `${start}// saved`);
+  await hasProgram(page, `${start}// saved`);
 
   await drop(page, "abd (1).js", read("class/programs/abd/start.js"));
   await page.locator(".program-task h2", { hasText: /ABD|register/ }).waitFor();
@@ -211,13 +211,13 @@ test("a saved exercise opens as that exercise, beside the kept attempt", async (
 
 test("an endless run stops with its cause, and the mended program runs", async (t) => {
   const { page, shot } = await open(t, { url: "#own", viewport: DESK });
-  await field(page).fill('setTimer("poll", 0);\nonTimer("poll", () => setTimer("poll", 0));');
+  await setProgram(page, 'setTimer("poll", 0);\nonTimer("poll", () => setTimer("poll", 0));');
   await page.locator(".program-status", { hasText: "time does not advance" }).waitFor();
-  await field(page).fill('protocol({ servers: 9 });\nsend(peers, "Tell", {});\non("Tell", () => send(peers, "Tell", {}));');
+  await setProgram(page, 'protocol({ servers: 9 });\nsend(peers, "Tell", {});\non("Tell", () => send(peers, "Tell", {}));');
   await page.locator(".computing", { hasText: "Messages multiply" }).waitFor();
   await button(page, "Try to break it").click();
   await page.locator(".program-report .wrong", { hasText: "No verdict" }).waitFor();
   await shot("program-endless");
-  await field(page).fill(saying("Mended"));
+  await setProgram(page, saying("Mended"));
   await drawn(page, "Mended");
 });

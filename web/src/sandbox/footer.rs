@@ -81,8 +81,8 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport 
     }
 
     // An exercise expects answers of which no invariant knows.
-    let has_claims =
-        actions.offer.arranges_views || lesson.is_some() || work.scenario.params.contains_key(EXERCISE);
+    let is_exercise = work.scenario.params.get(EXERCISE).is_some_and(|exercise| exercise != "");
+    let has_claims = actions.offer.arranges_views || lesson.is_some() || is_exercise;
     let shown = Transport {
         caption,
         lab,

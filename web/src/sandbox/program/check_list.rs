@@ -96,7 +96,7 @@ impl State {
             Verdict::Passed(_) => State::Passed,
             Verdict::Undecided(_) => State::Undecided,
             Verdict::Failed(_) => State::Failed,
-            _ => State::Unchecked,
+            Verdict::Waiting => State::Unchecked,
         }
     }
 
@@ -108,7 +108,7 @@ impl State {
         match self {
             State::Passed => "passed",
             State::Undecided => "undecided",
-            State::Unchecked => "unchecked",
+            State::Unchecked => "not tried",
             State::Failed => "failed",
         }
     }
@@ -127,7 +127,7 @@ fn result(case: &CaseReport) -> String {
     match &case.verdict {
         Verdict::Undecided(reason) => reason.clone(),
         Verdict::Waiting => String::new(),
-        verdict => State::of(verdict).word().to_owned(),
+        verdict => verdict.word().to_owned(),
     }
 }
 

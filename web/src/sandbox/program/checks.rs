@@ -3,7 +3,7 @@
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
-use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem, Report, Verdict};
+use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem, Report};
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
@@ -146,7 +146,7 @@ impl Checker {
     pub fn open_case(&self, id: CaseId) {
         let Some(report) = self.results().report.clone() else { return };
         let case = report.parts.get(id.part).and_then(|part| part.cases.get(id.case));
-        if let Some(Verdict::Failed(failed)) = case.map(|case| &case.verdict) {
+        if let Some(failed) = case.and_then(|case| case.verdict.failure()) {
             self.open(Failure::of_check(failed), Some(id));
         }
     }
@@ -270,7 +270,7 @@ impl Checker {
 }
 
 pub fn first_failure(report: &Report, part: usize) -> Option<CaseId> {
-    let case = report.parts[part].cases.iter().position(|case| matches!(case.verdict, Verdict::Failed(_)))?;
+    let case = report.parts[part].cases.iter().position(|case| case.verdict.failure().is_some())?;
     Some(CaseId { part, case })
 }
 
