@@ -107,7 +107,9 @@ test("a hunt's failure opens as a story, at the server that answers", async (t) 
   await page.locator(".health.ahead").waitFor();
   await shot("cause-hunt");
 
+  await tab(page, "Checks").click();
   await button(page, "Failure").click();
+  await tab(page, "Run").click();
   await page.locator(".health.violated").waitFor();
 });
 

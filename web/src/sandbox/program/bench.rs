@@ -61,11 +61,13 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
         Tab::Files => files::panel(&actions, &work, &draft, problem.as_deref()),
         Tab::Task | Tab::Program | Tab::Run => Html::default(),
     };
+
+    let is_listed = tabs.shown == Tab::Checks && has_failing_run;
     let report = match failure {
-        Some(failure) => html! { <FailureReport {failure} {is_stale} /> },
+        Some(failure) => html! { <FailureReport {failure} {is_stale} {is_listed} /> },
         None => verdict(&checker.results(), is_stale),
     };
-    let has_report = tabs.shown == Tab::Checks || (tabs.shown == Tab::Run && is_failure_open && !is_narrow);
+    let has_report = tabs.shown == Tab::Checks || (tabs.shown == Tab::Run && is_failure_open);
     let save = Button::new(Sign::Save, "Save the program", onsave.reform(|_| ())).text("Save");
 
     html! {
@@ -82,6 +84,7 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
             </section>
             <section class={classes!("bench", (!tabs.has_run).then_some("without-run"))} data-tab={tabs.shown.name()} aria-label="Task and checks">
                 { tabs.html() }
+                <p class="bench-title wide-only" hidden={tabs.shown == Tab::Task}>{ problem.as_ref().map(|problem| &problem.title) }</p>
                 <div class="bench-panel" role="tabpanel" aria-label="Task" tabindex="0" data-moves="" hidden={tabs.shown != Tab::Task}>{ task }</div>
                 <div key={tabs.shown.name()} class="bench-panel" role="tabpanel" aria-label={tabs.shown.name()} tabindex="0" data-moves=""
                     hidden={matches!(tabs.shown, Tab::Task | Tab::Program | Tab::Run)}>{ panel }</div>

@@ -59,7 +59,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 { notice(props) }
                 <p class="small program-step">
                     <strong role="status">{ origin.map(|origin| origin.sentence + " ") }</strong>
-                    { (*step).as_ref().map(|(event, marks)| describe_step(&work, *event, marks)) }
+                    <span>{ (*step).as_ref().map(|(event, marks)| describe_step(&work, *event, marks)) }</span>
                 </p>
                 <div class="program-status" role="status">{ status }</div>
             </div>

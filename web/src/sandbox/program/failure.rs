@@ -18,6 +18,8 @@ use crate::state::words;
 
 #[derive(PartialEq)]
 pub struct Failure {
+    /// The scenario or the random run of a check.
+    place: Option<String>,
     sentence: String,
     /// The failing run, and the moment at which the failure shows.
     run: Option<(Scenario, Key)>,
@@ -46,12 +48,12 @@ impl Failure {
             let key = violations.find(|event| event.at() == at).map_or(Key::end_of(at), |event| event.key);
             Some((scenario, cause.as_ref().map_or(key, |cause| cause.symptom)))
         });
-        Failure { sentence, run, cause: cause.filter(|cause| cause.key < cause.symptom), faults }
+        Failure { place: None, sentence, run, cause: cause.filter(|cause| cause.key < cause.symptom), faults }
     }
 
     pub fn of_check(failed: &Failed) -> Failure {
-        let sentence = format!("{}: {}", failed.place, failed.sentence);
-        Failure::new(sentence, failed.run.clone(), failed.cause.clone())
+        let failure = Failure::new(failed.sentence.clone(), failed.run.clone(), failed.cause.clone());
+        Failure { place: Some(failed.place.clone()), ..failure }
     }
 
     pub fn has_run(&self) -> bool {
@@ -89,10 +91,12 @@ pub struct FailureReportProps {
     pub failure: Rc<Failure>,
     /// Whether the program has changed since the test.
     pub is_stale: bool,
+    /// Whether the list of checks names the scenario already.
+    pub is_listed: bool,
 }
 
 #[component]
-pub fn FailureReport(FailureReportProps { failure, is_stale }: &FailureReportProps) -> Html {
+pub fn FailureReport(FailureReportProps { failure, is_stale, is_listed }: &FailureReportProps) -> Html {
     let actions = use_actions();
 
     let button = |label: &'static str, moment: Option<Key>| {
@@ -105,7 +109,11 @@ pub fn FailureReport(FailureReportProps { failure, is_stale }: &FailureReportPro
     let cause = failure.cause.as_ref().filter(|_| !is_stale);
     html! {
         <div>
-            <p class={if *is_stale { "small" } else { "wrong" }}>{ is_stale.then_some("Before your last change: ") }{ &failure.sentence }</p>
+            <p class={if *is_stale { "small" } else { "wrong" }}>
+                { is_stale.then_some("Before your last change: ") }
+                <span class={classes!(is_listed.then_some("unseen"))}>{ failure.place.as_ref().map(|place| format!("{place}: ")) }</span>
+                { &failure.sentence }
+            </p>
             <p class="program-cause" hidden={cause.is_none()}>
                 { cause.map(first_sign) }
             </p>

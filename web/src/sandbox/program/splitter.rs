@@ -3,6 +3,7 @@
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use crate::base::dom;
 use crate::state::actions::use_actions;
 use crate::state::{keep, texts};
 
@@ -14,26 +15,34 @@ const LEAST: i32 = 25;
 const MOST: i32 = 70;
 const STEP: i32 = 2;
 
+fn percent_at(root: &NodeRef, x: f64) -> Option<i32> {
+    let bounds = root.cast::<Element>()?.get_bounding_client_rect();
+    Some(((x - bounds.left()) / bounds.width() * 100.0).round() as i32)
+}
+
 #[component]
 pub fn Splitter() -> Html {
     let actions = use_actions();
     let has_storage = actions.offer.has_storage;
     let handle = use_node_ref();
+
+    // Until the reader chooses a width, the stylesheet does, and makes room for panels.
     let width = use_state_eq(|| {
-        let stored = texts::get(STORAGE_KEY).filter(|_| has_storage);
-        stored.and_then(|width| width.parse().ok()).unwrap_or(USUAL).clamp(LEAST, MOST)
+        let stored: i32 = texts::get(STORAGE_KEY).filter(|_| has_storage)?.parse().ok()?;
+        Some(stored.clamp(LEAST, MOST))
     });
     use_effect_with((actions.root.clone(), *width), |(root, width)| {
         if let Some(root) = root.cast::<HtmlElement>() {
-            let _ = root.style().set_property("--split", &format!("{width}cqw"));
+            let value = width.map(|width| format!("{width}cqw")).unwrap_or_default();
+            let _ = root.style().set_property("--split", &value);
         }
     });
 
     let setter = width.setter();
-    let resize = Callback::from(move |width: i32| {
-        let width = width.clamp(LEAST, MOST);
+    let resize = Callback::from(move |width: Option<i32>| {
+        let width = width.map(|width| width.clamp(LEAST, MOST));
         if let Some(storage) = keep::browser().filter(|_| has_storage) {
-            let _ = storage.set_item(STORAGE_KEY, &width.to_string());
+            let _ = storage.set_item(STORAGE_KEY, &width.map(|width| width.to_string()).unwrap_or_default());
         }
         setter.set(width);
     });
@@ -50,32 +59,31 @@ pub fn Splitter() -> Html {
     let onpointermove = {
         let handle = handle.clone();
         let resize = resize.clone();
+        let root = actions.root.clone();
         move |event: PointerEvent| {
             let is_held =
                 handle.cast::<Element>().is_some_and(|handle| handle.has_pointer_capture(event.pointer_id()));
-            if is_held && let Some(root) = actions.root.cast::<Element>() {
-                let bounds = root.get_bounding_client_rect();
-                let share = (f64::from(event.client_x()) - bounds.left()) / bounds.width();
-                resize.emit((share * 100.0).round() as i32);
+            if is_held {
+                resize.emit(percent_at(&root, f64::from(event.client_x())));
             }
         }
     };
 
-    let width = *width;
-    let ondblclick = resize.reform(|_| USUAL);
+    let ondblclick = resize.reform(|_| None);
     let onkeydown = move |event: KeyboardEvent| {
-        resize.emit(match event.key().as_str() {
+        let width = dom::middle(".splitter").and_then(|(x, _)| percent_at(&actions.root, x)).unwrap_or(USUAL);
+        resize.emit(Some(match event.key().as_str() {
             "ArrowLeft" => width - STEP,
             "ArrowRight" => width + STEP,
             "Home" => LEAST,
             "End" => MOST,
             _ => return,
-        });
+        }));
         event.prevent_default();
     };
     html! {
         <div ref={handle} class="splitter" role="separator" tabindex="0" aria-label="Width of the editor" aria-orientation="vertical"
-            aria-valuemin={LEAST.to_string()} aria-valuemax={MOST.to_string()} aria-valuenow={width.to_string()}
+            aria-valuemin={LEAST.to_string()} aria-valuemax={MOST.to_string()} aria-valuenow={width.unwrap_or(USUAL).to_string()}
             {onpointerdown} {onpointermove} {ondblclick} {onkeydown} />
     }
 }

@@ -73,7 +73,8 @@ pub fn use_tabs(
     let switches = [work.playing, !preferences.aside, preferences.tools];
     let before = use_mut_ref(|| switches).replace(switches);
     let is_switched_on = switches.into_iter().zip(before).any(|(is_on, was_on)| is_on && !was_on);
-    if is_switched_on && (is_narrow && !work.playing || !has_run(chosen.get())) {
+    let has_room = has_run(chosen.get()) && (work.playing || !is_narrow);
+    if is_switched_on && !has_room {
         chosen.set(Tab::Run);
     }
 
