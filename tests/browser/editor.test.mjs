@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
+import { elsewhere } from "./elsewhere.mjs";
 import { drop, until } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
-import { field, hasProgram, litLine, program, setProgram, wrongLine } from "./program-hands.mjs";
+import { field, hasProgram, litLine, program, setProgram, typeWithHelp, wrongLine } from "./program-hands.mjs";
 import { violations } from "./sight.mjs";
 
 const SCRIPT = "**/*-editor.js";
@@ -25,6 +26,16 @@ async function withScript(t, answer, expect = []) {
   await page.route(SCRIPT, answer);
   await page.evaluate(() => (location.hash = "own"));
   return page;
+}
+
+/** Waits until the editor's edges cut nothing off an element. */
+async function inSight(page, locator) {
+  const edges = (element) => element.getBoundingClientRect().toJSON();
+  await until(async () => {
+    const box = await locator.evaluate(edges);
+    const sight = await page.locator(".code").evaluate(edges);
+    return Math.min(box.left - sight.left, box.top - sight.top, sight.right - box.right, sight.bottom - box.bottom) > -1;
+  }, `all of ${locator}`);
 }
 
 const hasFocus = (page) => field(page).evaluate((field) => field.matches(":focus"));
@@ -62,7 +73,7 @@ for (const colorScheme of ["light", "dark"]) {
   test(`the API completes with its help, and text is found and replaced (${colorScheme})`, async (t) => {
     const { page, keyboard, shot } = await editing(t, "let term = 0;\nterm++;\n", { colorScheme });
     await keyboard.type("const disk = dura");
-    await page.locator(".code-help", { hasText: "Changes are written before the next send" }).waitFor();
+    await inSight(page, page.locator(".code-help", { hasText: "Changes are written before the next send" }));
     await shot(`editor-completion-${colorScheme}`);
     assert.deepEqual(await violations(page), []);
     await keyboard.press("Tab");
@@ -108,6 +119,8 @@ test("errors and warnings stand at their place, and go when they are mended", as
   await wrongLine(page, "sned").waitFor();
   await page.locator(".cm-lintRange-error", { hasText: "sned();" }).hover();
   await page.locator(".cm-tooltip-lint", { hasText: "did you mean send" }).waitFor();
+  await keyboard.press("Control+/");
+  await page.locator(".cm-lintRange-error").waitFor({ state: "detached" });
 });
 
 test("a lit line far down scrolls into sight, and 28 lines fit in 560 px", async (t) => {
@@ -120,10 +133,22 @@ test("a lit line far down scrolls into sight, and 28 lines fit in 560 px", async
     return line.isVisible();
   }, "a lit line");
 
-  const box = await line.boundingBox();
-  const sight = await page.locator(".cm-scroller").boundingBox();
-  assert.ok(box.y >= sight.y && box.y + box.height <= sight.y + sight.height, JSON.stringify({ box, sight }));
-  assert.ok(box.height * 28 <= 560, `${box.height}`);
+  await inSight(page, line);
+  assert.ok((await line.boundingBox()).height * 28 <= 560);
+});
+
+test("a frame has the editor, also if it is sandboxed", async (t) => {
+  const around = (attribute) => (lightcone) =>
+    `<!DOCTYPE html><iframe ${attribute} width="1200" height="600" src="${lightcone}?embed&rule#own"></iframe>`;
+  const pages = { "usual.html": around(""), "sandboxed.html": around('sandbox="allow-scripts"') };
+  const site = await elsewhere(t, pages);
+
+  // A sandboxed frame may not preload the page's program.
+  const { page } = await open(t, { url: "about:blank", expect: [/CORS|ERR_FAILED|origin 'null'|NS_ERROR|Cross-Origin/i], context: { serviceWorkers: "allow" } });
+  for (const name of Object.keys(pages)) {
+    await page.goto(site + name);
+    await typeWithHelp(page.frameLocator("iframe"));
+  }
 });
 
 test("undo does not lead back into another program", async (t) => {

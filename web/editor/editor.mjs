@@ -7,7 +7,7 @@ import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { nextDiagnostic, setDiagnostics } from "@codemirror/lint";
 import { search, searchKeymap } from "@codemirror/search";
 import { EditorState } from "@codemirror/state";
-import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
+import { EditorView, highlightSpecialChars, keymap, lineNumbers, tooltips } from "@codemirror/view";
 
 import { api, paragraph } from "./api.mjs";
 import { litLines, showLines } from "./lines.mjs";
@@ -59,6 +59,8 @@ const EDITING = [
   bracketMatching(),
   closeBrackets(),
   autocompletion({ icons: false }),
+  // The box around the editor cuts off whatever sticks out.
+  tooltips({ position: "absolute", tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
   search({ top: true }),
   EditorState.tabSize.of(2),
   EditorView.lineWrapping,

@@ -17,7 +17,7 @@ const colours = HighlightStyle.define([
 const parts = EditorView.theme({
   "&": { height: "100%", color: "var(--ink)" },
   "&.cm-focused": { outline: "none" },
-  ".cm-scroller": { font: "inherit", fontVariantLigatures: "none", outlineOffset: "-2px" },
+  ".cm-scroller": { fontFamily: "var(--code-font)", lineHeight: "inherit", fontVariantLigatures: "none", outlineOffset: "-2px" },
   ".cm-content": { caretColor: "var(--ink)" },
   ".cm-content ::selection": { background: "color-mix(in srgb, var(--accent) 28%, transparent)" },
   ".cm-gutters": { border: "none", background: "none", color: "var(--muted)" },
@@ -32,14 +32,14 @@ const parts = EditorView.theme({
   ".cm-lintRange-warning": { background: "none", textDecoration: "underline wavy var(--warning)", textDecorationSkipInk: "none" },
 
   ".cm-tooltip": { border: BORDER, borderRadius: "5px", background: "var(--surface)" },
-  ".cm-tooltip.cm-tooltip-autocomplete > ul": { minWidth: "11em", font: "inherit" },
+  ".cm-tooltip.cm-tooltip-autocomplete > ul": { minWidth: "11em", fontFamily: "var(--code-font)" },
   ".cm-tooltip-autocomplete ul li[aria-selected]": { background: "var(--accent)", color: "var(--surface)" },
   ".cm-tooltip.cm-completionInfo": { padding: "0" },
-  ".code-help, .cm-diagnostic": { maxWidth: "30em", padding: "4px 8px", fontFamily: "system-ui, sans-serif" },
+  ".code-help, .cm-diagnostic": { maxWidth: "30em", padding: "4px 8px" },
   p: { margin: "2px 0" },
-  code: { fontFamily: 'ui-monospace, "DejaVu Sans Mono", monospace', fontWeight: "600" },
+  code: { fontFamily: "var(--code-font)", fontWeight: "600" },
 
-  ".cm-panels": { zIndex: "1", borderColor: "var(--edge-strong)", background: "var(--raised)", color: "var(--ink)", fontFamily: "system-ui, sans-serif" },
+  ".cm-panels": { zIndex: "1", borderColor: "var(--edge-strong)", background: "var(--raised)", color: "var(--ink)" },
   ".cm-textfield, .cm-button, .cm-button:active": CONTROL,
   ".cm-panel.cm-search": { paddingRight: "28px" },
   ".cm-panel.cm-search label": { display: "inline-block", fontSize: "inherit", lineHeight: "24px" },
