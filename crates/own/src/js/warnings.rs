@@ -113,7 +113,7 @@ impl Program {
         warnings
     }
 
-    /// The keys that the author's text reads. `Math.PI` is a constant by now, so its key is not among them.
+    /// The keys that the author's text reads. `Math.max` is resolved to a constant, so its key is not among them.
     fn reads(&self) -> impl Iterator<Item = ExprId> {
         let members = self.own_expressions().filter_map(|(id, _)| self.key_of(id));
         let unpacked = self.unpacked_keys.iter().copied().filter(|&key| self.expressions[key].line > 0);

@@ -9,6 +9,7 @@ mod like_node;
 mod limits;
 mod stories;
 mod waiting;
+mod warnings;
 
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
